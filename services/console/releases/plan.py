@@ -9,7 +9,7 @@ from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import capacity
 from services.console.platform import marathon, marathon_lists, router
-from services.console.releases import draft, from_file, from_release
+from services.console.releases import draft, from_file, from_release, one_writer
 from services.console.releases.documents import Json
 from services.console.releases.draft import Draft
 from services.console.releases.facts import Facts, gather
@@ -41,6 +41,7 @@ async def make(console: Console, app: str, request: Request) -> Plan:
             next_steps=("make the plan again",),
         )
     drafted = await _draft(console, request, facts)
+    one_writer.check(facts, drafted)
     await _check_routes(console, facts, drafted)
     await _check_port(console, facts, drafted)
     await _check_uses(console, drafted)
