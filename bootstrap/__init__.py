@@ -1,3 +1,3 @@
 """Bootstrap: bare Debian machines in, a verified container platform out."""
 
-__version__ = "0.1.0"
+__version__ = "0.3.0"
