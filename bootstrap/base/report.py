@@ -47,6 +47,10 @@ class Report:
         if not self.as_json:
             print(text)
 
+    def warning(self, text: str) -> None:
+        """Print a warning to standard error, also with `--json`."""
+        print(f"warning: {text}", file=sys.stderr, flush=True)
+
     def heading(self, text: str) -> None:
         """Print a heading."""
         self.line(_styled(text, _BOLD, sys.stdout))

@@ -18,6 +18,7 @@ from bootstrap import __version__
 from bootstrap.base import temporary
 from bootstrap.base.errors import ExitStatus, FileAccessError, OperatorError
 from bootstrap.base.report import Report
+from bootstrap.cli import _example
 from bootstrap.cli._parser import Parser, parse
 from utopia import file_access
 
@@ -37,7 +38,7 @@ def parsers() -> tuple[Parser, dict[str, Parser]]:
     parser.add_argument("--version", action="version", version=f"bootstrap {__version__}")
     common = Parser(add_help=False)
     common.add_argument(
-        "--env", default="local", metavar="ENV", help="a name under pillar/env, or the path of a cluster.yaml (local)"
+        "--env", default="local", metavar="ENV", help="a folder here, a shipped environment, or a path (local)"
     )
     common.add_argument("--json", action="store_true", help="print the result as one JSON document")
     common.add_argument("--verbose", action="store_true", help="print every step as a line")
@@ -59,6 +60,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     try:
         args = parse(*parsers(), argv)
         report.as_json, report.verbose = args.json, args.verbose
+        _example.check(args.env, report)
         temporary.begin()
         status = args.run(args, report)
     except OperatorError as error:

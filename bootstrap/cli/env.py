@@ -9,6 +9,7 @@ from typing import Any
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
+from bootstrap.cli import _example
 
 HELP = "List and compare environments, and copy versions from one to another"
 _NAMES = {"list": (0, 0), "show": (0, 1), "diff": (2, 2), "promote": (2, 2)}
@@ -22,9 +23,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         help="list: all; show [A]: one; diff A B: the differences; "
         "promote A B: copy the versions of A into B's cluster.yaml",
     )
-    parser.add_argument(
-        "names", nargs="*", metavar="ENV", help="a name under pillar/env, or the path of a cluster.yaml"
-    )
+    parser.add_argument("names", nargs="*", metavar="ENV", help="a folder here, a shipped environment, or a path")
     parser.add_argument("--dry-run", action="store_true", help="promote: show what would be written, write nothing")
 
 
@@ -36,6 +35,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         raise UsageError(f"env {args.action} takes {wanted}", next_step="bootstrap env --help")
     if args.dry_run and args.action != "promote":
         raise UsageError("--dry-run is for env promote", next_step="leave it out: nothing else writes anything")
+    for name in args.names:
+        _example.check(name, report)
     actions = {"list": _list, "show": _show, "diff": _diff, "promote": _promote}
     return actions[args.action](args, report)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -18,6 +19,7 @@ from bootstrap.topology.finding import FileFinding
 from bootstrap.topology.model import Cluster, Node, Role, pretends_open_files
 from bootstrap.topology.rules import roles as role_table
 from bootstrap.topology.rules import settings as setting_rules
+from bootstrap.topology.rules.nodes import is_environment_name
 from utopia import atomic
 from utopia.suggestions import nearest
 
@@ -58,7 +60,7 @@ class Checked:
 
 
 def load(env: str) -> Cluster:
-    """Return the validated cluster. `env`: a name under pillar/env, or the path of a cluster.yaml.
+    """Return the validated cluster. `env`: a name (see `locate`), or the path of a cluster.yaml.
 
     Raise InvalidFilesError with every finding, and UsageError if the environment does not exist.
     """
@@ -100,13 +102,15 @@ def check(
 
 
 def locate(env: str, pillar: Path = paths.PILLAR) -> Path:
-    """Return the cluster.yaml that `--env` means."""
+    """Return the cluster.yaml that `--env` means. The operator's environments come before the shipped ones."""
     if "/" in env or env.endswith((".yaml", ".yml")) or env in (".", ".."):
         path = Path(env).expanduser()
         path = path / _FILE if path.is_dir() else path
         if path.is_file():
             return path
         raise UsageError(f"there is no file {path}", next_step="give the path of a cluster.yaml, or a name")
+    if env and os.path.lexists(own_file(env)):  # a broken link is an error, not a reason to use another file
+        return own_file(env)
     path = pillar / "env" / env / _FILE
     if env and path.is_file():
         return path
@@ -114,21 +118,35 @@ def locate(env: str, pillar: Path = paths.PILLAR) -> Path:
     meant = nearest(env, known)
     raise UsageError(
         f"there is no environment {env or 'without a name'}",
-        where=_called(pillar / "env"),
+        where=str(operator_folder()),
         lines=[f"there is: {', '.join(known) or 'none'}"],
-        next_step=f"did you mean --env {meant}?" if meant else f"create {_called(path)}, or choose an existing one",
+        next_step=f"did you mean --env {meant}?"
+        if meant
+        else f"change to the folder that contains it, or create it: bootstrap init {env or 'NAME'}",
     )
+
+
+def operator_folder() -> Path:
+    """Return the folder with the operator's environments: the current one, or its parent inside an environment."""
+    here = Path.cwd()
+    return here.parent if os.path.lexists(here / _FILE) else here
+
+
+def own_file(env: str) -> Path:
+    """Return the place of an environment's cluster.yaml in the operator's folder."""
+    return operator_folder() / env / _FILE
 
 
 def env_option(cluster: Cluster) -> str:
     """Return what `--env` takes for this environment: its name, or the path of a file outside the checkout."""
     known = cluster.path.absolute() == paths.PILLAR / "env" / cluster.env / _FILE
-    return cluster.env if known else str(cluster.path)
+    return cluster.env if known and not os.path.lexists(own_file(cluster.env)) else str(cluster.path)
 
 
 def environments(pillar: Path = paths.PILLAR) -> list[str]:
     """Return the names that `--env` accepts."""
-    return sorted(path.parent.name for path in (pillar / "env").glob(f"*/{_FILE}"))
+    names = {path.parent.name for folder in (operator_folder(), pillar / "env") for path in folder.glob(f"*/{_FILE}")}
+    return sorted(filter(is_environment_name, names))
 
 
 def remember_ids(cluster: Cluster) -> None:

@@ -15,16 +15,22 @@ _LABEL = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?")
 _OTHER_RANGE = re.compile(r"[{(<]([0-9]+)(?:\.\.+|[-:,])([0-9]+)[})>]")  # as shells and other tools write it
 _RESERVED = ("localhost", "ip6-localhost", "ip6-loopback", "ip6-allnodes", "ip6-allrouters", "broadcasthost")
 _LONGEST_LABEL, _LONGEST_NAME = 63, 253  # characters, RFC 1035
+ENVIRONMENT_NAMES = "lower-case letters, digits and hyphens, a letter first, at most 31 characters"
+
+
+def is_environment_name(name: str) -> bool:
+    """Return whether an environment may have this name."""
+    return bool(re.fullmatch(r"[a-z][a-z0-9-]{0,30}", name)) and not name.endswith("-")
 
 
 def environment(draft: Draft) -> Iterator[FileFinding]:
     """Check the environment's name. It becomes part of container, network and folder names."""
-    if not re.fullmatch(r"[a-z][a-z0-9-]{0,30}", draft.env) or draft.env.endswith("-"):
+    if not is_environment_name(draft.env):
         yield draft.finding(
             (),
             draft.env,
             "the name of the file's folder names the environment, and cannot be a name",
-            "rename the folder: lower-case letters, digits and hyphens, a letter first, at most 31 characters",
+            f"rename the folder: {ENVIRONMENT_NAMES}",
         )
 
 

@@ -4,6 +4,7 @@ import json
 import re
 import stat
 from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
 
 import pytest
 import yaml
@@ -314,7 +315,7 @@ def test_files_of_the_checkout_have_short_names():
     assert config.check("local").cluster.path == paths.PILLAR / "env/local/cluster.yaml"
     with pytest.raises(UsageError) as caught:
         config.locate("locla")
-    assert caught.value.where == "pillar/env"
+    assert caught.value.where == str(Path.cwd())
 
 
 @pytest.mark.parametrize(
@@ -325,7 +326,7 @@ def test_files_of_the_checkout_have_short_names():
         (
             "staging",
             "there is no environment staging",
-            "create pillar/env/staging/cluster.yaml, or choose an existing one",
+            "change to the folder that contains it, or create it: bootstrap init staging",
         ),
         (
             "/nowhere/cluster.yaml",

@@ -1,0 +1,32 @@
+"""Keep the shipped example `prod` from replacing an operator's `prod` in another folder."""
+
+from __future__ import annotations
+
+from bootstrap.base import paths
+from bootstrap.base.errors import UsageError
+from bootstrap.base.report import Report
+
+_NAME, _DOMAIN = "prod", b"\ndomain: prod.example.com\n"
+
+
+def check(env: str, report: Report) -> None:
+    """Warn if the name `env` means the example. Raise UsageError if another file has run under that name."""
+    if env != _NAME:
+        return
+    from bootstrap.state import state_folder
+    from bootstrap.topology import config
+
+    path = config.locate(env)
+    if not path.is_relative_to(paths.PILLAR) or _DOMAIN not in path.read_bytes():  # edited in a checkout
+        return
+    what = f"this folder has no {env}/cluster.yaml, so the name {env} means the shipped example"
+    try:
+        state_folder.check_file(env, path)
+    except UsageError as error:
+        raise UsageError(
+            what,
+            lines=error.lines,
+            cause=f"the state folder {error.where} belongs to your own {env}",
+            next_step=f"change to the folder that contains your {env}/, or give its path instead of the name",
+        ) from error
+    report.warning(what)

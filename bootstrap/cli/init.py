@@ -1,0 +1,231 @@
+"""`bootstrap init`: create an environment in the operator's folder."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import tempfile
+from ipaddress import IPv4Address
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from bootstrap.base import terminal
+from bootstrap.base.errors import ExitStatus, FileAccessError, UsageError
+from bootstrap.base.events import amount
+from bootstrap.base.report import Report
+
+if TYPE_CHECKING:
+    from bootstrap.topology.finding import FileFinding
+    from bootstrap.topology.first_topology import Answers
+
+HELP = "Create NAME/cluster.yaml in the current folder, for your own hosts"
+_GROUPS = {
+    "admin": "address of the admin node",
+    "control": "addresses of the 1, 3 or 5 control nodes",
+    "agent": "addresses of the agents, which run the applications",
+    "edge": "addresses of the edge nodes, which users connect to",
+}
+_REQUIRED = {
+    **_GROUPS,
+    "domain": "domain of the applications, such as apps.example.com",
+    "user": "SSH user: root, or a user who may use sudo",
+}
+_JUMP = re.compile(r"(?:(?P<user>\S+)@)?(?P<address>\w[\w.-]*)(?::(?P<port>[0-9]{1,5}))?")
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the name, the hosts and the SSH access."""
+    parser.epilog = (
+        "Missing values are asked at a terminal. Addresses can be ranges: '10.0.1.[1:12]'. "
+        "One address can be in several groups, except admin and edge."
+    )
+    add = parser.add_argument
+    add("name", metavar="NAME", help="name of the environment and of its folder")
+    for group, text in _GROUPS.items():
+        add(f"--{group}", action="append", metavar="IP" if group == "admin" else "IP[,IP]", help=text)
+    add("--domain", help=_REQUIRED["domain"])
+    add("--user", help=_REQUIRED["user"])
+    add("--network", metavar="CIDR", help="network of all nodes (the smallest private one from /24 to /16)")
+    add("--port", type=int, help="port of sshd (22)")
+    add("--key", metavar="FILE", help="private SSH key (the SSH agent and the keys in ~/.ssh)")
+    add("--known-hosts", action="append", default=[], metavar="FILE", help="file with the host keys; repeatable")
+    add("--host-key", action="append", default=[], metavar="IP=SHA256:...", help="a host's fingerprint; repeatable")
+    add("--jump", action="append", default=[], metavar="[USER@]HOST[:PORT]", help="jump host; repeatable")
+    add("--ssh-config", metavar="FILE", help="OpenSSH configuration to read")
+    add("--sudo-password-file", metavar="FILE", help="file of mode 0600 with the password for sudo")
+    add("--ask-sudo-password", action="store_true", help="ask for the password for sudo in every run")
+    add("--no-production", action="store_true", help="write production: false")
+    add("--lab", action="store_true", help="the hosts are disposable containers; implies --no-production")
+
+
+def run(args: argparse.Namespace, report: Report) -> ExitStatus:
+    """Write the file if it is valid and new. Connect to nothing."""
+    from bootstrap.topology import config, first_topology
+    from bootstrap.topology.rules import nodes
+
+    if not nodes.is_environment_name(args.name):
+        raise UsageError(f"{args.name!r} cannot name an environment", next_step=f"use {nodes.ENVIRONMENT_NAMES}")
+    path = config.own_file(args.name)
+    if os.path.lexists(path):
+        raise _exists(path)
+    _ask(args)
+    answers = _answers(args, path.parent)
+    text = first_topology.text(answers)
+    warnings = _validate(args.name, text)
+    _create(path, text)
+    names = first_topology.node_names(answers.addresses)
+    next_step = f"bootstrap preflight --env {args.name}, then bootstrap cluster --env {args.name}"
+    if report.as_json:
+        facts = {"env": args.name, "file": str(path), "network": answers.network, "nodes": len(names)}
+        report.json({**facts, "warnings": warnings, "next": next_step})
+    for warning in warnings:
+        report.line(f"warning: {warning}")
+    report.line(f"created {os.path.relpath(path)}: {amount(len(names), 'node')} in {answers.network}")
+    report.line(f"next: {next_step}")
+    return ExitStatus.OK
+
+
+def _ask(args: argparse.Namespace) -> None:
+    """Fill in missing values at the terminal. An empty answer stops the questions."""
+    missing = [name for name in _REQUIRED if not getattr(args, name)]
+    complaint = ""
+    while missing and not args.json:
+        name, problems = missing[0], list[str]()
+        answer = terminal.typed(f"{complaint}{_REQUIRED[name]}: ")
+        if not answer:
+            break
+        if name in _GROUPS:
+            _addresses(name, [answer], problems)
+        complaint = "".join(f"{problem}\n" for problem in problems)
+        if not problems:
+            setattr(args, missing.pop(0), [answer] if name in _GROUPS else answer)
+    if missing:
+        raise UsageError(
+            f"init needs {amount(len(missing), 'more value')}",
+            lines=[f"--{name}: {_REQUIRED[name]}" for name in missing],
+            next_step="add these options, or answer the questions at a terminal",
+        )
+
+
+def _answers(args: argparse.Namespace, folder: Path) -> Answers:
+    from bootstrap.topology import first_topology
+
+    problems: list[str] = []
+    addresses = {group: _addresses(group, getattr(args, group), problems) for group in _GROUPS}
+    names = first_topology.node_names(addresses)
+    driver = _driver(args, folder, {str(address): name for address, name in names.items()}, problems)
+    if problems:
+        raise _invalid(problems)
+    network = args.network or first_topology.network_of(names)
+    if not network and not args.json:
+        network = terminal.typed("network of all nodes, such as 10.0.0.0/8: ")
+    if not network:
+        raise _invalid(["--network: is needed, because the addresses are not in one private /16"])
+    production = not (args.no_production or args.lab)
+    return first_topology.Answers(args.name, addresses, args.domain, str(network), production, driver)
+
+
+def _addresses(group: str, given: list[str], problems: list[str]) -> list[IPv4Address]:
+    from bootstrap.topology import ranges
+
+    found: list[IPv4Address] = []
+    for word in " ".join(given).replace(",", " ").split() or [""]:
+        try:
+            found += [IPv4Address(text) for text in ranges.expand(word)]
+        except ranges.RangeError as error:
+            problems.append(f"--{group}: {word}: {error}; {error.fix}")
+        except ValueError:
+            problems.append(f"--{group}: {word!r} is not an IPv4 address, such as 10.20.0.11")
+    if len(set(found)) < len(found):
+        problems.append(f"--{group}: {max(found, key=found.count)} is listed more than once")
+    return found
+
+
+def _driver(args: argparse.Namespace, folder: Path, names: dict[str, str], problems: list[str]) -> dict[str, Any]:
+    jump = _jump_hosts(args.jump, problems)
+    hosts: dict[str, dict[str, Any]] = {}
+    for pair in args.host_key:
+        address, _, key = pair.partition("=")
+        owners = [hop for hop in jump if hop["address"] == address]
+        owners += [hosts.setdefault(names[address], {})] if address in names else []
+        if not owners or not key:
+            problems.append(f"--host-key: {pair!r} is not ADDRESS=SHA256:... for a node or a jump host")
+        for owner in owners:
+            owner.setdefault("host_key", []).append(key)
+    if args.sudo_password_file and args.ask_sudo_password:
+        problems.append("--ask-sudo-password: cannot be combined with --sudo-password-file")
+    if args.sudo_password_file and not Path(args.sudo_password_file).is_file():
+        problems.append("--sudo-password-file: the file does not exist")  # not quoted: it may be the password itself
+    settings = {
+        "user": args.user,
+        "port": args.port,
+        "key": _path(args.key, folder),
+        "sudo_password": "ask" if args.ask_sudo_password else _path(args.sudo_password_file, folder),
+        "known_hosts": [_path(file, folder) for file in args.known_hosts] or None,
+        "ssh_config": _path(args.ssh_config, folder),
+        "jump": jump or None,
+        "lab": args.lab or None,
+        "hosts": hosts,
+    }
+    return {key: value for key, value in settings.items() if value is not None}
+
+
+def _jump_hosts(given: list[str], problems: list[str]) -> list[dict[str, Any]]:
+    hops = []
+    for word in (word for each in given for word in each.split(",")):
+        if match := _JUMP.fullmatch(word):
+            hops.append({key: int(text) if key == "port" else text for key, text in match.groupdict().items() if text})
+        else:
+            problems.append(f"--jump: {word!r} is not [USER@]HOST[:PORT]")
+    return hops
+
+
+def _path(given: str | None, folder: Path) -> str | None:
+    """Return a path as cluster.yaml needs it. It should also work for other operators who share the folder."""
+    if not given or given.startswith("~/"):
+        return given or None
+    path = Path(given)
+    if not path.is_absolute():
+        return os.path.relpath(path, folder.resolve())
+    return f"~/{path.relative_to(Path.home())}" if path.is_relative_to(Path.home()) else given
+
+
+def _validate(env: str, text: str) -> list[str]:
+    """Check the text with the rules of every topology. Return the warnings, and raise UsageError for errors."""
+    from bootstrap.topology import config
+
+    with tempfile.TemporaryDirectory() as scratch:
+        trial = Path(scratch) / env / "cluster.yaml"
+        trial.parent.mkdir()
+        trial.write_text(text, encoding="utf-8")
+        checked = config.check(str(trial))
+    if checked.cluster is None:
+        raise _invalid([_without_file(finding) for finding in checked.findings if finding.severity == "error"])
+    return [_without_file(finding) for finding in checked.warnings]
+
+
+def _without_file(finding: FileFinding) -> str:
+    return str(finding).removeprefix(f"{finding.file}:{finding.line}: ")
+
+
+def _create(path: Path, text: str) -> None:
+    from utopia import atomic
+
+    try:
+        path.parent.mkdir(exist_ok=True)
+        created = atomic.create(path, text, mode=0o644)
+    except OSError as error:
+        cause = f"{error.filename or path}: {error.strerror}"
+        raise FileAccessError(f"cannot create {path}", cause=cause, next_step="use another name or folder") from error
+    if not created:
+        raise _exists(path)
+
+
+def _exists(path: Path) -> UsageError:
+    return UsageError(f"{path} exists, and init never overwrites it", next_step="edit it, or choose another name")
+
+
+def _invalid(problems: list[str]) -> UsageError:
+    what = f"{amount(len(problems), 'error')} in the given values; nothing was written"
+    return UsageError(what, lines=problems, next_step="correct them; see bootstrap init --help")

@@ -1,0 +1,125 @@
+"""Generate the text of a new cluster.yaml for existing hosts."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
+from typing import Any
+
+import yaml
+
+GROUPS = {
+    "admin": ("admin", "alerts", "registry"),
+    "control": ("zookeeper", "mesos-master", "marathon", "elasticsearch", "console"),
+    "agent": ("docker", "mesos-agent"),
+    "edge": ("ingress",),
+}
+_COMMENTS = {
+    "admin": "The Salt master, alerts and the image registry. Applications keep running without it.",
+    "control": "Three control nodes tolerate one failure. A node keeps its zookeeper_id for life.",
+    "agent": "Agents run the applications. To add one, copy a line.",
+    "edge": "Users reach the applications through these nodes.",
+}
+_LAB_SETTINGS = """\
+settings:  # sized for hosts that share the memory and the limits of one kernel
+  haproxy: {max_connections: 4000}
+  elasticsearch: {heap: 512m, lab_pretend_open_files: true, config: {node.store.allow_mmap: false}}"""
+_TEXT = """\
+---
+# The environment {env}. Keep this folder in version control: it contains no secrets.
+# After a change: bootstrap plan --env {env}, then bootstrap cluster --env {env}
+
+# How to reach the hosts (Debian 12 or 13). The user is root or may use sudo. Paths are relative to this file.
+driver:
+{driver}
+
+# Applications are served at <name>.<domain>. Point *.<domain> at the nodes with the role ingress.
+domain: {domain}
+
+# Contains all nodes. Keep it private: it can reach the Salt master, and some connections are not encrypted.
+network: {network}
+
+# true asks before destructive commands, and warns about nodes without a spare.
+production: {production}
+
+# Roles of every node, in addition to its own.
+everywhere: [logs, monitoring]
+
+nodes:
+{nodes}
+
+# Settings that differ from the defaults, such as zookeeper: {{heap: 2g}}
+{settings}
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Answers:
+    """The operator's input. `addresses`: group -> its hosts. `driver`: settings of driver ssh."""
+
+    env: str
+    addresses: Mapping[str, Sequence[IPv4Address]]
+    domain: str
+    network: str
+    production: bool
+    driver: Mapping[str, Any]
+
+
+def text(answers: Answers) -> str:
+    """Return the commented file."""
+    driver = {"name": "ssh", **answers.driver}
+    hosts = [f"    {name}: {_value(host)}" for name, host in driver.pop("hosts", {}).items()]
+    lines = [f"  {key}: {_value(value)}" for key, value in driver.items()]
+    return _TEXT.format(
+        env=answers.env,
+        driver="\n".join([*lines, "  hosts:", *hosts] if hosts else lines),
+        domain=_value(answers.domain),
+        network=_value(answers.network),
+        production=_value(answers.production),
+        nodes="\n".join(_nodes(answers.addresses)),
+        settings=_LAB_SETTINGS if driver.get("lab") else "settings: {}",
+    )
+
+
+def node_names(addresses: Mapping[str, Sequence[IPv4Address]]) -> dict[IPv4Address, str]:
+    """Return the name of each host. A host in several groups is named after the first one."""
+    names: dict[IPv4Address, str] = {}
+    for group in GROUPS:
+        new = [address for address in addresses[group] if address not in names]
+        names |= {address: f"{group}-{number}" for number, address in enumerate(new, 1)}
+    return names
+
+
+def network_of(addresses: Iterable[IPv4Address]) -> IPv4Network | None:
+    """Return the smallest private network from /24 to /16 with all addresses as hosts, or None.
+
+    The firewall trusts this network, so a public or a wider one is never guessed.
+    """
+    ordered = sorted(addresses)
+    for length in range(24, 15, -1):
+        network = IPv4Network((ordered[0], length), strict=False)
+        if network.is_private and network.network_address < ordered[0] and ordered[-1] < network.broadcast_address:
+            return network
+    return None
+
+
+def _nodes(addresses: Mapping[str, Sequence[IPv4Address]]) -> list[str]:
+    lines = []
+    members = {group: set(addresses[group]) for group in GROUPS}
+    for address, name in node_names(addresses).items():
+        groups = [group for group in GROUPS if address in members[group]]
+        node: dict[str, Any] = {"address": str(address), "roles": [role for each in groups for role in GROUPS[each]]}
+        if "control" in groups:
+            node["zookeeper_id"] = addresses["control"].index(address) + 1
+        if name.endswith("-1"):
+            lines.append(f"  # {_COMMENTS[groups[0]]}")
+        lines.append(f"  {name}: {_value(node)}")
+    return lines
+
+
+def _value(value: object) -> str:
+    """Return YAML on one line, with quotes where text would be read as something else."""
+    listed = yaml.safe_dump([value], default_flow_style=True, sort_keys=False, width=sys.maxsize, allow_unicode=True)
+    return listed.strip()[1:-1]
