@@ -29,7 +29,7 @@ from services.scheduler.definitions import output, parse
 from services.scheduler.definitions.app import App
 from services.scheduler.instances.instance import Instance
 from services.scheduler.pace import Pace
-from services.scheduler.storage import documents
+from services.scheduler.storage import documents, older
 from services.scheduler.storage.writer import StorageError, TooLargeError, Write, Writer
 
 FORMAT = b"1"
@@ -95,7 +95,7 @@ class Store:
         self._roots = sorted(await self._names("roots"))
         apps, versions = await self._load_apps()
         groups = {_id(name): document for name, document in (await self._load_folder("groups")).items()}
-        instances = await self._load_instances()
+        instances = await self._load_instances(apps.values())
         if instances and not framework_id:
             raise FrameworkIdMissingError(
                 f"{len(instances)} instances are stored, but no framework id in {self._path}/framework-id"
@@ -278,15 +278,21 @@ class Store:
         await self._prune([], self._removed)  # finish a removal that was interrupted
         return apps, self._versions
 
-    async def _load_instances(self) -> list[Instance]:
+    async def _load_instances(self, current: Iterable[App] = ()) -> list[Instance]:
         buckets = [f"instances/{number:02x}" for number in range(BUCKETS)]
         listed = await asyncio.gather(*(self._names(bucket) for bucket in buckets))
         paths = [
             f"{self._path}/{bucket}/{name}" for bucket, names in zip(buckets, listed, strict=True) for name in names
         ]
         found = await asyncio.gather(*map(self._document, paths))
-        instances = [documents.to_instance(document) for document in found if document is not None]
-        for instance in instances:
+        records = [document for document in found if document is not None]
+        instances = [documents.to_instance(record) for record in records]
+        versions: dict[tuple[str, str], App | None] = {(app.id, app.version): app for app in current}
+        missing = list({(each.app_id, each.version) for each in instances if not each.checks} - versions.keys())
+        versions.update(zip(missing, await asyncio.gather(*(self.load_version(*key) for key in missing)), strict=True))
+        for instance, record in zip(instances, records, strict=True):
+            if not instance.checks:
+                older.add_checks(instance, record, versions[instance.app_id, instance.version])
             self._note_run(instance.id, (instance.app_id, instance.version))
         return instances
 
