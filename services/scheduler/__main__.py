@@ -150,7 +150,10 @@ def _storage(settings: Settings) -> tuple[Connection, Election, Store]:
         connect_timeout=settings.zk_connection_timeout / 1000,
     )
     election = Election(
-        connection, f"{zk.path}/leader", settings.own_url if settings.certificate else settings.own_address
+        connection,
+        f"{zk.path}/leader",
+        settings.own_url if settings.disable_http else settings.own_address,
+        also_tls=bool(settings.certificate) and not settings.disable_http,
     )
     store = Store(
         connection,

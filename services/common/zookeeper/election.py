@@ -14,14 +14,21 @@ from services.common.zookeeper.connection import BROKEN, Connection, SessionLost
 
 log = logging.getLogger(__name__)
 
+_ALSO_TLS = "tls_"
+
 
 class Election:
-    """`path`: the folder of the nodes, for example /marathon/leader."""
+    """`path`: the folder of the nodes, for example /marathon/leader.
 
-    def __init__(self, connection: Connection, path: str, address: str) -> None:
+    `also_tls`: `address` is host:port, and answers with and without TLS. Only the node's name shows that, because
+    release 0.1.0 cannot read a URL in the node. `leader` is then a URL with https.
+    """
+
+    def __init__(self, connection: Connection, path: str, address: str, *, also_tls: bool = False) -> None:
         self._connection = connection
         self._path = path
         self._address = address
+        self._mark = _ALSO_TLS if also_tls else ""
         self._token = uuid.uuid4().hex
         self._name: str | None = None
         self._changed = asyncio.Event()
@@ -64,7 +71,7 @@ class Election:
 
     async def _stand(self) -> None:
         """Create our node. After a broken connection, check whether it exists first."""
-        prefix = f"{self._path}/member_{self._token}_"
+        prefix = f"{self._path}/member_{self._token}_{self._mark}"
         while self._name is None:
             try:
                 node = await self._connection.create_ephemeral(prefix, self._address.encode())
@@ -89,7 +96,7 @@ class Election:
             self._lose("our node is gone from the election")
             return
         if ranked[0] == self._name:
-            self.leader = self._address
+            self.leader = _announced(ranked[0], self._address)
             if not self.elected.is_set():
                 log.info("elected: %s leads", self._address)
                 self.elected.set()
@@ -97,7 +104,7 @@ class Election:
         data = await self._connection.get(f"{self._path}/{ranked[0]}")
         if data is None:  # it disappeared between the two reads; the watch reports that
             return
-        leader = data.decode()
+        leader = _announced(ranked[0], data.decode())
         if leader != self.leader:
             log.info("%s leads; standing by", leader)
         self.leader = leader
@@ -106,3 +113,7 @@ class Election:
         self.leader = None
         if not self.lost.done():
             self.lost.set_result(reason)
+
+
+def _announced(name: str, address: str) -> str:
+    return f"https://{address}" if _ALSO_TLS in name else address
