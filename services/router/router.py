@@ -15,6 +15,7 @@ from services.router.haproxy.reload import ReloadError
 from services.router.haproxy.render import Renderer
 from services.router.marathon.client import MarathonClient
 from services.router.marathon.watcher import Watcher
+from services.router.rules import inherited
 from services.router.rules.acl import RuleError
 from services.router.rules.claims import Problem
 from services.router.rules.codec import Rule
@@ -103,6 +104,9 @@ class Router:
 
     async def check_rule(self, text: str, app: str) -> None:
         """Check a rule for the application. Raises RuleError with the reason against it."""
+        stored = self.store.rules.get(app)
+        if stored and stored.acl == text and inherited.entry(app) in self.owners:
+            return  # scripts write their rule again with each deployment
         parsed = check(text, app, self.watcher.apps, self.store.rules, settings=self.settings, kept=self.owners)
         if not parsed.hosts:
             try:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import logging
 from collections.abc import Mapping
-from dataclasses import dataclass, field, is_dataclass
+from dataclasses import asdict, dataclass, field, is_dataclass
 from functools import cache
 from pathlib import Path
 from types import UnionType
@@ -13,7 +14,9 @@ from typing import Any, get_args, get_origin, get_type_hints
 import orjson
 
 from services.router.haproxy import layout as consistency
-from services.router.haproxy.model import Layout
+from services.router.haproxy.model import PLAIN, Layout
+from services.router.marathon import view
+from services.router.rules import inherited
 from services.router.rules.codec import Rule
 from utopia import atomic
 
@@ -77,6 +80,8 @@ def load(path: str) -> State:
 def decode(data: bytes) -> State:
     """Return the state that `encode` wrote. Raises ValueError for anything else."""
     found = orjson.loads(data)
+    if isinstance(found, dict) and typed(found.get("version"), int, "version") == 1:
+        found = _from_version_1(found)
     if not isinstance(found, dict) or typed(found.get("version"), int, "version") != VERSION:
         raise ValueError(f"not a state of version {VERSION}")
     layout = typed(found.get("layout"), Layout | None, "layout")
@@ -92,6 +97,29 @@ def decode(data: bytes) -> State:
         owners=typed(found.get("owners"), dict[str, str], "owners"),
         layout=layout,
     )
+
+
+def _from_version_1(found: dict[str, Any]) -> dict[str, Any]:
+    """Return the document of release 0.1.0 in today's format. It has no owners, but its layout shows them."""
+    configs = typed(found.get("rules"), dict[str, dict[str, str]], "rules")
+    rules = {app: Rule(app, config) for app, config in configs.items()}
+    apps = {}
+    for name, document in typed(found.get("apps"), dict[str, dict[str, Any]], "apps").items():
+        with contextlib.suppress(view.AppError):  # the watcher reports it
+            apps[name] = view.app(document)
+    written, owners = typed(found.get("layout"), dict[str, Any] | None, "layout"), {}
+    if written:
+        written["sections"] = {
+            name: one | {"shape": asdict(PLAIN) | {"networks": []} | typed(one.get("shape"), dict, "shape")}
+            for name, one in typed(written.get("sections"), dict[str, dict[str, Any]], "sections").items()
+        }
+        written["acls"] = [one | {"of_host": True} for one in typed(written.get("acls"), list[dict[str, Any]], "acls")]
+        layout = typed(written, Layout, "layout")
+        owners = inherited.owners(layout, apps, rules)
+        if consistency.faults(layout):  # 0.1.0 wrote such a layout while a reload was due
+            written = None
+    converted = {app: asdict(rule) for app, rule in rules.items()}
+    return found | {"version": VERSION, "rules": converted, "owners": owners, "layout": written}
 
 
 @cache

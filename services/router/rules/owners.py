@@ -49,6 +49,7 @@ class Claim:
     address: str = "*"  # of a port
     open: bool = True  # False: the application owns it, but must not be served there
     since: str = ""  # when a rule was written; otherwise, the time of the definition counts
+    inherited: bool = False  # release 0.1.0 served it; `acl` may reject its text
 
     @property
     def place(self) -> str:
@@ -124,14 +125,15 @@ def _keeps(claim: Claim, kept: Mapping[str, str]) -> bool:
 def _matched(claims: Collection[Claim]) -> dict[str, list[str]]:
     """Return the hosts that each rule matches, of all that are asked for."""
     hosts = {claim.key for claim in claims if claim.kind == "hosts"}
-    return {claim.key: acl.matching(acl.parse(claim.key), sorted(hosts)) for claim in claims if claim.kind == "rule"}
+    texts = {claim.key for claim in claims if claim.kind == "rule" and not claim.inherited}
+    return {text: acl.matching(acl.parse(text), sorted(hosts)) for text in texts}
 
 
 def _taken_from(claim: Claim, settled: Settled, matched: Mapping[str, list[str]]) -> str | None:
     """Return a place of another owner whose requests the claim would get."""
     if claim.kind == "rule":
         name = owner(claim.app)
-        return next((host for host in matched[claim.key] if settled.owned_by_another(host, name)), None)
+        return next((host for host in matched.get(claim.key, ()) if settled.owned_by_another(host, name)), None)
     if claim.kind in ("hosts", "port") or claim.source == "app":  # the path of an id is its application's own
         return None
     above = (settled.granted.get(place) for place in _above(claim.place))

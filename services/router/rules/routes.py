@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 
 from services.router.haproxy.model import Acl, Backend, Listener, Maps, Server, Wanted
 from services.router.marathon.view import App
-from services.router.rules import acl, groups
+from services.router.rules import acl, groups, inherited
 from services.router.rules.claims import Problem, Reader
 from services.router.rules.codec import Rule
 from services.router.rules.owners import RANK, Claim, owner, settle
@@ -28,6 +28,7 @@ class Routes:
     """What HAProxy has to do, and what is wrong. `names`: the routes of each application, for people.
 
     `owners`: of all host names, paths, ports and rules. `contested`: of those that several ask for.
+    Both also have the records of `inherited`.
     """
 
     wanted: Wanted
@@ -52,7 +53,9 @@ def make(
     `kept`: the owners until now.
     """
     problems: list[Problem] = []
-    settled = settle(_claims(apps, rules, settings, refused, problems), kept)
+    claims = _claims(apps, rules, settings, refused, problems, kept=kept)
+    settled = settle(claims, kept)
+    records = {key: kept[key] for key in {inherited.entry(claim.app.id) for claim in claims if claim.inherited}}
     problems += [Problem(claim.app.id, claim.source, why) for claim, why in settled.refused]
     problems += [Problem(one, "rule", "there is no such application") for one in sorted(rules.keys() - apps.keys())]
     granted = settled.granted.values()
@@ -63,7 +66,7 @@ def make(
     for members in (*sorted(others, key=_by_name), *sorted(texts, key=lambda one: one[0].age)):
         with _alone(members[0].app.id, problems):
             builder.add(members)
-    return Routes(builder.wanted(), problems, builder.names, settled.owners, settled.contested)
+    return Routes(builder.wanted(), problems, builder.names, settled.owners | records, settled.contested | records)
 
 
 def check(
@@ -78,9 +81,11 @@ def check(
     """Check a rule before it is stored, and return it. Raises RuleError, also for what another owner has now."""
     parsed = acl.parse(text)
     known = {**{one: App(one) for one in (*rules, app)}, **apps}  # a rule may come before its application
-    now = settle(_claims(known, rules, settings, {}, []), kept)
+    now = settle(_claims(known, rules, settings, {}, [], kept=kept), kept)
     problems: list[Problem] = []
-    then = settle(_claims(known, {**rules, app: Rule(app, {"Acl": text})}, settings, {}, problems), now.owners)
+    others = {key: value for key, value in kept.items() if key != inherited.entry(app)}
+    asked = _claims(known, {**rules, app: Rule(app, {"Acl": text})}, settings, {}, problems, kept=others)
+    then = settle(asked, now.owners)
     problems += [Problem(claim.app.id, claim.source, why) for claim, why in then.refused]
     for problem in problems:
         if problem.app == app and problem.source == "rule":
@@ -94,12 +99,18 @@ def _claims(
     settings: Settings,
     refused: Mapping[str, str],
     problems: list[Problem],
+    *,
+    kept: Mapping[str, str],
 ) -> list[Claim]:
     """Return what all applications ask for."""
     claims: list[Claim] = []
     for _, app in sorted(apps.items()):
         with _alone(app.id, problems):
-            claims += Reader(app, settings, problems).claims(rules.get(app.id), refused)
+            own = Reader(app, settings, problems).claims(rules.get(app.id), refused)
+            if record := kept.get(inherited.entry(app.id)):
+                own, notes = inherited.claims(app, rules.get(app.id), record, own, settings)
+                problems += notes
+            claims += own
     return claims
 
 
@@ -141,7 +152,8 @@ class _Builder:
             self._listeners.append(Listener(int(first.key), first.shape.mode, backend, first.app.id, first.address))
         elif first.kind == "rule":
             name = "rule_" + hashlib.sha256(first.key.encode()).hexdigest()[:12]
-            self._acls.append(Acl(name, first.key, backend, first.app.id, acl.parse(first.key).of_host))
+            early = first.inherited or acl.parse(first.key).of_host  # 0.1.0 tried all rules before the paths of ids
+            self._acls.append(Acl(name, first.key, backend, first.app.id, early))
         else:
             self._maps[first.kind][first.key] = backend
         for claim in members:
