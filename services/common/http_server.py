@@ -26,8 +26,7 @@ MOST_CONNECTIONS = 1000  # of one address; an edge needs one for each open reque
 HANDSHAKE = b"\x16"  # the first byte of a client that speaks TLS
 USE_TLS = (  # not status 400: clients would take their request for a wrong one, and not send it again
     b"HTTP/1.1 426 Upgrade Required\r\nUpgrade: TLS/1.2, HTTP/1.1\r\nConnection: Upgrade, close\r\n"
-    b"Content-Type: text/plain\r\nContent-Length: 47\r\n\r\n"
-    b"This port speaks TLS only: begin with https://\n"
+    b"Content-Type: text/plain\r\nContent-Length: %d\r\n\r\n%s"
 )
 
 
@@ -39,12 +38,14 @@ async def listening(
     *,
     tls: ssl.SSLContext | None = None,
     plain: bool = False,
+    plain_setting: str = "",
     finish_seconds: float = 2.0,
     **options: Any,
 ) -> AsyncIterator[None]:
     """Answer requests inside the context. Raise OSError if the address cannot be bound.
 
     `plain`: also answer clients without TLS, at the same port. `finish_seconds`: the time for open requests at the end.
+    `plain_setting`: the setting that allows such clients, for the answer that rejects them.
     `options`: of aiohttp's `RequestHandler`.
     """
     _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
@@ -53,13 +54,21 @@ async def listening(
     application.middlewares.insert(0, _in_time)
     runner = web.AppRunner(application, shutdown_timeout=finish_seconds)
     await runner.setup()
-    door = _Door(runner, tls, plain, options)
+    door = _Door(runner, tls, None if plain else _use_tls(plain_setting), options)
     try:
         await door.open(host, port)
         yield
     finally:
         await door.close()
         await runner.cleanup()
+
+
+def _use_tls(setting: str) -> bytes:
+    """Return the answer to a client without TLS."""
+    text = b"This port speaks TLS only: begin with https://\n"
+    if setting:
+        text += f"An operator can allow plain HTTP in cluster.yaml: {setting}\n".encode()
+    return USE_TLS % (len(text), text)
 
 
 class _Protocol(web.RequestHandler):
@@ -77,8 +86,10 @@ class _Protocol(web.RequestHandler):
 class _Door:
     """Accepts connections, and counts them by address from the first moment, also during a TLS handshake."""
 
-    def __init__(self, runner: web.AppRunner, tls: ssl.SSLContext | None, plain: bool, options: dict[str, Any]) -> None:
-        self._runner, self._tls, self._plain, self._options = runner, tls, plain, options
+    def __init__(
+        self, runner: web.AppRunner, tls: ssl.SSLContext | None, use_tls: bytes | None, options: dict[str, Any]
+    ) -> None:
+        self._runner, self._tls, self._use_tls, self._options = runner, tls, use_tls, options
         self._open: Counter[str] = Counter()
         self._tasks: set[asyncio.Task[None]] = set()
         self._listeners: list[socket.socket] = []
@@ -131,9 +142,9 @@ class _Door:
                 unless_taken.callback(connection.close)
                 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, int(ANSWER_SECONDS * 1000))
                 tls = self._tls if self._tls and await _speaks_tls(connection) else None
-                if self._tls and not tls and not self._plain:
+                if self._tls and not tls and self._use_tls:
                     connection.recv(65536)  # closing with unread bytes would take back the answer
-                    connection.send(USE_TLS)
+                    connection.send(self._use_tls)
                     return
                 _, protocol = await asyncio.get_running_loop().connect_accepted_socket(
                     self._protocol, connection, ssl=tls, ssl_handshake_timeout=HEAD_SECONDS if tls else None

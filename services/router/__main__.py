@@ -42,7 +42,11 @@ async def serve(settings: Settings) -> None:
     router = Router(settings)
     tls = daemon.server_tls(settings.api_certificate, settings.api_key)
     async with http_server.listening(
-        application(router), *settings.api_address, tls=tls, plain=settings.api_plain_http
+        application(router),
+        *settings.api_address,
+        tls=tls,
+        plain=settings.api_plain_http,
+        plain_setting="settings: {utopia-router: {config: {api_plain_http: true}}}",
     ):
         await daemon.until_signal(router.run())
     log.info("stopped")

@@ -58,6 +58,7 @@ class Server:
                 settings.http_port,
                 tls=self._tls,
                 plain=not settings.disable_http,
+                plain_setting="settings: {utopia-scheduler: {config: {disable_http: false}}}",
                 finish_seconds=3.0,
                 access_log=log,
                 access_log_class=measuring.RequestLog,

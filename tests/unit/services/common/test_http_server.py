@@ -125,10 +125,12 @@ def test_clients_without_tls_at_a_tls_port(tmp_path: Path, plain: bool) -> None:
     file.write_bytes(certificate("server"))
 
     async def story() -> None:
-        async with served(tls=daemon.server_tls(str(file), str(file)), plain=plain) as port:
+        async with served(tls=daemon.server_tls(str(file), str(file)), plain=plain, plain_setting="a: b") as port:
             answer = await ask(port, head())
             assert answer.startswith(b"HTTP/1.1 200" if plain else b"HTTP/1.1 426")
-            assert plain or answer.endswith(b"begin with https://\n")
+            start, _, body = answer.partition(b"\r\n\r\n")
+            assert b"Content-Length: %d" % len(body) in start
+            assert plain or body.endswith(b"https://\nAn operator can allow plain HTTP in cluster.yaml: a: b\n")
             reader, writer = await asyncio.open_connection(HOST, port, ssl=ssl.create_default_context(cafile=file))
             writer.write(head())
             assert (await reader.read()).startswith(b"HTTP/1.1 200")
