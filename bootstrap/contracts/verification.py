@@ -114,7 +114,8 @@ def expected_nodes(cluster: Cluster, roles: Collection[str], nodes: Collection[s
 
 
 def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests: Path) -> list[str]:
-    command = [sys.executable, "-m", "pytest", str(tests), "-q", "--tb=short", "--show-capture=no", "--color=no"]
+    # It runs in the operator's folder, where relative paths start. -P: nothing is imported from there.
+    command = [sys.executable, "-P", "-m", "pytest", str(tests), "-q", "--tb=short", "--show-capture=no", "--color=no"]
     command += ["-c", os.devnull, f"--rootdir={tests}", "--import-mode=importlib", "-p", "no:cacheprovider"]
     command += [f"--confcutdir={tests}"]  # else it reads all folders above, and runs the conftest.py of other projects
     command += ["-p", "bootstrap.contracts.plugin", f"--utopia-env={cluster.path}"]
@@ -136,7 +137,6 @@ def _started(
         environment[sudo_password.PIPE_VARIABLE] = str(sudo[0])
     return started(
         [*command, f"--utopia-events={events}"],
-        cwd=paths.CHECKOUT,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
