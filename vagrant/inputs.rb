@@ -6,7 +6,8 @@ require "open3"
 # What the Vagrantfile knows: the answer of `bootstrap vagrant`, which reads and checks the topology as all commands do.
 module Utopia
   ROOT = File.expand_path("..", __dir__)
-  BOOTSTRAP = File.join(ROOT, ".venv/bin/bootstrap")
+  CHECKOUT = File.exist?(File.join(ROOT, "Makefile")) # an installation has none
+  BOOTSTRAP = CHECKOUT ? File.join(ROOT, ".venv/bin/bootstrap") : "bootstrap"
   MAKING = %w[up reload].freeze # commands for which the machine image and the network must be there
 
   # `bootstrap cluster` runs Vagrant: it has written the inputs down, and goes on by itself afterwards.
@@ -22,7 +23,8 @@ module Utopia
   def self.inputs
     return JSON.parse(File.read(ENV.fetch("UTOPIA_VAGRANT_INPUTS"))) if driven?
 
-    system("make", "--silent", "--directory", ROOT, ".venv/ready", out: :err) || abort("the Python part could not be set up")
+    ready = !CHECKOUT || system("make", "--silent", "--directory", ROOT, ".venv/ready", out: :err)
+    abort("the Python part could not be set up") unless ready
     words = [BOOTSTRAP, "vagrant", "--env", ENV.fetch("UTOPIA_ENV", "vagrant"), "--json"]
     words << "--prepare" if MAKING.include?(ARGV.first)
     answer, status = Open3.capture2(*words)

@@ -84,8 +84,8 @@ def fingerprint(name: str, sources: Mapping[str, str]) -> str:
     """Return a hash of all inputs of a build. `sources`: artifact -> sha256."""
     digest = hashlib.sha256(repr(sorted(sources.items())).encode())
     builder = BUILDERS[name]
-    for path in builder.inputs():
-        name = os.path.relpath(path, builder.script.parent)
+    for path in sorted(builder.inputs(), key=paths.as_in_checkout):
+        name = os.path.relpath(paths.as_in_checkout(path), builder.script.parent)
         digest.update(f"\0{name}\0".encode() + path.read_bytes())
     return digest.hexdigest()[:16]
 
@@ -111,6 +111,6 @@ def build(name: str, sources: Mapping[str, Path], folder: Path, progress: Progre
             where=str(builder.script),
             lines=done.tail(20),
             cause="the lines above are the end of the build's output",
-            next_step=f"run {builder.script} yourself to see the whole output",
+            next_step=f"run {sys.executable} {builder.script} yourself to see the whole output",
         )
     return made[0]

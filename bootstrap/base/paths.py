@@ -1,13 +1,30 @@
-"""Define the folders: the checkout, the state of each environment, and the cache."""
+"""Define the folders: our own files, the state of each environment, and the cache."""
 
 from __future__ import annotations
 
 import os
 from pathlib import Path
 
-CHECKOUT = Path(__file__).resolve().parents[2]
+import bootstrap
+
+PACKAGE = bootstrap.SHIPPED.parent
+INSTALLED = bootstrap.SHIPPED.is_dir()
+# The top of the repository, or its copy in an installation. That copy lacks `bootstrap/`, and is never written to.
+CHECKOUT = bootstrap.SHIPPED if INSTALLED else PACKAGE.parent
 PILLAR = CHECKOUT / "pillar"
 SALT = CHECKOUT / "salt"
+
+
+def as_in_checkout(path: Path) -> Path:
+    """Return the place of a file in the repository's layout. Hashes of names use it, to be equal everywhere."""
+    if path.is_relative_to(CHECKOUT) or not path.resolve().is_relative_to(PACKAGE):
+        return path
+    return CHECKOUT / path.resolve().relative_to(PACKAGE.parent)
+
+
+def doc(page: str) -> str:
+    """Return the path of a page of the documentation, for messages."""
+    return str(CHECKOUT / "docs" / page) if INSTALLED else f"docs/{page}"
 
 
 def state_dir(env: str) -> Path:

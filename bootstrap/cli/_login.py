@@ -22,7 +22,8 @@ def ensure(cluster: Cluster) -> str:
     ca = paths.state_dir(cluster.env) / "ca" / "ca.crt"
     words = ["login", console.of(cluster)["url"], "--ca", str(ca), "--user", OPERATOR, "--password-stdin"]
     password = Secrets(cluster.env).value(PASSWORD)
-    done = run([sys.executable, "-m", "utopia.cli", *words], stdin=f"{password}\n".encode(), timeout=_SECONDS)
+    command = [sys.executable, "-P", "-m", "bootstrap.base.developer_cli", *words]
+    done = run(command, stdin=f"{password}\n".encode(), timeout=_SECONDS)
     return "" if done.ok else done.err.partition("\n")[0].removeprefix("error: ") or f"status {done.status}"
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
+import tempfile
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -30,7 +31,8 @@ def ensure(progress: Progress, provider: str) -> None:
 
 
 def _has_plugin() -> bool:
-    return any(plugin.name == "vagrant-libvirt" for plugin in vagrant.Vagrant(root=str(paths.CHECKOUT)).plugin_list())
+    with tempfile.TemporaryDirectory() as folder:  # next to a Vagrantfile, Vagrant may create .vagrant
+        return any(plugin.name == "vagrant-libvirt" for plugin in vagrant.Vagrant(root=folder).plugin_list())
 
 
 class Tool:
@@ -42,7 +44,7 @@ class Tool:
         atomic.write(file, json.dumps(inputs, indent=2) + "\n")
         environment = {**os.environ, "UTOPIA_VAGRANT_INPUTS": str(file)}
         environment["VAGRANT_DEFAULT_PROVIDER"] = inputs["provider"]
-        if spec != "vagrant":  # .vagrant in the checkout belongs to the environment `vagrant`
+        if paths.INSTALLED or spec != "vagrant":  # .vagrant in the checkout belongs to the environment `vagrant`
             environment["VAGRANT_DOTFILE_PATH"] = str(folder / "dot-vagrant")
         self._log = folder / "vagrant.log"
         self._vagrant = vagrant.Vagrant(root=str(paths.CHECKOUT), env=environment, err_cm=self._errors)

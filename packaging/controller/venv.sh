@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the folder $1 a virtual environment with the locked dependencies and the `bootstrap` command.
+# Makes the folder $1 a virtual environment with the locked dependencies and the commands `bootstrap` and `utopia`.
 set -eu
 venv=$1
 lock=requirements.lock
@@ -61,3 +61,4 @@ echo "preparing $venv" >&2
 "$python" -m venv --clear "$venv"
 quietly "$venv/bin/pip" install --disable-pip-version-check --require-hashes -r "$lock"
 quietly "$venv/bin/pip" install --disable-pip-version-check --no-deps --no-build-isolation --editable .
+ln -s bootstrap-utopia "$venv/bin/utopia"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from bootstrap.base import paths
 from bootstrap.base.events import amount
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding
@@ -27,7 +28,7 @@ def grown(draft: Draft) -> Iterator[FileFinding]:
         f"{len(new)} of {amount(len(now), 'member')} would be new, and start without data: "
         f"{_threat(len(new), len(now))}. At the last run there {_were(draft.members)}",
         f"keep the members there were, add {first} alone, run bootstrap cluster, then the next "
-        f"(docs/operations.md, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
+        f"({paths.doc('operations.md')}, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
     )
 
 
@@ -50,7 +51,7 @@ def shrunk(draft: Draft) -> Iterator[FileFinding]:
             if most
             else "add the new one first, run bootstrap cluster, then take this one away "
         )
-        + f"(docs/operations.md, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
+        + f"({paths.doc('operations.md')}, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
     )
 
 

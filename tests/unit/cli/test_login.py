@@ -61,7 +61,7 @@ def test_otherwise_the_operator_logs_in(
     answer(monkeypatch, valid=saved is not None and saved.url != URL)
     assert _login.ensure(config.load("local")) == ""
     ((argv, stdin),) = calls
-    assert argv[1:5] == ["-m", "utopia.cli", "login", URL]
+    assert argv[1:6] == ["-P", "-m", "bootstrap.base.developer_cli", "login", URL]
     assert len(stdin.strip()) == 64, "the password comes over standard input"
     assert stdin.decode().strip() not in " ".join(argv)
 

@@ -1,0 +1,8 @@
+"""Run the `utopia` of this release, whether or not the developers' wheel is installed: `bootstrap-utopia`."""
+
+import sys
+
+from utopia.cli import main
+
+if __name__ == "__main__":
+    sys.exit(main())
