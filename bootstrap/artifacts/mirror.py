@@ -6,6 +6,7 @@ SHA256SUMS      the same checksums for `sha256sum --check`
 apt/            a signed flat repository with Debian packages and their dependencies
 artifacts/      archives, our own packages, images
 wheelhouse/     Salt's Python packages
+tools/          the wheels of `bootstrap`, of `utopia` and of their dependencies
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from bootstrap.artifacts import apt_sources, package_key, package_repository, wheelhouse
+from bootstrap.artifacts import apt_sources, package_key, package_repository, tools, wheelhouse
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.artifacts.store import Artifact, Store, file_sha256
 from bootstrap.base import paths
@@ -33,6 +34,7 @@ from utopia import atomic
 
 FORMAT = 1
 MANIFEST, SIGNATURE, KEY, SUMS = "manifest.json", "manifest.json.asc", "key.asc", "SHA256SUMS"
+TOOLS = "tools"
 _BESIDE = {MANIFEST, SIGNATURE, SUMS}  # files that the manifest does not list
 _TARS = (".tar",)
 _SECONDS = 1800.0
@@ -97,6 +99,7 @@ def _fill(plan: Plan, draft: Path, progress: Progress) -> dict[str, Any]:
     count = package_repository.index(draft / "apt", key)
     wheels = wheelhouse.ensure(progress)
     shutil.copytree(wheels, draft / "wheelhouse" / wheels.name)
+    tools.write(draft / TOOLS, progress)
     (draft / KEY).write_bytes(key.public())
     manifest = {
         "format": FORMAT,
@@ -214,11 +217,11 @@ def take(folder: Path, manifest: Mapping[str, Any], env: str) -> list[str]:
     store = Store()
     for name, row in manifest["artifacts"].items():
         if not store.adopt(name, folder / "artifacts" / row["file"], row["sha256"], row["made_from"]):
-            remarks.append(f"{name} does not fit this checkout: it will be downloaded or built again")
+            remarks.append(f"{name} does not fit this version of bootstrap: it will be downloaded or built again")
     wheels = paths.cache_dir() / "wheelhouse" / str(manifest["wheelhouse"])
     _replace(folder / "wheelhouse" / wheels.name, wheels)
     if wheels.name != wheelhouse.key():
-        remarks.append("Salt's wheels are those of another checkout: they will be downloaded again")
+        remarks.append("Salt's wheels are for another version of bootstrap: they will be downloaded again")
     _replace(folder / "apt", repository(env))
     return remarks
 

@@ -36,14 +36,14 @@ def key(lock: Path = LOCK, pythons: Iterable[str] = debian.PYTHONS) -> str:
     return hashlib.sha256(inputs).hexdigest()[:16]
 
 
-def ensure(progress: Progress, lock: Path = LOCK, pythons: Iterable[str] = debian.PYTHONS) -> Path:
-    """Return the folder with the packages of `lock`."""
+def ensure(progress: Progress, lock: Path = LOCK, pythons: Iterable[str] = debian.PYTHONS, of: str = "Salt") -> Path:
+    """Return the folder with the packages of `lock`. `of`: the program that needs them."""
     target = paths.cache_dir() / "wheelhouse" / key(lock, pythons)
     with _made_once(target) as draft:
         if draft is not None:
-            progress("salt", "fetching Salt's wheels")
+            progress(of.lower(), f"fetching {of}'s wheels")
             fill(draft, lock, target.name, pythons)
-            progress("salt", READY)
+            progress(of.lower(), READY)
     return target
 
 
@@ -101,11 +101,16 @@ def _download(wanted: Mapping[str, str], folder: Path, python: str) -> None:
         )
 
 
+def build_wheel(source: Path, folder: Path) -> None:
+    """Build the wheel of a project, from its archive or its folder, into `folder`. Raise ArtifactError."""
+    cause = "its build needs tools from the package index"
+    _pip(["wheel", str(source)], folder, cause=cause, next_step="correct the problem above, and run this again")
+
+
 def _build(folder: Path) -> None:
     """Replace sources by wheels. A compiled wheel would fit only the operator's Python, so it is an error."""
     for source in [*folder.glob("*.tar.gz"), *folder.glob("*.zip")]:
-        cause = "its build needs setuptools from the package index"
-        _pip(["wheel", str(source)], folder, cause=cause, next_step="correct the problem above, and run this again")
+        build_wheel(source, folder)
         source.unlink()
         if not any(_project(wheel.name) == _project(source.name) for wheel in folder.glob("*-none-any.whl")):
             raise ArtifactError(

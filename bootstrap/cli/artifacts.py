@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from bootstrap.base import paths
 from bootstrap.base.errors import ArtifactError, ExitStatus, UsageError
 from bootstrap.base.report import Report
 
@@ -23,9 +24,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the action and its options."""
     parser.add_argument(
         "action",
-        choices=["list", "fetch", "verify", "mirror", "import"],
+        choices=["list", "fetch", "verify", "mirror", "import", "tools"],
         help="list: what --env needs; fetch: download or build missing files; verify: check all stored files, or "
-        "a mirror; mirror: pack everything that --env needs, signed; import: unpack a mirror for --env",
+        "a mirror; mirror: pack everything that --env needs, signed; import: unpack a mirror for --env; "
+        "tools: write the wheels of bootstrap, utopia and their locked dependencies",
     )
     parser.add_argument(
         "names",
@@ -33,7 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="NAME",
         help="artifacts (list and fetch without names: what --env needs), or the mirror to verify or import",
     )
-    parser.add_argument("--to", type=Path, metavar="DIR|TAR", help="the mirror to create")
+    parser.add_argument("--to", type=Path, metavar="DIR|TAR", help="the mirror, or the folder of tools, to create")
     parser.add_argument("--key", default="", metavar="FINGERPRINT", help="the key that must have signed the mirror")
 
 
@@ -41,6 +43,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the action. `verify` returns status 9 if a file is damaged; missing files are fine."""
     if args.action == "mirror":
         return _mirror(args, report)
+    if args.action == "tools":
+        return _tools(args, report)
     if args.action == "import" or (args.action == "verify" and any("/" in name for name in args.names)):
         return _take(args, report)
     return _store(args, report)
@@ -79,7 +83,7 @@ def _store(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 
 def _mirror(args: argparse.Namespace, report: Report) -> ExitStatus:
-    from bootstrap.artifacts import mirror
+    from bootstrap.artifacts import mirror, tools
     from bootstrap.topology import config, plan
 
     if args.to is None or args.names:
@@ -88,6 +92,21 @@ def _mirror(args: argparse.Namespace, report: Report) -> ExitStatus:
         plan.make(config.load(args.env)), args.to, lambda name, text: report.progress("mirror", text, node=name)
     )
     _show(made, args.to, report)
+    if not report.as_json:
+        report.line(f"Install bootstrap from the mirror's folder: {tools.install_command(Path(mirror.TOOLS))}")
+    return ExitStatus.OK
+
+
+def _tools(args: argparse.Namespace, report: Report) -> ExitStatus:
+    from bootstrap.artifacts import tools
+
+    if args.to is None or args.names:
+        raise UsageError("the tools need a folder", next_step="bootstrap artifacts tools --to DIR")
+    tools.write(args.to, lambda name, text: report.progress("tools", text, node=name))
+    if report.as_json:
+        report.json({"place": str(args.to), "files": sorted(path.name for path in args.to.iterdir())})
+    else:
+        report.line(f"Install bootstrap and utopia: {tools.install_command(args.to)}")
     return ExitStatus.OK
 
 
@@ -155,9 +174,10 @@ def _row(store: Store, entry: Entry, *, read: bool) -> dict[str, Any]:
 def _remarks(rows: list[dict[str, Any]]) -> list[str]:
     """Return remarks: files that the next run gets, those that the operator must supply, and old releases."""
     today = datetime.datetime.now(datetime.UTC).date().isoformat()
+    guide = paths.doc("operations.md")
     lists = {
         "downloaded or built by the next run": [r["name"] for r in rows if r["state"] in ("to build", "to download")],
-        "to be supplied by you, see docs/operations.md": [r["name"] for r in rows if r["state"] == "no checksum"],
+        f"to be supplied by you, see {guide}": [r["name"] for r in rows if r["state"] == "no checksum"],
         "past its end of life": [r["name"] for r in rows if r["end_of_life"] and r["end_of_life"] < today],
     }
     return [f"{what}: {', '.join(names)}" for what, names in lists.items() if names]

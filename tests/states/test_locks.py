@@ -12,10 +12,10 @@ import pytest
 import salt_venv
 from packaging.requirements import Requirement
 
+from bootstrap.artifacts import tools
 from bootstrap.base import paths
 from bootstrap.topology import debian
 
-OPERATORS = ("3.11", "3.12", "3.13")  # Debian 12, Ubuntu 24.04, Debian 13
 LEFT_OUT = {"timelib"}  # packaging/salt/requirements.in has the reason
 
 
@@ -31,7 +31,8 @@ def salts() -> Path:
 @pytest.mark.parametrize(
     ("lock", "installed", "pythons"),
     [
-        ("requirements.lock", ours, OPERATORS),
+        ("requirements.lock", ours, tools.PYTHONS),
+        ("packaging/controller/requirements.lock", ours, tools.PYTHONS),
         ("packaging/services/requirements.lock", ours, debian.PYTHONS),
         ("packaging/salt/requirements.lock", salts, debian.PYTHONS),
     ],

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from bootstrap.artifacts import mirror, package_key, package_repository, wheelhouse
+from bootstrap.artifacts import mirror, package_key, package_repository, tools, wheelhouse
 from bootstrap.artifacts.admin_packages import find
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.artifacts.store import Store, file_sha256
@@ -83,6 +83,7 @@ def prepare(folder: Path, patch: pytest.MonkeyPatch, entry: Entry, signing_key: 
     (wheels / "salt.whl").write_bytes(b"wheel")
     patch.setattr(package_repository, "fetch", fetch)
     patch.setattr(wheelhouse, "ensure", lambda _progress: wheels)
+    patch.setattr(tools, "write", lambda target, _progress: shutil.copytree(wheels, target))
     patch.setattr(wheelhouse, "key", lambda: "key")
     patch.setattr(catalogue, "load", lambda *_: {"archive": entry})
     return replace(plan.make(config.load("small")), artifacts=("archive",))
@@ -123,6 +124,7 @@ def test_a_mirror_is_whole_and_says_who_made_it(made: Path) -> None:
     assert manifest["packages"] == 2
     assert manifest["key"] == PackageKey("small", quiet).fingerprint()
     assert {"artifacts/archive.tgz", "wheelhouse/key/salt.whl", "apt/InRelease", "key.asc"} < set(manifest["files"])
+    assert "tools/salt.whl" in manifest["files"], "the signature covers the tools"
     done = subprocess.run(["sha256sum", "--check", "--quiet", "SHA256SUMS"], cwd=made, check=False)
     assert done.returncode == 0
 
