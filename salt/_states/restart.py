@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 MARKERS = Path("/var/lib/utopia/restart-needed")
+SCRIPTS = Path("/usr/lib/utopia/restart")  # for services whose plain restart would fail requests to applications
 
 
 def marked(name, files):
@@ -42,7 +43,11 @@ def performed(name):
         return _result(name, True, "not marked for a restart")
     if __opts__["test"]:
         return _result(name, None, f"{name} would be restarted")
-    if not __salt__["service.restart"](name):
+    if (SCRIPTS / name).exists():
+        ran = __salt__["cmd.run_all"]([str(SCRIPTS / name)], python_shell=False)
+        if ran["retcode"]:
+            return _result(name, False, f"{SCRIPTS / name} failed: {ran['stderr']}\nsee `journalctl -u {name}`")
+    elif not __salt__["service.restart"](name):
         return _result(name, False, f"systemd could not restart {name}: see `journalctl -u {name}`")
     return _result(name, True, "restarted", {"restart": name})
 

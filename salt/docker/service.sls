@@ -1,5 +1,12 @@
 {%- set docker = pillar.settings.docker %}
 
+install what restarts docker without a failed request:
+  file.managed:
+    - name: /usr/lib/utopia/restart/docker
+    - source: salt://docker/files/restart
+    - makedirs: True
+    - mode: '0755'
+
 mark docker for a restart when it runs with old files:
   restart.marked:
     - name: docker

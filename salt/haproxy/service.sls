@@ -7,6 +7,13 @@ write the haproxy unit:
     - template: jinja
     - context: {{ {'haproxy': haproxy} | json }}
 
+install what restarts haproxy without a failed request:
+  file.managed:
+    - name: /usr/lib/utopia/restart/haproxy
+    - source: salt://haproxy/files/restart
+    - makedirs: True
+    - mode: '0755'
+
 mark haproxy for a restart when it runs with old files:
   restart.marked:
     - name: haproxy
