@@ -9,6 +9,7 @@ import threading
 from bootstrap.artifacts import wheelhouse
 from bootstrap.base.errors import SaltError
 from bootstrap.base.process import Progress
+from bootstrap.salt import units
 from bootstrap.ssh.hosts import Hosts
 
 VENV = "/opt/saltstack/salt"
@@ -22,6 +23,8 @@ folder=$(mktemp -d /var/tmp/utopia-salt.XXXXXX)
 trap 'rm -rf "$folder"' EXIT
 trap 'exit 1' INT TERM HUP
 tar --extract --no-same-owner --directory="$folder" --file=-
+# Without their marks, Salt's services are restarted. They must not run on with the modules of another version.
+[ "$(cat "$folder/STAMP")" = "$(cat {VENV}/.stamp 2>/dev/null)" ] || rm -f {units.MARKS}/salt-*
 sh "$folder/{wheelhouse.INSTALLER.name}" "$folder" {VENV}
 """
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-_MARKS = "/run/utopia"  # deleted at boot, when the services start with the current files
+MARKS = "/run/utopia"  # deleted at boot, when the services start with the current files
 _JOURNAL_LINES = 10
 _EXPLAIN = (
     "for name in $stale; do systemctl is-active -q $name || "
@@ -19,13 +19,13 @@ def ensure(services: Mapping[str, str]) -> str:
     It can be interrupted and repeated: the mark is written after the restart. It prints "started NAME" for each started
     service, and the last log lines of a service that does not start to stderr.
     """
-    lines = [f"mkdir -p {_MARKS}", "stale="]
+    lines = [f"mkdir -p {MARKS}", "stale="]
     for name, mark in services.items():
         lines.append(
-            f'if [ "$(cat {_MARKS}/{name} 2>/dev/null || true)" != {mark} ] || ! systemctl is-active -q {name}; then\n'
+            f'if [ "$(cat {MARKS}/{name} 2>/dev/null || true)" != {mark} ] || ! systemctl is-active -q {name}; then\n'
             f'  stale="$stale {name}"\nfi'
         )
-    marks = "; ".join(f"case $name in {name}) echo {mark} >{_MARKS}/{name} ;; esac" for name, mark in services.items())
+    marks = "; ".join(f"case $name in {name}) echo {mark} >{MARKS}/{name} ;; esac" for name, mark in services.items())
     lines += [
         'if [ -n "$stale" ]; then',
         "  systemctl enable --quiet $stale",  # also reloads the units
