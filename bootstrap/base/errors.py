@@ -33,6 +33,7 @@ class ExitStatus(enum.IntEnum):
     SUDO = 17
     BACKUP = 18
     FILE_ACCESS = 19
+    RELEASE = 20
     INTERRUPTED = 130
 
 
@@ -170,3 +171,9 @@ class BackupError(OperatorError):
     """A backup could not be taken, or is incomplete."""
 
     status = ExitStatus.BACKUP
+
+
+class ReleaseError(OperatorError):
+    """The environment's release does not fit this tool or this command."""
+
+    status = ExitStatus.RELEASE

@@ -6,14 +6,17 @@ import argparse
 import os
 import shutil
 import sys
+from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from bootstrap import __version__
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.report import Report
 
 if TYPE_CHECKING:
     from bootstrap.phases.execute import Outcome
+    from bootstrap.topology.config import Checked
     from bootstrap.topology.model import Cluster
     from bootstrap.topology.plan import Plan
 
@@ -41,22 +44,28 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.base import paths
     from bootstrap.cli import _address, _login
     from bootstrap.cli.verify import known
-    from bootstrap.phases import Context
+    from bootstrap.phases import Context, upgrade
     from bootstrap.phases.execute import exclusive, execute, select
     from bootstrap.state import state_folder
     from bootstrap.state.journal import Journal
     from bootstrap.topology import config, plan
 
-    made = plan.make(config.load(args.env))
+    checked = config.check(args.env)
+    if checked.cluster is None:
+        raise config.InvalidFilesError(args.env, checked.findings)
+    made = plan.make(checked.cluster)
     phases = select(made, only=args.only, start=args.start, skip=args.skip)
     known("service", args.restart_anyway, services(made.cluster), f"bootstrap plan --env {args.env}")
     context = Context(made, report.progress, restart_anyway=args.restart_anyway)
     folder = paths.state_dir(made.env)
-    with exclusive(folder):
+    _announce(args, checked, report)
+    with exclusive(folder), closing(context):
         state_folder.claim(made.cluster)
         _address.follow(made.cluster)
+        upgrade.check_choice(context, phases)
         with report.run(made.env, len(phases), folder / LOG):
             outcome = execute(made, phases, context, Journal(folder))
+        upgrade.finish(context, {phase.name for phase in outcome.phases if not phase.error})
     login = ""
     if made.cluster.lab and made.pillar["console"] and _is_complete(outcome):
         login = _login.ensure(made.cluster)
@@ -67,6 +76,18 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if login:
         report.line(f"`utopia` could not log in: {login}. The next run tries again.")
     return outcome.status
+
+
+def _announce(args: argparse.Namespace, checked: Checked, report: Report) -> None:
+    """Print what has no effect, and whether this run is an upgrade."""
+    from bootstrap.topology.older.names import PHASES
+
+    for warning in checked.warnings:
+        report.warning(str(warning))
+    for name in sorted({*args.only, *args.skip, args.start} & PHASES.keys()):
+        report.warning(f"the phase {name} does nothing; remove it from the command")
+    if checked.cluster and checked.cluster.upgrade_from:
+        report.line(f"{checked.env}: upgrading from release {checked.cluster.upgrade_from} to {__version__}")
 
 
 def _is_complete(outcome: Outcome) -> bool:
@@ -89,6 +110,8 @@ def show(plan: Plan, outcome: Outcome, report: Report) -> None:
     result = ", ".join([verdict, *checks, f"{amount(outcome.changes, 'change')} in {clock(outcome.seconds)}"])
     report.heading(f"{plan.env}: {result}")
     report.line(f"log: {paths.state_dir(plan.env) / LOG}")
+    if openings := plan.cluster.openings:
+        report.warning(f"{amount(len(openings), 'opening')} of an older release: see `bootstrap status`")
     if _is_complete(outcome):
         report.line()
         rows = next_steps(plan)

@@ -6,6 +6,7 @@ import argparse
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from bootstrap import __version__
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.report import Report
 
@@ -40,6 +41,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     report.line()
     report.table(["nodes", "components", "secrets"], _kind_rows(made))
     report.line()
+    if made.cluster.upgrade_from:
+        report.line(f"This upgrades release {made.cluster.upgrade_from} to {__version__}, one role after another.")
     report.line(f"{made.env}: {len(made.cluster.nodes)} nodes, {len(made.phases)} phases; nothing was touched")
     return ExitStatus.OK
 

@@ -6,6 +6,7 @@ import argparse
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
+from bootstrap import __version__
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
@@ -39,6 +40,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.line()
         if found.metrics.line:
             report.line(found.metrics.line)
+        _release(found, report)
         _verdict(found, report)
     return found.exit_status
 
@@ -58,6 +60,24 @@ def rows(found: Sequence[Health]) -> list[tuple[str, str, str, str]]:
         if folded:
             table.append((role, f"{len(folded)} nodes", folded[0].state, ""))
     return table
+
+
+def _release(found: Status, report: Report) -> None:
+    """Print the release, an unfinished upgrade, and each opening with the settings that close it."""
+    import yaml
+
+    record = found.release
+    if record and record.upgrade_from:
+        state = "is not complete" if record.previous else "has not begun"
+        report.line(f"warning: the upgrade from {record.upgrade_from} to {__version__} {state}: bootstrap cluster")
+    elif record:
+        report.line(f"release {record.release}")
+    for opening in found.openings:
+        report.line(f"warning: {opening.what}. These settings close it:")
+        for component, values in opening.settings.items():
+            report.line(f"    {component}: {yaml.safe_dump(values, default_flow_style=True, width=200).strip()}")
+    if found.openings:
+        report.line("Merge the settings into `settings` of cluster.yaml when nothing depends on the opening.")
 
 
 def _verdict(found: Status, report: Report) -> None:

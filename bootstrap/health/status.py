@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from functools import partial
 from typing import Any
 
@@ -19,8 +19,11 @@ from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import Login, gather
 from bootstrap.salt import whose_machines
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import parts
-from bootstrap.topology.model import Cluster
+from bootstrap.topology import parts, release_record
+from bootstrap.topology.model import Cluster, Opening
+from bootstrap.topology.older import defaults as older_defaults
+from bootstrap.topology.older import names as older_names
+from bootstrap.topology.release_record import Record
 
 DEADLINE = 2.3  # seconds; with the start of the program, the answer arrives within three
 OPERATOR = "mesos-operator"  # secret; the principal is `operator`
@@ -35,6 +38,8 @@ class Status:
     found: tuple[Health, ...]
     seconds: float
     metrics: Metrics = field(default_factory=Metrics)
+    release: Record | None = None
+    openings: tuple[Opening, ...] = ()
 
     @property
     def problems(self) -> tuple[Health, ...]:
@@ -48,7 +53,7 @@ class Status:
 
     def as_json(self) -> dict[str, Any]:
         """Return the state for `--json`."""
-        return {
+        document = {
             "env": self.env,
             "healthy": not self.problems,
             "seconds": round(self.seconds, 3),
@@ -57,7 +62,10 @@ class Status:
                 {"role": h.role, "node": h.node, "state": h.state, "detail": h.detail, "next": h.next_step}
                 for h in self.found
             ],
+            "release": asdict(self.release) if self.release else None,
+            "openings": [asdict(opening) for opening in self.openings],
         }
+        return older_names.status_json(document)
 
 
 def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
@@ -66,7 +74,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     Raise UsageError or SaltError if the machines belong to another state folder.
     """
     started = time.monotonic()
-    view = View(cluster, operator(cluster.env), logins=logins(cluster.env))
+    view = View(older_defaults.as_running(cluster), operator(cluster.env), logins=logins(cluster.env))
     borne = {"base", *(role for node in cluster.nodes for role in node.roles)}
     checks = {role: check for role, check in health.checks().items() if role in borne}
     jobs: dict[str, Callable[[], list[Health]]] = {role: partial(check, view) for role, check in checks.items()}
@@ -91,7 +99,8 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     order = role_order(cluster)
     found.sort(key=lambda entry: order.get(entry.role, len(order)))
     metrics = numbers[0] if numbers else Metrics()
-    return Status(cluster.env, tuple(found), time.monotonic() - started, metrics)
+    release = release_record.read(cluster.env)
+    return Status(cluster.env, tuple(found), time.monotonic() - started, metrics, release, cluster.openings)
 
 
 def operator(env: str) -> Login | None:

@@ -19,6 +19,7 @@ from bootstrap.base.errors import BusyError, DiskFullError, ExitStatus, Operator
 from bootstrap.base.events import Kind, amount
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.state.journal import Journal
+from bootstrap.topology.older import names as older_names
 
 if TYPE_CHECKING:
     from bootstrap.topology.plan import Phase, Plan
@@ -93,9 +94,10 @@ def select(plan: Plan, *, only: Sequence[str] = (), start: str = "", skip: Seque
     """
     names = [phase.name for phase in plan.phases]
     for asked in (*only, *skip, *([start] if start else [])):
-        if asked not in names:
+        if asked not in names and asked not in older_names.PHASES:
             raise UsageError(f"there is no phase '{asked}' in this plan", next_step=f"choose from: {', '.join(names)}")
-    chosen = set(only or (names[names.index(start) :] if start else names)) - set(skip)
+    rest = names[names.index(start) :] if start in names else older_names.PHASES.get(start, names)
+    chosen = set(only or rest) - set(skip)
     before: dict[str, set[str]] = {}
     for phase in plan.phases:  # in the plan's order, so needed phases come first
         before[phase.name] = set(phase.needs).union(*(before[need] for need in phase.needs))

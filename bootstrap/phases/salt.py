@@ -16,7 +16,7 @@ from typing import Any
 from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError
 from bootstrap.base.process import Result
-from bootstrap.phases import Context, PhaseResult, salt_wanted
+from bootstrap.phases import Context, PhaseResult, salt_wanted, upgrade
 from bootstrap.phases.salt_wanted import Wanted
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import install as salt_install
@@ -63,7 +63,9 @@ class _Bootstrap:
             found = pool.submit(self._look_at_master, wanted)
             prints, seen = asked.result(), found.result()
         self._refuse_other_state(wanted, seen)
-        wrong = [node for node in self.nodes if not _right(prints.get(node), wanted, node)]
+        upgrade.begin(self.context)
+        upgrading = bool(self.context.cluster.upgrade_from)  # a fingerprint does not show an older Salt
+        wrong = [node for node in self.nodes if upgrading or not _right(prints.get(node), wanted, node)]
         # Minions start together with the master: they retry until it answers.
         with ThreadPoolExecutor(max_workers=2) as pool:
             master = pool.submit(self._serve, wanted, seen)

@@ -5,13 +5,17 @@ from __future__ import annotations
 import hashlib
 import json
 from pathlib import Path
+from typing import Any
 
+from bootstrap import __version__
 from bootstrap.base import paths
 from bootstrap.base.errors import SaltError, UsageError
+from bootstrap.topology import older, release_record
 from bootstrap.topology.model import Cluster
 from utopia import atomic
 
 _FILE = "environment.json"
+_OWNER = "owner"  # format 2 has the facts below this key, format 1 at the top
 
 
 def claim(cluster: Cluster) -> None:
@@ -20,7 +24,13 @@ def claim(cluster: Cluster) -> None:
     before, facts = _read(cluster.env), _facts(cluster)
     if before == facts or (before and before["path"] != facts["path"] and Path(before["path"]).exists()):
         return  # a changed copy of the same environment runs; the folder still belongs to the original
-    atomic.write(paths.state_dir(cluster.env) / _FILE, json.dumps(facts, indent=2) + "\n")
+    # An older tool keeps working until the upgrade changes the first node.
+    _write(cluster.env, facts, locked=not before or _OWNER in _document(cluster.env))
+
+
+def lock_out_older(env: str) -> None:
+    """Make the tools of older releases refuse a claimed folder."""
+    _write(env, _read(env), locked=True)
 
 
 def check(cluster: Cluster) -> None:
@@ -63,13 +73,24 @@ def other(env: str, node: str, line: str) -> SaltError:
 def release(env: str) -> None:
     """Release the name after the machines were removed."""
     (paths.state_path(env) / _FILE).unlink(missing_ok=True)
+    release_record.path_of(env).unlink(missing_ok=True)
 
 
 def _facts(cluster: Cluster) -> dict[str, str]:
     return {"path": str(cluster.path.resolve()), "driver": cluster.driver, "network": str(cluster.network)}
 
 
+def _write(env: str, facts: dict[str, str], *, locked: bool) -> None:
+    document = {**older.lock_out(__version__), _OWNER: facts} if locked else facts
+    atomic.write(paths.state_dir(env) / _FILE, json.dumps(document, indent=2) + "\n")
+
+
 def _read(env: str) -> dict[str, str]:
+    document = _document(env)
+    return dict(document.get(_OWNER, document))
+
+
+def _document(env: str) -> dict[str, Any]:
     try:
         return dict(json.loads((paths.state_path(env) / _FILE).read_text(encoding="utf-8")))
     except FileNotFoundError:

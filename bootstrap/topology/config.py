@@ -12,11 +12,13 @@ from typing import Any
 from bootstrap.base import paths
 from bootstrap.base.errors import InvalidTopologyError, UsageError
 from bootstrap.base.events import amount
-from bootstrap.topology import catalogue, ensemble_record, pure_yaml, reading, rules
+from bootstrap.topology import catalogue, ensemble_record, pure_yaml, reading, release_record, rules
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.fields import plain
 from bootstrap.topology.finding import FileFinding
 from bootstrap.topology.model import Cluster, Node, Role, pretends_open_files
+from bootstrap.topology.older import defaults as older_defaults
+from bootstrap.topology.older import names as older_names
 from bootstrap.topology.rules import roles as role_table
 from bootstrap.topology.rules import settings as setting_rules
 from bootstrap.topology.rules.nodes import is_environment_name
@@ -77,9 +79,10 @@ def check(
     salt: Path = paths.SALT,
     removed: Mapping[str, str] = setting_rules.REMOVED,
 ) -> Checked:
-    """Read and check an environment without raising, except UsageError if it does not exist."""
+    """Read and check an environment. Raise only UsageError if it does not exist, and ReleaseError."""
     path = locate(env, pillar)
     name = path.resolve().parent.name
+    record = release_record.read(name) or release_record.Record()
     table = pure_yaml.read(pillar / "roles.yaml", _called(pillar / "roles.yaml"))
     document = pure_yaml.read(path, _called(path))
     findings = [*table.findings, *document.findings]
@@ -87,7 +90,8 @@ def check(
         return Checked(name, None, tuple(findings))
     roles = role_table.read(table.file, table.data, findings)
     findings += role_table.check(table.file, roles, lambda component: (salt / component).is_dir())
-    draft = reading.read(name, document.file, document.data, roles, findings)
+    data = older_defaults.providers(older_names.translate(document.file, document.data, findings), record.first)
+    draft = reading.read(name, document.file, data, roles, findings)
     draft.defaults = lambda component: _defaults(salt, component, findings)
     draft.removed = removed
     draft.releases = lambda: {name: entry.versions for name, entry in catalogue.load(pillar / "artifacts.yaml").items()}
@@ -98,7 +102,10 @@ def check(
     findings += rules.run(draft)
     lined = _in_order(_causes(findings, (table, document)), (table, document))
     failed = any(finding.severity == "error" for finding in lined)
-    return Checked(name, None if failed else _cluster(draft, path), lined)
+    if failed:
+        return Checked(name, None, lined)
+    cluster = replace(_cluster(draft, path), upgrade_from=record.upgrade_from)
+    return Checked(name, older_defaults.settings(cluster, record.first), lined)
 
 
 def locate(env: str, pillar: Path = paths.PILLAR) -> Path:

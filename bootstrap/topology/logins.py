@@ -45,6 +45,8 @@ def with_secrets(cluster: Cluster, role: Role) -> Role:
     elif role.name == sites.INGRESS:
         logins = _router(cluster) if role.provider == role.default_provider else {}
         added = [of_marathon(cluster)["reader"]["secret"], *(login.secret for login in logins.values())]
+    elif role.name == "mesos-agent" and component_settings.of(cluster, role.name)["operator_login"]:
+        added = ["mesos-operator"]
     else:
         return role
     return replace(role, secrets=tuple(dict.fromkeys((*role.secrets, *added))))

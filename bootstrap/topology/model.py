@@ -198,10 +198,19 @@ class Node:
 
 
 @dataclass(frozen=True, slots=True)
+class Opening:
+    """Something that an upgraded environment still allows, and the settings that close it."""
+
+    what: str
+    settings: Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True)
 class Cluster:
     """One validated environment. `settings`: component -> key -> value, only what differs from the defaults.
 
     `versions`: artifact -> release, if not the default. `waivers`: preflight rule -> reason.
+    `upgrade_from`: the older release that its services may still run, or "".
     """
 
     env: str
@@ -216,6 +225,8 @@ class Cluster:
     production: bool = False
     versions: Mapping[str, str] = field(default_factory=dict)
     waivers: Mapping[str, str] = field(default_factory=dict)
+    upgrade_from: str = ""
+    openings: tuple[Opening, ...] = ()
 
     @property
     def lab(self) -> bool:

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from typing import Any
 
 from bootstrap.topology import component_settings, console, firewall, logins, parts, registry, scraping, sites, trees
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, Cluster, Node, Role
+from bootstrap.topology.older import names as older_names
 
 # These run before the roles, one after another; `verify` runs after all roles.
 _FIRST = ("machines", "artifacts", "preflight", "salt")
@@ -22,7 +24,8 @@ _ELASTICSEARCH = "elasticsearch"
 _LOGS = "logs"
 _AGGREGATOR = "log-aggregator"
 _SHIPPER_LOGIN = "elasticsearch-shipper"
-_OWN_UNITS = ("log-canary", "salt-api", "salt-master", "salt-minion")  # in addition to those of the roles
+# In addition to those of the roles.
+_OWN_UNITS = ("haproxy-stand-in", "log-canary", "salt-api", "salt-master", "salt-minion")
 _SMOKE_ROLES = (_MARATHON, sites.INGRESS, _AGENT)  # an application can be deployed and called if all of them exist
 
 
@@ -69,10 +72,11 @@ class Plan:
 
     def as_json(self) -> dict[str, Any]:
         """Return the whole plan. It has the names of secrets, never their values."""
-        return {
+        document = {
             "env": self.env,
             "driver": self.cluster.driver,
             "production": self.cluster.production,
+            "upgrade_from": self.cluster.upgrade_from or None,
             "phases": [phase.as_json() for phase in self.phases],
             "artifacts": list(self.artifacts),
             "pillar": dict(self.pillar),
@@ -80,6 +84,7 @@ class Plan:
                 name: {**pillar, "secrets": list(self.secrets[name])} for name, pillar in self.node_pillar.items()
             },
         }
+        return older_names.plan_json(document, lab=self.cluster.lab)
 
 
 def make(cluster: Cluster) -> Plan:
@@ -98,7 +103,7 @@ def make(cluster: Cluster) -> Plan:
     return Plan(
         env=cluster.env,
         cluster=cluster,
-        phases=_phases(cluster, used),
+        phases=_in_turn(_phases(cluster, used)) if cluster.upgrade_from else _phases(cluster, used),
         pillar=_pillar(cluster),
         node_pillar=_node_pillar(cluster, kinds),
         secrets={node.name: kinds[node.roles][1] for node in cluster.nodes},
@@ -158,6 +163,11 @@ def _phases(cluster: Cluster, used: tuple[Role, ...]) -> tuple[Phase, ...]:
         phases.append(Phase("smoke", "smoke", _SMOKE_ROLES, edges))
         last = (*(name for name in last if name not in _SMOKE_ROLES), "smoke")
     return (*phases, Phase("verify", "verify", last, everyone))
+
+
+def _in_turn(phases: tuple[Phase, ...]) -> tuple[Phase, ...]:
+    """Return the phases of an upgrade: one after another, so that a server is new before its clients are."""
+    return (phases[0], *(replace(phase, needs=(before.name,)) for before, phase in pairwise(phases)))
 
 
 def _additions(cluster: Cluster, role: Role) -> Iterator[Phase]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
+from bootstrap.topology import component_settings
 from bootstrap.topology.model import Cluster, Role
 
 ROLE = "zookeeper"
@@ -37,7 +38,8 @@ def of(cluster: Cluster) -> dict[str, str]:
             names = tree.split("/")
             nodes = ("/".join(names[:end]) for end in range(2, len(names) + 1))
             found |= dict.fromkeys(nodes, login if _SECRET + login in cluster.roles[role].secrets else "")
-    return found | dict.fromkeys(_OWN, SUPER)
+    found |= dict.fromkeys(_OWN, SUPER)
+    return found | {"/": ""} if component_settings.of(cluster, ROLE)["open_top"] else found
 
 
 def with_secrets(cluster: Cluster, role: Role) -> Role:

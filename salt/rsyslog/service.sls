@@ -7,6 +7,21 @@ write the rsyslog unit:
     - template: jinja
     - context: {{ {'rsyslog': rsyslog} | json }}
 
+# Release 0.1.0 could send through a relay. Until the shipper's restart, lines wait in its buffer.
+remove the log relay:
+  file.absent:
+    - names:
+      - /etc/systemd/system/multi-user.target.wants/log-relay.service
+      - /etc/systemd/system/log-relay.service
+      - /usr/lib/utopia/log-relay
+      - /etc/log-shipper/relay.json
+
+stop the log relay:
+  cmd.run:
+    - name: if systemctl is-active --quiet log-relay; then systemctl stop log-relay; fi
+    - onchanges:
+      - file: remove the log relay
+
 mark rsyslog for a restart when it runs with old files:
   restart.marked:
     - name: rsyslog

@@ -1,6 +1,7 @@
 # A member of the ZooKeeper ensemble. `settings: {zookeeper: {...}}` of an environment overrides these keys.
 packages: [libzookeeper-java, libslf4j-java]
 heap: 1g
+open_top: false  # true: every client may create and delete nodes below /
 java_options: []  # additional lines of jvm.options
 data_dir: /var/lib/zookeeper
 log_dir: /var/lib/zookeeper-log  # the transaction log; with many writes, use a separate disk

@@ -119,6 +119,7 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
     made = plan.make(config.load("small"))
     phase = next(phase for phase in made.phases if phase.name == "salt")
     hosts = FakeHosts()
+    monkeypatch.setattr(phase_salt.upgrade, "begin", lambda _context: None)  # it would count as a visit
     monkeypatch.setattr(phase_salt, "changes_nothing", lambda nodes, _salt, _sums: nodes == phase.nodes)
     context = SimpleNamespace(
         applies_roles=True,

@@ -462,6 +462,4 @@ def test_a_setting_of_the_removed_log_relay_is_named(file):
     file.write_text(SOUND + "  rsyslog: {when_full: drop-oldest}\n")
     findings = [str(finding) for finding in config.check(str(file)).findings if "when_full" in str(finding)]
     assert len(findings) == 1, findings
-    assert (
-        "the setting rsyslog.when_full is gone (found drop-oldest); remove it: when the buffer is full" in findings[0]
-    )
+    assert "without effect: when the buffer is full" in findings[0]

@@ -190,7 +190,10 @@ def test_pillar_of_the_cluster(made):
         "elasticsearch": {"members": {}, "port": 9200, "transport_port": 9200, "artifact": ""},
         "logs": {
             "shipper": "rsyslog",
-            "units": [f"{name}.service" for name in ("log-canary", "salt-api", "salt-master", "salt-minion")],
+            "units": [
+                f"{name}.service"
+                for name in ("haproxy-stand-in", "log-canary", "salt-api", "salt-master", "salt-minion")
+            ],
             "aggregators": [],
             "aggregators_ca": "/etc/utopia/ca.crt",
             "aggregator_port": 24224,

@@ -1,0 +1,97 @@
+"""Keep the record of the release right during a run: compare it first, and write it before the first change."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from bootstrap import __version__
+from bootstrap.base.errors import ReleaseError, SaltError
+from bootstrap.base.process import Result
+from bootstrap.phases import Context
+from bootstrap.salt import whose_machines
+from bootstrap.state import state_folder
+from bootstrap.topology import older, release_record
+from bootstrap.topology.model import ADMIN_ROLE
+from bootstrap.topology.plan import Phase
+from bootstrap.topology.release_record import Record
+
+FILE = "/var/lib/utopia/release.json"  # on the admin node
+CHANGING = ("salt", "role", "firewall")  # kinds of phases that change the platform
+_READ = f"if [ -e {FILE} ]; then cat {FILE}; else {older.RELEASE_OF_ADMIN}; fi"
+
+
+def check_choice(context: Context, phases: Sequence[Phase]) -> None:
+    """Raise ReleaseError if the chosen phases would change nodes of another release without the steps for that."""
+    kinds = {phase.kind for phase in phases}
+    if kinds.isdisjoint(CHANGING):
+        return
+    if "machines" not in kinds:  # that phase compares as soon as the admin node answers
+        compare(context)
+    record = release_record.read(context.cluster.env)
+    if record and record.release != __version__ and "salt" not in kinds:
+        raise ReleaseError(
+            f"the environment runs release {record.release}, and its upgrade needs the phase salt; nothing was changed",
+            next_step="bootstrap cluster",
+        )
+
+
+def compare(context: Context) -> None:
+    """Copy the admin node's record. Raise ReleaseError if it is newer than this tool, or needs another plan."""
+    cluster, admin = context.cluster, _admin(context)
+    ours = release_record.read(cluster.env)
+    found = context.hosts.run(admin, _READ, sudo=True, stdin="")
+    if not found.ok:
+        raise _unusable(found)
+    text = found.out.strip()
+    if not text or (text in older.FORMATS and ours and ours.release not in older.FORMATS):
+        return  # a new or reinstalled admin node, or one that lost its record
+    true = release_record.unrecorded(text) if text in older.FORMATS else release_record.parse(text, f"{admin}:{FILE}")
+    if true == ours:
+        return
+    whose_machines.refuse_by_file(cluster, context.hosts)
+    release_record.keep(cluster.env, true)
+    if true.first != (ours or Record()).first or (true.upgrade_from and not cluster.upgrade_from):
+        raise ReleaseError(
+            "the state folder was wrong about the environment's release, and is corrected; no node was changed",
+            where=str(release_record.path_of(cluster.env)),
+            lines=[f"{admin} runs release {true.release}, and was set up with {true.first}"],
+            cause="the folder is an old or incomplete copy, and the plan depends on the release",
+            next_step="run the same command again",
+        )
+
+
+def begin(context: Context) -> None:
+    """Record that this release changes the nodes. From now on, older tools refuse the environment."""
+    before = release_record.read(context.cluster.env) or Record()
+    _write(context, Record(first=before.first, previous=before.upgrade_from))
+    state_folder.lock_out_older(context.cluster.env)
+
+
+def finish(context: Context, passed: Collection[str]) -> None:
+    """Record that all services run this release, if the phases that `passed` show that."""
+    record = release_record.read(context.cluster.env)
+    complete = all(phase.name in passed for phase in context.plan.phases if phase.kind in CHANGING)
+    if complete and record and record.previous:
+        _write(context, replace(record, previous=""))
+
+
+def _write(context: Context, record: Record) -> None:
+    written = context.hosts.put_tree(_admin(context), {FILE: (record.text().encode(), 0o644)})
+    if not written.ok:
+        raise _unusable(written)
+    release_record.keep(context.cluster.env, record)
+
+
+def _admin(context: Context) -> str:
+    return context.cluster.with_role(ADMIN_ROLE)[0].name
+
+
+def _unusable(result: Result) -> SaltError:
+    return SaltError(
+        "cannot read or write the record of the environment's release",
+        where=f"{result.name}:{FILE}",
+        lines=result.tail(),
+        cause=result.cause,
+        next_step="correct what the lines report, then run the same command again",
+    )

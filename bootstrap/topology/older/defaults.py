@@ -1,0 +1,108 @@
+"""Keep the defaults of release 0.1.0 in environments that it created. A value in the topology always wins."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from bootstrap.topology import component_settings
+from bootstrap.topology.model import Cluster, Opening, is_lab
+from bootstrap.topology.older import FIRST
+
+Path = tuple[str, ...]
+
+_SCHEDULER = ("utopia-scheduler", "config")
+_POLICY = (*_SCHEDULER, "policy", "/")
+# What stays open -> the settings that keep it open. Today's defaults close it.
+_OPENINGS: Mapping[str, Mapping[Path, Any]] = {
+    "the APIs of scheduler and router accept plain HTTP": {
+        (*_SCHEDULER, "disable_http"): False,
+        ("utopia-router", "config", "api_plain_http"): True,
+    },
+    "applications may run as root, and commands do so by default": {
+        (*_SCHEDULER, "mesos_user"): "root",
+        (*_POLICY, "users"): ["*"],
+        (*_POLICY, "new_privileges"): True,
+    },
+    "applications may use the paths and the network of their hosts, and all parameters of Docker": {
+        (*_POLICY, "host_paths"): ["*"],
+        (*_POLICY, "host_network"): True,
+        (*_POLICY, "parameters"): ["*"],
+    },
+    "applications have no limit for processes and files": {(*_POLICY, "processes"): 0, (*_POLICY, "disk"): 0},
+    "nodes have no packet filter, so all their ports are open": {("firewall", "enabled"): False},
+    "every login at Mesos may do everything, and agents have the operator's password": {
+        ("mesos-master", "flags", "acls"): "{}",
+        ("mesos-agent", "flags", "acls"): "{}",
+        ("mesos-agent", "operator_login"): True,
+    },
+    "every client of ZooKeeper may list the other clients, and create nodes at the top": {
+        ("zookeeper", "config", "4lw.commands.whitelist"): "srvr,mntr,ruok,stat,conf,isro",
+        ("zookeeper", "open_top"): True,
+    },
+}
+_HARMLESS: Mapping[Path, Any] = {
+    ("rsyslog", "buffer_file_kilobytes"): 1024,  # with less, rsyslog could not read its buffer
+    ("utopia-router", "config", "service_ports"): False,  # applications would answer on more ports of the edges
+}
+# Outside labs, these were the defaults. Another provider would start without their data.
+_PROVIDERS = {
+    "marathon": "marathon",
+    "ingress": "bamboo",
+    "elasticsearch": "elasticsearch",
+    "logs": "fluentd",
+    "monitoring": "newrelic",
+}
+
+
+def providers(topology: Any, first: str) -> Any:
+    """Return a topology that names the providers which release `first` chose for it."""
+    driver = section(topology, ("driver",))
+    if first != FIRST or not driver or is_lab(driver.get("name"), driver):
+        return topology
+    given = topology.get("providers") or {}
+    return {**topology, "providers": _PROVIDERS | given} if isinstance(given, dict) else topology
+
+
+def settings(cluster: Cluster, first: str) -> Cluster:
+    """Return a cluster with the defaults of release `first`, and with the openings that they leave."""
+    if first != FIRST:
+        return cluster
+    used = {name for role in cluster.roles.values() if cluster.with_role(role.name) for name in role.components}
+    kept = {name: copy.deepcopy(dict(values)) for name, values in cluster.settings.items()}
+    for path, value in _HARMLESS.items():
+        set_default(kept, path, value)
+    openings = []
+    for what, values in _OPENINGS.items():
+        closing: dict[str, Any] = {}
+        for path, value in values.items():
+            if path[0] in used and set_default(kept, path, copy.copy(value)):
+                set_default(closing, path, section(component_settings.defaults(path[0]), path[1:-1])[path[-1]])
+        openings += [Opening(what, closing)] if closing else []
+    return replace(cluster, settings=kept, openings=tuple(openings))
+
+
+def as_running(cluster: Cluster) -> Cluster:
+    """Return a cluster for queries before its upgrade is complete: the APIs of 0.1.0 have no TLS."""
+    if cluster.upgrade_from != FIRST:
+        return cluster
+    return replace(cluster, roles={name: replace(role, tls=()) for name, role in cluster.roles.items()})
+
+
+def section(data: Any, path: Sequence[str]) -> dict[str, Any]:
+    """Return the mapping at `path`, or an empty one."""
+    for key in path:
+        data = data.get(key) if isinstance(data, dict) else None
+    return data if isinstance(data, dict) else {}
+
+
+def set_default(data: Any, path: Sequence[str], value: Any) -> bool:
+    """Set the value at `path`, unless something is there or in the way. Return whether it was set."""
+    for key in path[:-1]:
+        data = data.setdefault(key, {}) if isinstance(data, dict) else None
+    if not isinstance(data, dict) or path[-1] in data:
+        return False
+    data[path[-1]] = value
+    return True

@@ -1,0 +1,63 @@
+"""An environment of 0.1.0 keeps what it relied on, until its topology says otherwise."""
+
+import pytest
+from lab import changed_copy
+
+from bootstrap.topology import component_settings, config, firewall, plan, release_record
+from bootstrap.topology.older import defaults
+from bootstrap.topology.release_record import Record
+
+
+@pytest.fixture
+def load(tmp_path, monkeypatch):
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
+
+    def loaded(env, first, change=lambda _topology: None):
+        release_record.keep(env, Record(first=first))
+        return config.load(changed_copy(tmp_path, env, change))
+
+    return loaded
+
+
+def test_what_stays_open(load):
+    cluster = load("small", "0.1.0")
+    made = plan.make(cluster)
+    scheduler = made.pillar["settings"]["utopia-scheduler"]["config"]
+    assert (scheduler["disable_http"], scheduler["mesos_user"]) == (False, "root")
+    assert (scheduler["policy"]["/"]["host_paths"], scheduler["policy"]["/"]["privileged"]) == (["*"], False)
+    assert firewall.filtered(cluster) == ()
+    assert "mesos-operator" in made.secrets["agent-1"]
+    assert made.pillar["zookeeper"]["trees"][-1] == {"path": "/", "owner": ""}
+
+
+def test_newer_environments_have_no_opening(load):
+    cluster = load("small", "0.2.0")
+    assert (cluster.openings, len(firewall.filtered(cluster))) == ((), 3)
+    assert "mesos-operator" not in plan.make(cluster).secrets["agent-1"]
+
+
+def test_the_shown_settings_close_one_opening_each(load):
+    openings = load("small", "0.1.0").openings
+    assert len(openings) == 7
+    for opening in openings:
+        closed = load("small", "0.1.0", lambda topology, more=opening.settings: topology["settings"].update(more))
+        assert closed.openings == tuple(each for each in openings if each != opening)
+    closed = load("small", "0.1.0", lambda topology: topology["settings"].update(openings[0].settings))
+    assert component_settings.of(closed, "utopia-scheduler")["config"]["disable_http"] is True
+
+
+def test_production_keeps_the_providers_that_were_its_default(load):
+    def as_then(topology):
+        topology["providers"] = {"logs": "rsyslog"}
+        for node in topology["nodes"].values():
+            node["roles"] = [role for role in node["roles"] if role not in ("console", "registry", "alerts")]
+
+    roles = load("prod", "0.1.0", as_then).roles
+    found = [roles[name].provider for name in ("marathon", "ingress", "elasticsearch", "monitoring", "logs")]
+    assert found == ["marathon", "bamboo", "elasticsearch", "newrelic", "rsyslog"]
+    assert load("small", "0.1.0").roles["marathon"].provider == "utopia-scheduler"
+
+
+@pytest.mark.parametrize("topology", [[], "x", {"driver": 1}, {"driver": {"name": "ssh"}, "providers": ["x"]}])
+def test_wrong_topologies_are_left_to_the_rules(topology):
+    assert defaults.providers(topology, "0.1.0") == topology

@@ -1,0 +1,41 @@
+"""Settings and phases of older releases."""
+
+import pytest
+from lab import changed_copy
+
+from bootstrap.phases.execute import select
+from bootstrap.topology import config, plan
+
+
+@pytest.fixture
+def check(tmp_path, monkeypatch):
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
+    return lambda more: config.check(changed_copy(tmp_path, "small", lambda found: found["settings"].update(more)))
+
+
+def test_settings_without_effect_are_warnings_with_their_lines(check):
+    checked = check({"zookeeper": {"ready_timeout": 9, "heap": "2g"}, "rsyslog": {"when_full": "drop-oldest"}})
+    assert [each.path for each in checked.warnings if each.line] == [
+        "settings.rsyslog.when_full",
+        "settings.zookeeper.ready_timeout",
+    ]
+    assert checked.cluster.settings["zookeeper"] == {"heap": "2g"}
+
+
+@pytest.mark.parametrize(("more", "allowed"), [({}, True), ({"policy": {"/": {"privileged": False}}}, False)])
+def test_allow_privileged_becomes_a_policy(check, more, allowed):
+    checked = check({"utopia-scheduler": {"config": {"allow_privileged": True, **more}}})
+    assert checked.cluster.settings["utopia-scheduler"]["config"] == {"policy": {"/": {"privileged": allowed}}}
+    assert len(checked.warnings) == 1
+
+
+@pytest.mark.parametrize("given", [{"allow_privileged": "false"}, {"allow_privileged": True, "policy": 3}])
+def test_wrong_values_are_errors(check, given):
+    assert check({"utopia-scheduler": {"config": given}}).cluster is None
+
+
+def test_the_phase_seal_does_nothing(check):
+    made = plan.make(check({}).cluster)
+    assert select(made, skip=["seal"]) == select(made)
+    assert select(made, only=["seal"]) == ()
+    assert [phase.name for phase in select(made, start="seal")] == ["smoke", "verify"]
