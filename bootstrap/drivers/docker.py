@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 from bootstrap.base import paths
 from bootstrap.base.errors import MachinesError, OperatorError
 from bootstrap.base.process import Progress, run
-from bootstrap.drivers import Created, docker_boot, docker_network
+from bootstrap.drivers import Created, docker_boot, docker_machine, docker_network, docker_refit
 from bootstrap.drivers.docker_cli import ENV_LABEL, NODE_LABEL, attempt, docker, inspect, labelled, remove_container
 from bootstrap.drivers.docker_machine import Action, Existing, container_name, create_arguments, decide
 from bootstrap.ssh import config as ssh_config
@@ -48,15 +48,26 @@ class DockerDriver:
             return known
         engine.ensure(progress, image.programs())
         key = ssh_keys.public_line(self.env)
+        docker_refit.recover([container_name(self.env, node.name) for node in self.cluster.nodes])
         existing = self._existing()
         self._refuse_others(existing.values(), key)
         preflight.require(self.cluster)
-        reference = image.ensure(self.cluster, progress)
         docker_network.ensure(self.cluster, progress)
-        changes: dict[str, int] = {}
+        actions = {node.name: self._action(node, existing.get(node.name)) for node in self.cluster.nodes}
+        changed = [node for node in self.cluster.nodes if actions[node.name] is Action.REFUSE]
+        for_each(changed, lambda node: self._refuse_unfit(node, existing[node.name]))
+        # Existing machines are updated by the states. Only new ones need the image, which takes minutes.
+        reference = image.ensure(self.cluster, progress) if {Action.MAKE, Action.REMAKE} & {*actions.values()} else ""
+        changes = dict.fromkeys(actions, 0)
+        for node in changed:  # one at a time, so that the others keep serving
+            progress(node.name, "restarting with other container arguments; its data stays")
+            arguments = create_arguments(self.cluster, node, cgroup_v2=CGROUP_V2_MARK.exists())
+            docker_refit.refit(container_name(self.env, node.name), arguments)
+            changes[node.name] += self._bring_up(node, self._existing()[node.name], reference, key, progress)
+            existing = self._existing()
 
         def one(node: Node) -> Machine:
-            changes[node.name] = self._bring_up(node, existing.get(node.name), reference, key, progress)
+            changes[node.name] += self._bring_up(node, existing.get(node.name), reference, key, progress)
             return self._machine(node)
 
         return Created(for_each(self.cluster.nodes, one), changes)
@@ -73,9 +84,19 @@ class DockerDriver:
 
     def _existing(self) -> dict[str, Existing]:
         """Return all containers with the names of our nodes, ours or not."""
-        names = [container_name(self.env, node.name) for node in self.cluster.nodes]
-        found = [Existing.of(facts) for facts in inspect("container", names)]
-        return {existing.name.removeprefix(f"utopia-{self.env}-"): existing for existing in found}
+        nodes = {container_name(self.env, node.name): node for node in self.cluster.nodes}
+        found = [(nodes[each.name], each) for each in map(Existing.of, inspect("container", list(nodes)))]
+        v2 = CGROUP_V2_MARK.exists()
+        return {node.name: docker_machine.recognized(each, self.cluster, node, cgroup_v2=v2) for node, each in found}
+
+    def _action(self, node: Node, existing: Existing | None) -> Action:
+        """Return what to do with a machine, as far as that is known without the image."""
+        wanted = docker_machine.chosen(self.cluster, node, cgroup_v2=CGROUP_V2_MARK.exists())
+        return decide(existing, self.env, wanted, "")
+
+    def _refuse_unfit(self, node: Node, existing: Existing) -> None:
+        if existing.env != self.env or docker_machine.obstacle(existing, node, cgroup_v2=CGROUP_V2_MARK.exists()):
+            raise refusal(self.cluster, node, existing)
 
     def _created_if_well(self) -> Created | None:
         """Return all machines if none needs a change, else None. They have shown their recorded host keys."""
@@ -106,11 +127,10 @@ class DockerDriver:
         return all(for_each(self.cluster.nodes, lambda node: _lets_in(config, node.name)))
 
     def _as_wanted(self, node: Node, existing: Existing | None) -> bool:
-        wanted = create_arguments(self.cluster, node, cgroup_v2=CGROUP_V2_MARK.exists())[-1].rpartition("=")[2]
         return (
             existing is not None
             and existing.network == self.cluster.network
-            and decide(existing, self.env, wanted, "") is Action.KEEP
+            and self._action(node, existing) is Action.KEEP
         )
 
     def _refuse_others(self, existing: Iterable[Existing], key: str) -> None:
@@ -237,6 +257,7 @@ def destroy(env: str, node: str | None = None) -> tuple[str, ...]:
         return str(facts["Name"]).removeprefix("/")
 
     removed = sorted(for_each(found, remove))
+    docker_refit.remove_copies(env)
     if node is None:
         removed += docker_network.remove(env)
     return tuple(removed)
@@ -270,8 +291,10 @@ def refusal(cluster: Cluster, node: Node, existing: Existing | None) -> Machines
     return MachinesError(
         "the machine exists with other container arguments than the topology asks for",
         where=node.name,
-        cause="address, roles or driver settings were changed after its creation; a container cannot change them",
-        next_step=f"`bootstrap destroy --env {env_option(cluster)} --node {node.name}` (its data goes), then again",
+        cause=docker_machine.obstacle(existing, node, cgroup_v2=CGROUP_V2_MARK.exists())
+        or "roles or driver settings were changed after its creation, and Vagrant cannot change its container",
+        next_step="undo the change; or "
+        f"`bootstrap destroy --env {env_option(cluster)} --node {node.name}` (its data goes), then again",
     )
 
 

@@ -12,6 +12,7 @@ from bootstrap.base.process import Result, run
 ENV_LABEL = "utopia.env"
 NODE_LABEL = "utopia.node"
 ARGUMENTS_LABEL = "utopia.arguments"
+REFITTED_LABEL = "utopia.refitted"  # of a machine that starts from the files of its predecessor
 
 
 def attempt(*args: str, stdin: bytes | None = None, timeout: float = 60) -> Result:

@@ -12,12 +12,13 @@ import enum
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Network
 from typing import Any
 
-from bootstrap.drivers.docker_cli import ARGUMENTS_LABEL, ENV_LABEL, NODE_LABEL
+from bootstrap.drivers.docker_cli import ARGUMENTS_LABEL, ENV_LABEL, NODE_LABEL, REFITTED_LABEL
 from bootstrap.topology.model import Cluster, Node
+from bootstrap.topology.older import machines as older_machines
 
 BOOT = "/usr/local/sbin/boot-machine"  # the command of a machine, which packaging/image/container.sh writes
 SETTINGS = ("base", "memory", "cpus", "publish")
@@ -65,25 +66,29 @@ class Existing:
     image: str
     arguments: str
     network: IPv4Network | None = None
+    address: str = ""
+    privileged: bool = False
 
     @classmethod
     def of(cls, facts: Mapping[str, Any]) -> Existing:
         """Read an object of `docker container inspect`."""
         labels = facts["Config"].get("Labels") or {}
+        joined = facts.get("NetworkSettings", {}).get("Networks", {}).get(network_name(labels.get(ENV_LABEL, ""))) or {}
         return cls(
             name=facts["Name"].removeprefix("/"),
             env=labels.get(ENV_LABEL, ""),
             node=labels.get(NODE_LABEL, ""),
             state=facts["State"]["Status"],
-            booted=not facts["State"]["StartedAt"].startswith("0001-"),
+            booted=REFITTED_LABEL in labels or not facts["State"]["StartedAt"].startswith("0001-"),
             image=facts["Config"]["Image"],
             arguments=labels.get(ARGUMENTS_LABEL, ""),
-            network=_network(facts, labels.get(ENV_LABEL, "")),
+            network=_network(joined),
+            address=(joined.get("IPAMConfig") or {}).get("IPv4Address", ""),
+            privileged=bool(facts.get("HostConfig", {}).get("Privileged")),
         )
 
 
-def _network(facts: Mapping[str, Any], env: str) -> IPv4Network | None:
-    joined = facts.get("NetworkSettings", {}).get("Networks", {}).get(network_name(env)) or {}
+def _network(joined: Mapping[str, Any]) -> IPv4Network | None:
     address, bits = joined.get("IPAddress"), joined.get("IPPrefixLen")
     return IPv4Network(f"{address}/{bits}", strict=False) if address and bits else None
 
@@ -100,7 +105,7 @@ def decide(existing: Existing | None, env: str, arguments: str, image: str) -> A
     """Decide what to do. A machine that has run contains data, so it is never replaced silently.
 
     A newer image is no reason to replace a machine, because the next run updates it. Other container arguments cannot
-    be applied to an existing machine, so they are an error.
+    be applied to an existing machine, so they are an error, unless the driver refits it first.
     """
     if existing is None:
         return Action.MAKE
@@ -117,7 +122,32 @@ def decide(existing: Existing | None, env: str, arguments: str, image: str) -> A
 
 
 def create_arguments(cluster: Cluster, node: Node, *, cgroup_v2: bool) -> list[str]:
-    """Return the arguments of `docker create` without the image. The label with their hash comes last."""
+    """Return the arguments of `docker create` without the image. The label with the hash of `chosen` comes last."""
+    arguments = _arguments(cluster, node, boot_arguments(cgroup_v2=cgroup_v2), cgroup_v2=cgroup_v2)
+    return [*arguments, f"--label={ARGUMENTS_LABEL}={chosen(cluster, node, cgroup_v2=cgroup_v2)}"]
+
+
+def chosen(cluster: Cluster, node: Node, *, cgroup_v2: bool) -> str:
+    """Return a hash of what topology and host decide. How a machine boots belongs to its image, and stays with it."""
+    return fingerprint(_arguments(cluster, node, [f"cgroup v2: {cgroup_v2}"], cgroup_v2=cgroup_v2))
+
+
+def recognized(existing: Existing, cluster: Cluster, node: Node, *, cgroup_v2: bool) -> Existing:
+    """Return a machine with today's hash, if an older release created it from the same topology."""
+    for boot in older_machines.boot_arguments(cgroup_v2=cgroup_v2):
+        if existing.arguments == fingerprint(_arguments(cluster, node, boot, cgroup_v2=cgroup_v2)):
+            return replace(existing, arguments=chosen(cluster, node, cgroup_v2=cgroup_v2))
+    return existing
+
+
+def obstacle(existing: Existing, node: Node, *, cgroup_v2: bool) -> str:
+    """Return why the files of a machine cannot move to a container with the wanted arguments, or ""."""
+    if existing.address != str(node.address):
+        return f"its services are set up for the address {existing.address}, and the topology has {node.address}"
+    return "it was created when this host had another version of cgroups" if existing.privileged != cgroup_v2 else ""
+
+
+def _arguments(cluster: Cluster, node: Node, boot: Sequence[str], *, cgroup_v2: bool) -> list[str]:
     arguments = [
         f"--name={container_name(cluster.env, node.name)}",
         f"--hostname={node.name}",
@@ -126,14 +156,14 @@ def create_arguments(cluster: Cluster, node: Node, *, cgroup_v2: bool) -> list[s
         f"--network={network_name(cluster.env)}",
         f"--ip={node.address}",
         "--restart=no",
-        *boot_arguments(cgroup_v2=cgroup_v2),
+        *boot,
         *_setting_arguments(cluster, node),
     ]
     if "docker" in node.roles:
         arguments.append("--volume=/var/lib/docker")
     if "mesos-agent" in node.roles and cgroup_v2:
         arguments.append(f"--mount={_FREEZER}")
-    return [*arguments, f"--label={ARGUMENTS_LABEL}={fingerprint(arguments)}"]
+    return arguments
 
 
 def fingerprint(arguments: Sequence[str]) -> str:

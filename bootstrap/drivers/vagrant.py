@@ -10,7 +10,7 @@ from bootstrap.base.process import Progress
 from bootstrap.drivers import Created, docker, docker_network, vagrant_inputs
 from bootstrap.drivers.docker_cli import docker as docker_command
 from bootstrap.drivers.docker_cli import remove_container
-from bootstrap.drivers.docker_machine import Action, container_name, create_arguments, decide
+from bootstrap.drivers.docker_machine import Action, container_name
 from bootstrap.drivers.vagrant_cli import Tool, ensure
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh.host_keys import KnownHosts
@@ -67,7 +67,6 @@ class VagrantContainers(docker.DockerDriver):
         engine.ensure(progress, image.programs())
         self._refuse_others(self._existing().values(), ssh_keys.public_line(self.env))
         preflight.require(self.cluster)
-        reference = image.ensure(self.cluster, progress)
         docker_network.ensure(self.cluster, progress)
         existing = self._existing()
         for node, action in self._actions():
@@ -77,7 +76,7 @@ class VagrantContainers(docker.DockerDriver):
                 remove_container(container_name(self.env, node.name))
             elif action is Action.START and existing[node.name].state == "paused":
                 docker_command("unpause", container_name(self.env, node.name), where=node.name)
-        return inputs(self.cluster, image=reference)
+        return inputs(self.cluster, image=image.ensure(self.cluster, progress))
 
     def destroy(self, node: str | None = None) -> tuple[str, ...]:
         """Remove machines by our label, like driver docker. Vagrant notices that they are gone."""
@@ -85,19 +84,7 @@ class VagrantContainers(docker.DockerDriver):
 
     def _actions(self) -> list[tuple[Any, Action]]:
         existing = self._existing()
-        v2 = docker.CGROUP_V2_MARK.exists()
-        return [
-            (
-                node,
-                decide(
-                    existing.get(node.name),
-                    self.env,
-                    create_arguments(self.cluster, node, cgroup_v2=v2)[-1].rpartition("=")[2],
-                    "",
-                ),
-            )
-            for node in self.cluster.nodes
-        ]
+        return [(node, self._action(node, existing.get(node.name))) for node in self.cluster.nodes]
 
 
 class VagrantVirtualMachines:

@@ -11,7 +11,7 @@ import pytest
 from bootstrap.base import paths
 from bootstrap.base.errors import MachinesError
 from bootstrap.drivers import docker, docker_network
-from bootstrap.drivers.docker_machine import Action, Existing, create_arguments, decide, fingerprint
+from bootstrap.drivers.docker_machine import Action, Existing, chosen, create_arguments, decide
 from bootstrap.drivers.docker_network import Network
 from bootstrap.ssh import known_hosts
 from bootstrap.topology import config
@@ -68,7 +68,7 @@ GOLDEN_V1 = """\
 def test_arguments_on_cgroup_v1():
     *arguments, label = create_arguments(CLUSTER, AGENT, cgroup_v2=False)
     assert arguments == GOLDEN_V1.splitlines()
-    assert label == f"--label=utopia.arguments={fingerprint(arguments)}"
+    assert label == f"--label=utopia.arguments={chosen(CLUSTER, AGENT, cgroup_v2=False)}"
 
 
 def test_arguments_on_cgroup_v2_leave_the_cgroup_tree_to_the_engine():
