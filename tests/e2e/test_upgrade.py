@@ -1,0 +1,210 @@
+"""Upgrades from every release, under load: the old tool sets up, and today's `bootstrap cluster` follows."""
+
+import contextlib
+import json
+from functools import partial
+
+import pytest
+import yaml
+from lab import events, in_phase, say, start, wait_for
+from marathon_api import IMAGE, RefusedError
+from older_release import OlderRelease
+from upgrade_lab import UpgradeLab
+
+from bootstrap import __version__
+from bootstrap.base import paths
+from bootstrap.base.errors import ExitStatus
+from bootstrap.health.net import ask, get
+from bootstrap.phases import upgrade
+from bootstrap.topology.release_record import Record
+
+pytestmark = [pytest.mark.e2e, pytest.mark.release]
+
+SMALL = {"cpus": 0.05, "mem": 32, "backoffSeconds": 1}
+# What release 0.1.0 allowed, and new environments do not.
+AS_ROOT = {"id": "/old/root", "cmd": "id -un >/var/lib/upgrade-user && exec sleep 86400", **SMALL}
+ON_HOST = {
+    "id": "/old/host",
+    "user": "root",
+    "cmd": "httpd -f -p 8099 -h /host & trap 'kill $!' TERM; wait",
+    "container": {
+        "type": "DOCKER",
+        "docker": {"image": IMAGE, "parameters": [{"key": "ulimit", "value": "nofile=512"}]},
+        "volumes": [{"hostPath": "/var/lib", "containerPath": "/host", "mode": "RO"}],
+    },
+    "networks": [{"mode": "host"}],
+    **SMALL,
+}
+
+
+@pytest.fixture
+def lab(request, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
+    made = UpgradeLab(OlderRelease(request.param), tmp_path)
+    made.new("destroy", "--state").expect()
+    yield made
+    made.new("destroy", "--state").expect()
+
+
+@pytest.mark.parametrize("lab", ["0.1.0"], indirect=True)
+def test_from_the_first_release_with_a_kill_half_way(lab):
+    lab.topology["settings"] |= {
+        "zookeeper": {"ready_timeout": 240},
+        "rsyslog": {"when_full": "drop-oldest"},
+        "utopia-scheduler": {"config": {"allow_privileged": True}},
+    }
+    lab.write()
+    lab.set_up(tls=False)
+    old_scripts_work(lab)
+    is_healthy(lab, "0.1.0")
+
+    with lab.undisturbed():
+        kill_between_two_schedulers(lab)
+        assert lab.new("status", "--json").document["release"]["previous"] == "0.1.0"
+        for host in lab.marathon.hosts:  # old and new ones
+            wait_for(f"the scheduler at {host} answers", partial(has_healthy_tasks, lab, host), within=120)
+        done = lab.new("cluster", "--skip", "seal").expect()
+    assert "ready_timeout: without effect" in done.err
+    is_upgraded(lab)
+    lab.marathon.remove_group("/old")
+    old_scripts_work(lab)
+    lab.marathon.remove_group("/old")
+    close_openings_and_add_roles(lab)
+
+
+@pytest.mark.parametrize("lab", ["0.2.0"], indirect=True)
+def test_from_the_second_release_with_its_developers(lab, tmp_path):
+    lab.publish_registry()
+    lab.set_up(tls=True)
+    folder = tmp_path / "notes"
+    folder.mkdir()
+    host, program, row = "notes.localhost", folder / "app.py", "/var/lib/utopia-data/shop/notes/row"
+
+    def utopia(*args, **env):
+        return lab.old.run("utopia", *args, cwd=folder, env=env).expect().out
+
+    def deploy(old, new, **env):
+        program.write_text(program.read_text().replace(old, new))
+        utopia("deploy", **env)
+        lab.await_page(host, new)
+
+    def stored():
+        lists = (("admin", "people", "list"), ("admin", "tokens", "list"), ("releases",))
+        return [json.loads(utopia(*words, "--json")) for words in lists], images(lab)
+
+    utopia("admin", "people", "add", "dev1", "--team", "shop")
+    token = json.loads(utopia("admin", "tokens", "add", "ci", "--team", "shop", "--json"))["token"]
+    utopia("init", "-a", "shop/notes")
+    file = folder / "utopia.yaml"
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"data": "/data"}))
+    deploy("It works!", "First text")
+    deploy("First text", "Second text")
+    lab.on("agent-1", f"echo committed >{row}")
+    before = stored()
+    is_healthy(lab, "0.2.0")
+
+    with lab.undisturbed():
+        lab.new("cluster").expect()
+    assert stored() == before
+    assert is_upgraded(lab)["openings"] == []
+    utopia("rollback")
+    lab.await_page(host, "First text")
+    deploy("Second text", "Third text", UTOPIA_TOKEN=token)
+    assert lab.on("agent-1", "docker exec $(docker ps -q --filter volume=/data) cat /data/row") == "committed"
+    a_newer_environment_is_refused(lab)
+
+
+def has_healthy_tasks(lab, host):
+    with contextlib.suppress(AssertionError):  # the last restart may still be under way
+        return lab.marathon.ask("GET", "/v2/apps/shop/ruled", host=host)["app"]["tasksHealthy"] == 2
+
+
+def images(lab):
+    ca = paths.state_path(lab.name) / "ca" / "ca.crt"
+    login = lab.login("registry-pull", "agent")
+    tags = get(f"{lab.net}.10", 5000, "/v2/shop/notes/tags/list", login=login, ca=ca, seconds=30).json()["tags"]
+    assert len(tags) >= 2
+    return sorted(tags)
+
+
+def is_healthy(lab, release):
+    def healthy():
+        found = lab.new("status", "--json").document
+        print([each for each in found["found"] if each["state"] in ("failed", "degraded")])  # noqa: T201
+        return found["healthy"] and found
+
+    found = wait_for("status finds no problem", healthy, within=240, every=3)
+    assert (found["release"]["release"], found["release"]["previous"]) == (release, "")
+    return found
+
+
+def is_upgraded(lab):
+    """The old tool is refused, a second run changes nothing, and new applications get routes and logs."""
+    seen = len(events(lab.name))
+    assert "THIS TOOL IS TOO OLD" in lab.old.run("bootstrap", "cluster", *lab.env).expect(ExitStatus.USAGE).err
+    assert len(events(lab.name)) == seen
+    assert lab.new("cluster", "--json", "--skip", "verify").expect().document["changes"] == 0
+    lab.deploy_talker("after")
+    return is_healthy(lab, __version__)
+
+
+def kill_between_two_schedulers(lab):
+    seen = len(events(lab.name))
+    with start("cluster", "--verbose", *lab.env) as process:
+        try:
+            restarts = (line for line in process.stderr if "restarting utopia-scheduler on" in line)
+            assert next(restarts, None), events(lab.name)[-2:]
+            assert next(restarts, None), events(lab.name)[-2:]
+        finally:
+            process.kill()
+    assert not in_phase("ingress", seen, lab.name)
+    say("killed between two schedulers")
+
+
+def old_scripts_work(lab):
+    """All calls use plain HTTP."""
+    lab.on("agent-1", "rm -f /var/lib/upgrade-user")
+    lab.marathon.create(AS_ROOT)
+    lab.marathon.create(ON_HOST)
+    ready = "test -s /var/lib/upgrade-user && ss -Hltn sport = :8099 || true"
+    wait_for("both applications work", lambda: lab.on("agent-1", ready), within=60)
+    assert get(lab.edge, 8099, "/upgrade-user", seconds=30).text == "root\n"
+    assert get(lab.edge, 8000, "/status", seconds=30).status == 200
+    assert get(lab.edge, 5051, "/state", login=lab.login("mesos-operator"), seconds=30).json()["frameworks"]
+    assert "Clients:" in ask(f"{lab.net}.11", 2181, b"stat", seconds=30)
+
+
+def close_openings_and_add_roles(lab):
+    """The settings that `status` shows lead to today's defaults. The admin machine gets a new port, too."""
+
+    def merge(into, values):
+        for key, value in values.items():
+            into[key] = merge(into.get(key, {}), value) if isinstance(value, dict) else value
+        return into
+
+    for opening in lab.new("status", "--json").document["openings"]:
+        merge(lab.topology["settings"], opening["settings"])
+    lab.topology["nodes"]["admin-1"]["roles"].append("registry")
+    lab.topology["nodes"]["control-1"]["roles"].append("console")
+    lab.publish_registry()
+    lab.on("admin-1", "echo kept >/var/lib/upgrade-file")
+    lab.connect(tls=True)
+    with lab.undisturbed():
+        lab.new("cluster").expect()
+    assert lab.on("admin-1", "cat /var/lib/upgrade-file") == "kept"
+    assert is_healthy(lab, __version__)["openings"] == []
+    assert get(lab.edge, 8000, "/status", seconds=30).status == 426
+    with pytest.raises(RefusedError, match="HTTP 422"):
+        lab.marathon.create(ON_HOST)
+    lab.marathon.create({"id": "/new/user", "cmd": "exec sleep 86399", **SMALL})
+    user = "ps -eo user,args | awk '$2 == \"sleep\" && $3 == 86399 { print $1 }'"
+    assert wait_for("the command runs", lambda: lab.on("agent-1", user), within=60) == "nobody"
+
+
+def a_newer_environment_is_refused(lab):
+    """Another operator has upgraded it, so this state folder does not know."""
+    lab.on("admin-1", f"echo '{Record('99.0.0').text()}' >{upgrade.FILE}")
+    seen = len(events(lab.name))
+    for choice in ((), ("--only", "ingress")):
+        assert "install release 99.0.0" in lab.new("cluster", *choice).expect(ExitStatus.RELEASE).err
+    assert not in_phase("artifacts", seen, lab.name)
