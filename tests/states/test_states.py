@@ -123,6 +123,7 @@ def test_every_rolled_service_can_be_marked_asked_and_restarted(rendered):
 REREAD = {"/etc/elasticsearch/users", "/etc/elasticsearch/users_roles", "/etc/elasticsearch/roles.yml"}
 REREAD |= {"/etc/prometheus/web.yml", "/etc/alertmanager/web.yml"}
 REREAD |= {"/etc/apt/sources.list.d/newrelic-infra.sources"}  # apt is asked, not the agent
+REREAD |= {"/usr/lib/utopia/restart/docker", "/usr/lib/utopia/restart/haproxy"}  # only a restart runs them
 
 
 def test_the_mark_looks_at_every_file_the_service_reads(rendered):
