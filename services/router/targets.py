@@ -26,6 +26,7 @@ class Targets:
         self._changed = changed
         self._addresses: dict[str, tuple[str | None, float]] = {}
         self._admitted: set[Server] = set(admitted)
+        self._before = {(server.task, server.port): server.address for server in self._admitted}
         self._seen: set[Server] = set()
         self._work: dict[object, asyncio.Task[None]] = {}
         self._places = asyncio.Semaphore(TRIES_AT_ONCE)
@@ -63,6 +64,9 @@ class Targets:
         endpoint = app.endpoint(task, index)
         if endpoint is None or not 0 < endpoint[1] < 65536:
             return None
+        if before := self._before.pop((task.id, endpoint[1]), None):
+            # After a restart no name is resolved yet. Without the last address, HAProxy would lose all its servers.
+            self._addresses.setdefault(endpoint[0], (before, 0.0))
         address = self._address(endpoint[0])
         return Server(task.id, address, endpoint[1]) if address else None
 

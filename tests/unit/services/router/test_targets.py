@@ -76,3 +76,14 @@ def test_what_served_before_the_restart_serves_on():
         assert round_of(known, app("127.0.0.1", 1, checks=False)) == (Server("t", "127.0.0.1", 1),)
 
     play(scenario, [Server("t", "127.0.0.1", 1)])
+
+
+def test_after_a_restart_tasks_keep_their_address_until_the_name_is_resolved():
+    before = Server("t", "127.0.0.2", 80)
+
+    async def scenario(known, changed):
+        assert round_of(known, app("localhost", 80, checks=False)) == (before,)
+        await asyncio.wait_for(changed.wait(), 60)
+        assert round_of(known, app("localhost", 80)) == (Server("t", "127.0.0.1", 80),)
+
+    play(scenario, [before])
