@@ -11,6 +11,7 @@ import pytest
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.settling import settles
 from bootstrap.health.net import Login, get
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster
@@ -55,6 +56,7 @@ def test_targets(ask: Callable[..., Any], cluster: Cluster, made: Plan) -> None:
     assert not missing, f"no metrics from: {', '.join(f'{job} of {node}' for job, node in sorted(missing))}"
 
 
+@settles
 def test_rules(ask: Callable[..., Any]) -> None:
     """The rules are active and valid, each with a runbook"""
     groups = ask("prometheus", "/api/v1/rules?type=alert").json()["data"]["groups"]
@@ -64,6 +66,7 @@ def test_rules(ask: Callable[..., Any]) -> None:
     assert [f"{rule['name']}: {rule.get('lastError')}" for rule in rules if rule["health"] == "err"] == []
 
 
+@settles
 def test_alertmanager(ask: Callable[..., Any]) -> None:
     """Alerts reach Alertmanager"""
     found = ask("prometheus", "/api/v1/alertmanagers").json()["data"]

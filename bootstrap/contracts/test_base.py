@@ -6,8 +6,11 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+from testinfra.host import Host
+
 from bootstrap.base import paths
-from bootstrap.contracts.node_facts import Facts, Leaks, closed, left, missing, not_running
+from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
+from bootstrap.contracts.settling import settles
 from bootstrap.health.net import open_ports
 from bootstrap.ssh.packet_filter import own_address
 from bootstrap.topology import firewall
@@ -17,6 +20,7 @@ from bootstrap.topology.plan import Plan
 
 UNITS = ("ssh", "salt-minion")
 CLOCK_SECONDS = 1.0  # leases and sessions depend on seconds
+SYNCHRONISED = re.compile(r"^Leap status\s*: Normal$", re.MULTILINE)
 # Task ports of an agent, and the ephemeral ports of its executors.
 TASKS_FROM = 31000
 # Allowed owners of a file with a secret.
@@ -135,10 +139,11 @@ def test_sysctl(facts: Facts, node: Node, made: Plan, component_settings: Callab
     assert not wrong, "; ".join(wrong)
 
 
-def test_clock(facts: Facts, node: Node, made: Plan) -> None:
+def test_clock(facts: Facts, node: Node, made: Plan, hosts: Callable[[str], Host]) -> None:
     """Its clock is synchronised, or in a lab equal to that of this computer"""
-    if not _in_lab(made, node):
-        assert re.search(r"^Leap status\s*: Normal$", facts.text("ntp"), re.MULTILINE), "the clock is not synchronised"
+    if not _in_lab(made, node) and not SYNCHRONISED.search(facts.text("ntp")):
+        _await_time_source(hosts(node.name))
+        facts = gather(hosts(node.name), node.name, script([node.name], ()))  # the clock may have jumped
     clock = float(facts.text("clock"))
     off = max(facts.asked_at - clock, clock - facts.answered_at, 0.0)
     assert off < CLOCK_SECONDS, f"its clock is {off:.1f} s off"
@@ -183,6 +188,11 @@ def test_secrets_elsewhere(leaks: Leaks) -> None:
     """No secret is in an argument, an environment or the journal"""
     wrong = [f"{count} lines of {place} hold a secret" for place, count in leaks.lines.items() if count]
     assert not wrong, "; ".join(wrong)
+
+
+@settles
+def _await_time_source(host: Host) -> None:
+    assert SYNCHRONISED.search(host.run(SECTIONS["ntp"]).stdout), "the clock is not synchronised"
 
 
 def _in_lab(made: Plan, node: Node) -> bool:

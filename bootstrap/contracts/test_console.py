@@ -10,6 +10,7 @@ from kazoo.exceptions import NoAuthError
 from bootstrap.base import paths
 from bootstrap.contracts import sites
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.settling import settles
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health.net import send
 from bootstrap.state.secrets import Secrets
@@ -39,6 +40,7 @@ def test_login(node: Node, cluster: Cluster, secrets: Secrets) -> None:
     assert ask("GET", "/v1/me", token=found["token"])[0] == 401
 
 
+@settles
 def test_edges(cluster: Cluster) -> None:
     """Every edge leads to the console by its host names, without an application"""
     found = sites.through_edges(cluster, ROLE, "/v1/about")
@@ -46,12 +48,17 @@ def test_edges(cluster: Cluster) -> None:
     assert not wrong, "; ".join(wrong)
 
 
-def test_state_is_closed(cluster: Cluster, secrets: Secrets) -> None:
+def test_state_is_closed(cluster: Cluster) -> None:
     """Only the console's login reads people and tokens in ZooKeeper, or changes anything"""
     with session(cluster) as client:
         assert not may_write(client, "/utopia")
         for name in client.get_children("/utopia"):
             with pytest.raises(NoAuthError):
                 client.get(f"/utopia/{name}")
+
+
+@settles
+def test_election(cluster: Cluster, secrets: Secrets) -> None:
+    """A console stands for election"""
     with session(cluster, f"console:{secrets.value('zookeeper-console')}") as client:
         assert client.exists("/utopia/leader"), "no console stands for election"

@@ -9,6 +9,7 @@ import pytest
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, not_running
+from bootstrap.contracts.settling import Sample, settles
 from bootstrap.health import elasticsearch
 from bootstrap.health.elasticsearch import Member
 from bootstrap.health.net import Login, UnansweredError, get, send
@@ -35,10 +36,12 @@ def login(secrets: Secrets) -> Login:
 
 
 @pytest.fixture(scope="module")
-def members(cluster: Cluster, port: int, ca: Path, login: Login) -> dict[str, Member]:
+def members(cluster: Cluster, port: int, ca: Path, login: Login) -> Sample[dict[str, Member]]:
     """Return the answer of every member about its cluster."""
     nodes = cluster.with_role(ROLE)
-    return {node.name: elasticsearch.ask(str(node.address), port, login, ca, seconds=SECONDS) for node in nodes}
+    return Sample(
+        lambda: {node.name: elasticsearch.ask(str(node.address), port, login, ca, seconds=SECONDS) for node in nodes}
+    )
 
 
 def ask(method: str, url: tuple[str, int, Path], path: str, login: Login, body: Any = None) -> tuple[int, Any]:
@@ -48,12 +51,13 @@ def ask(method: str, url: tuple[str, int, Path], path: str, login: Login, body: 
     return answer.status, answer.json() if answer.body else None
 
 
-def test_one_cluster(cluster: Cluster, members: dict[str, Member]) -> None:
+@settles
+def test_one_cluster(cluster: Cluster, members: Sample[dict[str, Member]]) -> None:
     """All members are in the same cluster, and no shard is lost"""
-    silent = {name: member.why for name, member in members.items() if member.why}
+    silent = {name: member.why for name, member in members().items() if member.why}
     assert not silent, f"no answer: {silent}"
-    assert {(member.cluster, member.nodes) for member in members.values()} == {(cluster.env, len(members))}
-    assert {member.status for member in members.values()} == {"green"}
+    assert {(member.cluster, member.nodes) for member in members().values()} == {(cluster.env, len(members()))}
+    assert {member.status for member in members().values()} == {"green"}
 
 
 def test_authentication(node: Node, port: int, ca: Path) -> None:
@@ -68,6 +72,7 @@ def test_no_plain_text(node: Node, port: int) -> None:
         get(str(node.address), port, "/_cluster/health", seconds=SECONDS)
 
 
+@settles
 def test_no_second_cluster(cluster: Cluster, port: int, ca: Path, login: Login) -> None:
     """All members report the same cluster id"""
     found = {

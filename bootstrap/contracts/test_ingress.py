@@ -14,6 +14,7 @@ from kazoo.exceptions import NoAuthError
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
+from bootstrap.contracts.settling import settles
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health import ingress, marathon
 from bootstrap.health.net import Login, get, send
@@ -101,6 +102,7 @@ def test_api(node: Node, ports: Mapping[str, int], login: Login | None, ca: Path
             assert get(address, port, "/api/services", login=wrong, ca=ca, seconds=SECONDS).status == 401
 
 
+@settles
 def test_view(node: Node, ports: Mapping[str, int], login: Login | None, ca: Path | None) -> None:
     """HAProxy serves Marathon's current tasks, if the provider can report that"""
     state = ingress.facts(str(node.address), ports["api"], login, ca=ca, seconds=SECONDS)
@@ -124,6 +126,7 @@ def test_rules_are_not_for_everybody_to_write(cluster: Cluster, made: Plan, logi
                 client.set(f"{path}/{rule}", b"")
 
 
+@settles
 def test_sample(
     node: Node,
     ports: Mapping[str, int],

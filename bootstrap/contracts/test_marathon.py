@@ -12,6 +12,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health import marathon, mesos
 from bootstrap.health.marathon import Instance
@@ -41,12 +42,14 @@ def login(secrets: Secrets) -> Login:
 
 
 @pytest.fixture(scope="module")
-def instances(cluster: Cluster, port: int, login: Login, ca: Path | None) -> dict[str, Instance]:
+def instances(cluster: Cluster, port: int, login: Login, ca: Path | None) -> Sample[dict[str, Instance]]:
     """Return the answer of every instance about itself."""
-    return {
-        node.name: marathon.ask(str(node.address), port, login, ca=ca, seconds=SECONDS)
-        for node in cluster.with_role(ROLE)
-    }
+    return Sample(
+        lambda: {
+            node.name: marathon.ask(str(node.address), port, login, ca=ca, seconds=SECONDS)
+            for node in cluster.with_role(ROLE)
+        }
+    )
 
 
 def test_authentication(node: Node, port: int, ca: Path | None) -> None:
@@ -61,6 +64,7 @@ def test_authentication(node: Node, port: int, ca: Path | None) -> None:
     assert not open_to_all, f"answered without a login: {', '.join(sorted(set(open_to_all)))}"
 
 
+@settles
 def test_answers(node: Node, port: int, login: Login, ca: Path | None) -> None:
     """It answers requests about applications, leading or not"""
     answer = get(str(node.address), port, "/v2/apps", login=login, ca=ca, seconds=SECONDS)
@@ -68,18 +72,20 @@ def test_answers(node: Node, port: int, login: Login, ca: Path | None) -> None:
     assert isinstance(answer.json()["apps"], list)
 
 
-def test_one_leader(cluster: Cluster, port: int, instances: dict[str, Instance]) -> None:
+@settles
+def test_one_leader(cluster: Cluster, port: int, instances: Sample[dict[str, Instance]]) -> None:
     """All instances name the same leader, and it is one of them"""
-    silent = {name: instance.why for name, instance in instances.items() if instance.why}
+    silent = {name: instance.why for name, instance in instances().items() if instance.why}
     assert not silent, f"no answer: {silent}"
-    leaders = {instance.leader for instance in instances.values()}
+    leaders = {instance.leader for instance in instances().values()}
     assert len(leaders) == 1, f"leaders: {', '.join(sorted(leaders)) or 'none'}"
     assert leaders <= {f"{node.address}:{port}" for node in cluster.with_role(ROLE)}
 
 
-def test_registered(cluster: Cluster, operator: Login, instances: dict[str, Instance]) -> None:
+@settles
+def test_registered(cluster: Cluster, operator: Login, instances: Sample[dict[str, Instance]]) -> None:
     """The leading master knows its framework under the id that every instance reports"""
-    ids = {instance.framework for instance in instances.values()}
+    ids = {instance.framework for instance in instances().values()}
     assert len(ids) == 1, f"framework ids: {ids}"
     found = {entry["id"]: entry for entry in _frameworks(cluster, operator)}
     entry = found.get(next(iter(ids)))

@@ -11,6 +11,7 @@ import pytest
 from bootstrap.contracts import mesos_message
 from bootstrap.contracts.mesos_smoke import NO_NAMES, REACHES, Smoke
 from bootstrap.contracts.node_facts import SECONDS, Facts
+from bootstrap.contracts.settling import Sample, settles
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get
 from bootstrap.state.secrets import Secrets
@@ -37,14 +38,18 @@ def reader(secrets: Secrets) -> Login:
 
 
 @pytest.fixture(scope="module")
-def registered(cluster: Cluster, master_port: int, operator: Login) -> dict[str, dict[str, Any]]:
+def registered(cluster: Cluster, master_port: int, operator: Login) -> Sample[dict[str, dict[str, Any]]]:
     """Return the leader's data about each active agent by address, from one request."""
-    masters = [str(node.address) for node in cluster.with_role("mesos-master")]
-    answers = [mesos.ask_master(address, master_port, operator, seconds=SECONDS) for address in masters]
-    leaders = [master for master in answers if master.agents is not None]
-    assert len(leaders) == 1, "no leading master could be asked"
-    agents = (leaders[0].agents or {})["slaves"]
-    return {agent["pid"].rpartition("@")[2].rpartition(":")[0]: agent for agent in agents if agent["active"]}
+
+    def request() -> dict[str, dict[str, Any]]:
+        masters = [str(node.address) for node in cluster.with_role("mesos-master")]
+        answers = [mesos.ask_master(address, master_port, operator, seconds=SECONDS) for address in masters]
+        leaders = [master for master in answers if master.agents is not None]
+        assert len(leaders) == 1, "no leading master could be asked"
+        agents = (leaders[0].agents or {})["slaves"]
+        return {agent["pid"].rpartition("@")[2].rpartition(":")[0]: agent for agent in agents if agent["active"]}
+
+    return Sample(request)
 
 
 def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry]) -> None:
@@ -83,9 +88,10 @@ def test_forged_messages(node: Node, port: int) -> None:
     assert status == 400, f"a message from a false address is answered with {status} {answers}"
 
 
-def test_registered(node: Node, registered: dict[str, dict[str, Any]]) -> None:
+@settles
+def test_registered(node: Node, registered: Sample[dict[str, dict[str, Any]]]) -> None:
     """The leader knows it with the attributes and resources of the topology"""
-    agent = registered.get(str(node.address))
+    agent = registered().get(str(node.address))
     assert agent, "the leading master has no active agent at this address"
     wrong = [
         f"attribute {name} is {agent['attributes'].get(name)}, must be {value}"
@@ -100,9 +106,10 @@ def test_registered(node: Node, registered: dict[str, dict[str, Any]]) -> None:
     assert {"cpus", "mem", "disk", "ports"} <= set(agent["resources"])
 
 
-def test_no_strangers(cluster: Cluster, registered: dict[str, dict[str, Any]]) -> None:
+@settles
+def test_no_strangers(cluster: Cluster, registered: Sample[dict[str, dict[str, Any]]]) -> None:
     """Only agents of the topology are registered"""
-    strange = registered.keys() - {str(node.address) for node in cluster.with_role(ROLE)}
+    strange = registered().keys() - {str(node.address) for node in cluster.with_role(ROLE)}
     assert not strange, f"registered from {', '.join(sorted(strange))}"
 
 
@@ -132,6 +139,7 @@ def test_docker_task(node: Node, smoke: Smoke) -> None:
     assert not smoke.ends[node.name, "docker"], smoke.ends[node.name, "docker"]
 
 
+@settles
 def test_nothing_is_left(cluster: Cluster, master_port: int, operator: Login, smoke: Smoke) -> None:
     """No launched task is left running"""
     for node in cluster.with_role("mesos-master"):

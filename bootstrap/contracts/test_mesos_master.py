@@ -10,6 +10,7 @@ import pytest
 
 from bootstrap.contracts import mesos_message
 from bootstrap.contracts.node_facts import SECONDS, Facts
+from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.under_way import answered, at_once
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get
@@ -26,14 +27,14 @@ def port(cluster: Cluster) -> int:
 
 
 @pytest.fixture(scope="module")
-def metrics(cluster: Cluster, port: int, operator: Login) -> dict[str, dict[str, float]]:
+def metrics(cluster: Cluster, port: int, operator: Login) -> Sample[dict[str, dict[str, float]]]:
     """Return every master's metrics, which are updated at most twice a second."""
     addresses = {node.name: str(node.address) for node in cluster.with_role(ROLE)}
 
     def ask(name: str) -> dict[str, float]:
         return dict(mesos.read(addresses[name], port, "/metrics/snapshot", operator, seconds=SECONDS))
 
-    return {name: answered(found) for name, found in at_once(addresses, ask).items()}
+    return Sample(lambda: {name: answered(found) for name, found in at_once(addresses, ask).items()})
 
 
 def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry]) -> None:
@@ -72,16 +73,19 @@ def test_forged_messages(node: Node, port: int) -> None:
     assert status == 400, f"a message from a false address is answered with {status} {text}"
 
 
-def test_one_leader(metrics: dict[str, dict[str, float]]) -> None:
+@settles
+def test_one_leader(metrics: Sample[dict[str, dict[str, float]]]) -> None:
     """Exactly one master leads"""
-    leaders = [name for name, values in metrics.items() if values["master/elected"] == 1]
+    leaders = [name for name, values in metrics().items() if values["master/elected"] == 1]
     assert len(leaders) == 1, f"leaders: {', '.join(leaders) or 'none'}"
 
 
-def test_agreement(cluster: Cluster, port: int, operator: Login, metrics: dict[str, dict[str, float]]) -> None:
+@settles
+def test_agreement(cluster: Cluster, port: int, operator: Login, metrics: Sample[dict[str, dict[str, float]]]) -> None:
     """All masters name the same leader, and the others redirect clients there"""
     nodes = {node.name: str(node.address) for node in cluster.with_role(ROLE)}
-    leader = nodes[next(name for name, values in metrics.items() if values["master/elected"] == 1)]
+    leader = next((nodes[name] for name, values in metrics().items() if values["master/elected"] == 1), None)
+    assert leader, "no master leads"
     named = {
         name: urlsplit(get(address, port, "/master/redirect", login=operator).headers.get("location", "")).hostname
         for name, address in nodes.items()
@@ -94,9 +98,10 @@ def test_agreement(cluster: Cluster, port: int, operator: Login, metrics: dict[s
             assert urlsplit(answer.headers["location"]).hostname == leader
 
 
-def test_registry(cluster: Cluster, metrics: dict[str, dict[str, float]]) -> None:
+@settles
+def test_registry(cluster: Cluster, metrics: Sample[dict[str, dict[str, float]]]) -> None:
     """The replicated registry is recovered, with a copy on every master"""
-    wrong = [name for name, values in metrics.items() if values.get("registrar/log/recovered") != 1]
+    wrong = [name for name, values in metrics().items() if values.get("registrar/log/recovered") != 1]
     assert not wrong, f"not recovered on {', '.join(wrong)}"
-    sizes = {v["registrar/log/ensemble_size"] for v in metrics.values() if v["master/elected"] == 1}
+    sizes = {v["registrar/log/ensemble_size"] for v in metrics().values() if v["master/elected"] == 1}
     assert sizes == {len(cluster.with_role(ROLE))}

@@ -10,6 +10,7 @@ from testinfra.host import Host
 from bootstrap.base import paths
 from bootstrap.contracts import sites
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.settling import settles
 from bootstrap.health.net import Login, get
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster, Node
@@ -36,6 +37,7 @@ def test_login(node: Node, cluster: Cluster, made: Plan, secrets: Secrets) -> No
         assert get(*where, "/v2/_catalog", login=wrong, ca=ca, seconds=SECONDS).status == 401
 
 
+@settles
 def test_edges(cluster: Cluster) -> None:
     """Every edge leads to the registry by its host names, without an application"""
     found = sites.through_edges(cluster, ROLE, "/health")
@@ -43,6 +45,7 @@ def test_edges(cluster: Cluster) -> None:
     assert not wrong, "; ".join(wrong)
 
 
+@settles
 def test_agents(cluster: Cluster, made: Plan, hosts: Callable[[str], Host]) -> None:
     """An agent pulls the base image. In labs, all do, so that first deployments are fast"""
     agents = [node.name for node in cluster.with_role("mesos-agent")]

@@ -11,6 +11,7 @@ from kazoo.exceptions import NoAuthError
 from kazoo.security import make_digest_acl
 
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
+from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.zookeeper_session import ROLE, may_write, session
 from bootstrap.health import zookeeper
 from bootstrap.health.net import ask
@@ -25,12 +26,14 @@ def ports(cluster: Cluster) -> dict[str, Port]:
 
 
 @pytest.fixture(scope="module")
-def monitors(cluster: Cluster, ports: dict[str, Port]) -> dict[str, dict[str, str]]:
+def monitors(cluster: Cluster, ports: dict[str, Port]) -> Sample[dict[str, dict[str, str]]]:
     """Return the answer of each member about itself."""
     client = ports["client"].number
-    return {
-        node.name: zookeeper.monitor(str(node.address), client, seconds=SECONDS) for node in cluster.with_role(ROLE)
-    }
+    return Sample(
+        lambda: {
+            node.name: zookeeper.monitor(str(node.address), client, seconds=SECONDS) for node in cluster.with_role(ROLE)
+        }
+    )
 
 
 @pytest.fixture
@@ -45,10 +48,11 @@ def test_packages(facts: Facts, component_settings: Callable[[str], dict[str, An
     assert not wrong, "; ".join(wrong)
 
 
-def test_version(facts: Facts, node: Node, monitors: dict[str, dict[str, str]]) -> None:
+@settles
+def test_version(facts: Facts, node: Node, monitors: Sample[dict[str, dict[str, str]]]) -> None:
     """The running server has the installed version"""
     installed = facts.packages["libzookeeper-java"].partition("-")[0]
-    running = monitors[node.name]["zk_version"].partition("-")[0]
+    running = monitors()[node.name]["zk_version"].partition("-")[0]
     assert running == installed
 
 
@@ -91,17 +95,18 @@ def test_words(node: Node, ports: dict[str, Port], component_settings: Callable[
     assert not wrong, f"wrongly answered or rejected: {', '.join(wrong)}"
 
 
-def test_ensemble(cluster: Cluster, monitors: dict[str, dict[str, str]]) -> None:
+@settles
+def test_ensemble(cluster: Cluster, monitors: Sample[dict[str, dict[str, str]]]) -> None:
     """One member leads, and all others are synchronised"""
     members = len(cluster.with_role(ROLE))
-    modes = {name: values["zk_server_state"] for name, values in monitors.items()}
+    modes = {name: values["zk_server_state"] for name, values in monitors().items()}
     if members == 1:
         assert list(modes.values()) == ["standalone"]
         return
     leaders = [name for name, mode in modes.items() if mode == "leader"]
     assert len(leaders) == 1, f"leaders: {', '.join(leaders) or 'none'}"
     assert all(mode == "follower" for name, mode in modes.items() if name not in leaders), f"modes: {modes}"
-    assert int(float(monitors[leaders[0]]["zk_synced_followers"])) == members - 1
+    assert int(float(monitors()[leaders[0]]["zk_synced_followers"])) == members - 1
 
 
 def test_written_here_read_there(cluster: Cluster, repair: str) -> None:

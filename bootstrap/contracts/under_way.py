@@ -38,6 +38,7 @@ IN_LIMITS = (
 )
 FRAMEWORK = "mesos-framework"  # the secret with which the smoke registers
 PART_DOWN = re.compile(rb"^utopia_part_up\{.*\} 0(\.0)?$", re.M)
+INDEX_HEALTH = b"elasticsearch_cluster_health_status"  # is missing if a busy member answered its exporter too late
 
 Result = TypeVar("Result")
 PerNode = dict[str, Result | Exception]
@@ -159,7 +160,8 @@ def _metrics(cluster: Cluster, nodes: Sequence[Node], made: Plan) -> PerNode[dic
             while True:
                 found = get(addresses[name], own["port"], path, login=login, ca=ca, seconds=node_facts.SECONDS)
                 late = found.status == http.HTTPStatus.BAD_GATEWAY or PART_DOWN.search(found.body)
-                if not late or time.monotonic() > until:
+                empty = path == "/elasticsearch" and INDEX_HEALTH not in found.body
+                if not (late or empty) or time.monotonic() > until:
                     return found
                 time.sleep(0.5)
 
