@@ -20,7 +20,7 @@ MARATHON = {
     110: "Mesos has removed its framework (failover_timeout passed, or it was torn down): all tasks are lost; "
     "remove the framework id below /marathon to start again",
     111: "its port is taken",
-    112: "a flag is not one of this release: bootstrap validate names it",
+    112: "it rejects a setting, or a file that a setting names: its log has the reason",
     137: "it was killed, perhaps because memory ran out",
     203: "its program is missing",
 }

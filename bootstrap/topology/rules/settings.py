@@ -10,6 +10,7 @@ from bootstrap.topology.draft import Draft
 from bootstrap.topology.fields import kind, plain
 from bootstrap.topology.finding import FileFinding, Keys, unknown
 from bootstrap.topology.model import Role
+from bootstrap.topology.rules import service_settings
 from utopia.suggestions import nearest
 
 # Removed settings: "component.key" -> what to do now. Delete an entry after one release.
@@ -68,7 +69,13 @@ _TYPING_ERROR = 0.9  # similarity from which a key is probably a misspelt one
 
 
 def settings(draft: Draft) -> Iterator[FileFinding]:
-    """Report settings that a component does not have."""
+    """Report settings that a component does not have, and those that one of our services would reject."""
+    found = list(_against_defaults(draft))
+    yield from found
+    yield from service_settings.refused(draft, [finding.keys for finding in found if finding.severity == "error"])
+
+
+def _against_defaults(draft: Draft) -> Iterator[FileFinding]:
     homes = _homes(draft)
     components = list(homes)
     for component, values in draft.settings.items():
@@ -123,6 +130,8 @@ def _component(draft: Draft, component: str, values: Mapping[str, Any]) -> Itera
             yield draft.finding(keys, value, f"{dotted} is for the lab, and production is true", "remove it")
         elif dotted in CHOICES and value not in CHOICES[dotted]:
             yield draft.finding(keys, value, f"{dotted} has no such choice", f"write {' or '.join(CHOICES[dotted])}")
+        elif dotted in service_settings.WHOLE and isinstance(value, Mapping):
+            yield from _handed_on(draft, keys, value, {})
         else:
             yield from typed(draft, keys, value, defaults[key])
 

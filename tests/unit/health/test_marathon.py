@@ -114,7 +114,7 @@ def test_the_unit_is_that_of_the_provider(view: View) -> None:
 
 
 @pytest.mark.parametrize(
-    ("status", "words"), [(None, ""), (0, ""), (42, "ended with status 42"), (112, "a flag is not one of this release")]
+    ("status", "words"), [(None, ""), (0, ""), (42, "ended with status 42"), (112, "its log has the reason")]
 )
 def test_exit_statuses_in_words(status: int | None, words: str) -> None:
     assert words in exits.advice(status)

@@ -55,12 +55,19 @@ REJECTED: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
     ),
     "right": (_logins(shop={"groups": [], "may": "all"}), {f"{LOGIN}shop.may": "there is no such right"}),
     "key": (_logins(shop={"groups": [], "can": "x"}), {f"{LOGIN}shop.can": "a login has only groups and may"}),
-    "permission": (_policy(shop={"host_path": ["/a"]}), {f"{POLICY}/shop.host_path": "unknown permission host_path"}),
-    "permission for all": (_policy(**{"": {"root": True}}), {f"{POLICY}/.root": "unknown permission root"}),
-    "type": (_policy(shop={"users": "root"}), {f"{POLICY}/shop.users": "must be a list, not text"}),
-    "type for all": (_policy(**{"": {"users": "root"}}), {f"{POLICY}/.users": "must be a list, not text"}),
-    "nothing": (_policy(shop=None), {f"{POLICY}/shop": "must have permissions"}),
-    "path": (_policy(shop={"host_paths": ["a"]}), {f"{POLICY}/shop.host_paths.0": "must be an absolute path"}),
+    "permission": (
+        _policy(shop={"host_path": ["/a"]}),
+        {f"{POLICY}/shop.host_path": "no such setting, did you mean host_paths?"},
+    ),
+    "permission for all": (_policy(**{"": {"root": True}}), {f"{POLICY}/.root": "no such setting"}),
+    "type": (_policy(shop={"users": "root"}), {f"{POLICY}/shop.users": 'expected a list, each a text, found "root"'}),
+    "type for all": (
+        _policy(**{"": {"users": "root"}}),
+        {f"{POLICY}/.users": 'expected a list, each a text, found "root"'},
+    ),
+    "nothing": (_policy(shop=None), {f"{POLICY}/shop": "expected an object, found null"}),
+    "path": (_policy(shop={"host_paths": ["a"]}), {f"{POLICY}/shop.host_paths": "expected absolute paths, found a"}),
+    "group": (_policy(Shop={}), {f"{POLICY}/Shop": "must be a group of applications"}),
 }
 
 
