@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import contextlib
+import datetime
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from bootstrap.health import Health, View
+from bootstrap.health import Health, View, marathon, unserved
 from bootstrap.health.net import Login, UnansweredError, gather, get
 from bootstrap.health.tls import ca_of
 from bootstrap.topology.model import Node
@@ -21,12 +23,15 @@ _HOST = "/utopia-status"  # a path that no application has; any answer is fine
 def check(view: View) -> list[Health]:
     """Check every edge node."""
     nodes = view.cluster.with_role(ROLE)
-    answers = gather({node.name: partial(_node, view, node) for node in nodes}, view.seconds + 0.2)
-    late = "does not answer in time"
-    return [
-        answers[node.name] or Health(ROLE, node.name, "failed", late, view.journal(node.name, "haproxy"))
-        for node in nodes
-    ]
+    # Separate jobs: a slow scheduler must not count against an edge.
+    jobs = {(node.name, ask): partial(ask, view, node) for node in nodes for ask in (_node, _unserved)}
+    answers = gather(jobs, view.seconds + 0.2)
+    found = []
+    for node in nodes:
+        late = Health(ROLE, node.name, "failed", "does not answer in time", view.journal(node.name, "haproxy"))
+        own = answers[node.name, _node] or late
+        found.append(own if own.wrong else answers[node.name, _unserved] or own)
+    return found
 
 
 def facts(
@@ -59,6 +64,36 @@ def _node(view: View, node: Node) -> Health:
     if state is None:
         return Health(ROLE, node.name, "ok", f"HAProxy serves, {unit} runs")
     return _judge(view, node, state)
+
+
+def _unserved(view: View, node: Node) -> Health | None:
+    """Return a finding if the edge has no server for applications with healthy tasks."""
+    try:
+        routes = _read(view, ROLE, "api", SECRET, [node], path="/api/routes")
+        found = unserved.find(routes, partial(_scheduler, view), datetime.datetime.now(datetime.UTC))
+    except UnansweredError:
+        return None  # Bamboo has no such list. Other checks report a router or a scheduler that does not answer.
+    if not found:
+        return None
+    first, cause = next(iter(found.items()))
+    apps = ", ".join(app for app in found if found[app] == cause)
+    next_step = unserved.restart(first) if cause == unserved.NO_RESULTS else view.journal(node.name, view.unit(ROLE))
+    return Health(ROLE, node.name, "degraded", f"has a route but no server for {apps}: {cause}", next_step)
+
+
+def _scheduler(view: View, path: str) -> Any:
+    return _read(view, marathon.ROLE, "http", marathon.SECRET, view.cluster.with_role(marathon.ROLE), path=path)
+
+
+def _read(view: View, role: str, port: str, secret: str, nodes: Sequence[Node], *, path: str) -> Any:
+    """Return the JSON of the first node that has it. Raise UnansweredError."""
+    number, ca, login = view.cluster.port(role, port), ca_of(view.cluster, role, port), view.logins.get(secret)
+    for node in nodes:
+        with contextlib.suppress(UnansweredError):
+            answer = get(str(node.address), number, path, login=login, ca=ca, seconds=view.seconds / 2)
+            if answer.status == 200:
+                return answer.json()
+    raise UnansweredError(f"does not answer {path}")
 
 
 def _judge(view: View, node: Node, state: Mapping[str, Any]) -> Health:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from bootstrap.base.errors import NotReadyError, VerifyError
+from bootstrap.health import unserved
 from bootstrap.smoke import sample
 from bootstrap.smoke.edge import Edge, SteadyCallers
 from bootstrap.smoke.marathon import Marathon, healthy
@@ -29,7 +30,7 @@ class Proof:
 
     def holds(self) -> bool:
         """Return whether the sample application has its definition, is healthy, and is served by every edge."""
-        wanted, host = self._hello(), self._host(sample.HELLO)
+        wanted = self._hello()
         found = self.marathon.app(sample.HELLO)
         if found is None or not sample.is_as_wanted(found, wanted):
             return False
@@ -40,7 +41,7 @@ class Proof:
         if not all(sample.HELLO in edge.rules() for edge in self.edges):
             return False
         for edge in self.edges:
-            edge.await_status(host, 200, ROUTE_SECONDS, text=_HELLO)
+            self._await_served(edge, sample.HELLO, text=_HELLO)
         return True
 
     def show(self, log: Log) -> str:
@@ -59,8 +60,8 @@ class Proof:
         self.marathon.await_healthy(sample.HELLO, sample.INSTANCES, DEPLOY_SECONDS)
         self.marathon.await_healthy(sample.SCRATCH, 2, DEPLOY_SECONDS)
         for edge in self.edges:
-            edge.await_status(self._host(sample.HELLO), 200, ROUTE_SECONDS, text=_HELLO)
-            edge.await_status(self._host(sample.SCRATCH), 200, ROUTE_SECONDS)
+            self._await_served(edge, sample.HELLO, text=_HELLO)
+            self._await_served(edge, sample.SCRATCH)
 
     def _change(self, log: Log) -> str:
         log("scaling it and rolling a new version under load")
@@ -69,7 +70,7 @@ class Proof:
             self.marathon.await_healthy(sample.SCRATCH, 3, DEPLOY_SECONDS)
             self.marathon.put(self._scratch("version 2", 3))
             self.marathon.await_healthy(sample.SCRATCH, 3, DEPLOY_SECONDS)
-            self.edges[0].await_status(self._host(sample.SCRATCH), 200, ROUTE_SECONDS, text="version 2")
+            self._await_served(self.edges[0], sample.SCRATCH, text="version 2")
             callers.await_more(_AFTERWARDS, ROUTE_SECONDS)
         if callers.failures or not callers.answers:
             raise VerifyError(
@@ -88,6 +89,27 @@ class Proof:
         self.marathon.await_gone(sample.SCRATCH, DEPLOY_SECONDS)
         for edge in self.edges:
             _await_unserved(edge, self._host(sample.SCRATCH))
+
+    def _await_served(self, edge: Edge, app: str, *, text: str = "") -> None:
+        """Wait until the edge serves the application. Blame the edge only if the scheduler offers it healthy tasks."""
+        try:
+            edge.await_status(self._host(app), 200, ROUTE_SECONDS, text=text)
+        except NotReadyError as error:
+            answer = self.marathon.ask("GET", f"/v2/apps{app}?embed=app.counts&embed=app.tasks", missing={})
+            found = answer.get("app", {})
+            if unserved.lacks_results(found):
+                cause, next_step = unserved.NO_RESULTS, f"{unserved.restart(app)}; then run the same command again"
+            elif not found.get("tasksHealthy"):
+                cause, next_step = "the scheduler no longer reports a healthy task of it", "bootstrap status"
+            else:
+                raise
+            raise NotReadyError(
+                f"{edge.node} does not serve {app} within {ROUTE_SECONDS:g} s",
+                where="Marathon",
+                lines=error.lines,
+                cause=cause,
+                next_step=next_step,
+            ) from error
 
     def _hello(self) -> dict[str, Any]:
         return sample.application(sample.HELLO, instances=sample.INSTANCES, version=_HELLO)

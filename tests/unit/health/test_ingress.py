@@ -74,6 +74,20 @@ def test_a_wrong_rule_is_its_applications_affair_and_shown(check) -> None:
     assert "2 rules or labels are wrong: see /api/problems" in detail
 
 
+def test_an_application_without_a_server_is_reported(check) -> None:
+    app = {"id": "/shop", "healthChecks": [{}], "tasksHealthy": 1, "tasks": [{"healthCheckResults": []}]}
+    edge = {**healthz(), (8000, "/api/routes"): (200, json.dumps({"/shop": {"backends": {"shop": []}}}))}
+    scheduler = {
+        (8080, "/v2/apps?embed=apps.counts&embed=apps.deployments"): (200, json.dumps({"apps": [app]})),
+        (8080, "/v2/apps/shop?embed=app.counts&embed=app.deployments&embed=app.tasks"): (200, json.dumps({"app": app})),
+    }
+    state, detail, next_step = check(edge | scheduler)
+    assert state == "degraded"
+    assert detail.startswith("has a route but no server for /shop: the scheduler")
+    assert "/v2/apps/shop/restart" in next_step
+    assert check(edge)[0] == "ok", "a silent scheduler is no fault of the edge"
+
+
 def test_haproxy_is_away(check) -> None:
     state, detail, next_step = check({(80, "/utopia-status"): "refuses connections", **healthz()})
     assert (state, detail) == ("failed", "HAProxy refuses connections")

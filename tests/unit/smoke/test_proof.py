@@ -107,6 +107,18 @@ def test_a_leader_that_lost_its_session_is_waited_for(platform: Platform, proof:
     assert sample.HELLO not in platform.apps
 
 
+@pytest.mark.parametrize(("results", "cause"), [([], "the scheduler counts"), ([{"alive": True}], "the router")])
+def test_the_edge_is_blamed_only_if_tasks_have_health_results(
+    platform: Platform, proof: Proof, results: list[object], cause: str
+) -> None:
+    proof.show(lambda _text: None)
+    platform.apps[sample.HELLO]["tasks"] = [{"healthCheckResults": results}]
+    platform.rules[sample.HELLO]["acl"] = "hdr(host) -i other.example"
+    with pytest.raises(NotReadyError) as caught:
+        proof.holds()
+    assert caught.value.cause.startswith(cause)
+
+
 def test_no_marathon_at_all(proof: Proof, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(marathon_module, "LEADER_SECONDS", 0.05)
     nobody = Marathon(proof.marathon.endpoints[:1], proof.marathon.login)
