@@ -10,6 +10,7 @@ from pathlib import Path
 
 MARKERS = Path("/var/lib/utopia/restart-needed")
 SCRIPTS = Path("/usr/lib/utopia/restart")  # for services whose plain restart would fail requests to applications
+TRY_SECONDS = 120
 
 
 def marked(name, files):
@@ -22,9 +23,15 @@ def marked(name, files):
     if unit["NeedDaemonReload"] == "yes" and not __opts__["test"]:
         __salt__["service.systemctl_reload"]()
     newer = [path for path in files if _started(unit) < _written(path) <= time.time()]
-    if not newer or _marker(name).exists():
+    if not newer:
         return _result(name, True, "no new reason to restart")
-    reason = f"{', '.join(newer)} changed since {name} started"
+    return needed(name, f"{', '.join(newer)} changed since {name} started")
+
+
+def needed(name, reason):
+    """Leave a marker for service `name`, unless it has one."""
+    if _marker(name).exists():
+        return _result(name, True, "no new reason to restart")
     if __opts__["test"]:
         return _result(name, None, reason)
     _marker(name).parent.mkdir(mode=0o755, parents=True, exist_ok=True)
@@ -35,6 +42,25 @@ def marked(name, files):
 def pending(name):
     """Report whether service `name` waits for its restart. The comment is `pending` or `none`, never a change."""
     return _result(name, True, "pending" if _marker(name).exists() else "none")
+
+
+def tried(name, command, cwd):
+    """Fail if service `name` is marked and `command` rejects its configuration. It runs as the user of the unit."""
+    if not _marker(name).exists():
+        return _result(name, True, "not marked for a restart")
+    if __opts__["test"]:
+        return _result(name, None, f"the configuration of {name} would be tried")
+    user = __salt__["cmd.run_stdout"](["systemctl", "show", "--property=User", "--value", name], python_shell=False)
+    as_user = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups", "--reset-env"]
+    done = __salt__["cmd.run_all"]([*as_user, *command], cwd=cwd, timeout=TRY_SECONDS, python_shell=False)
+    if done["retcode"]:
+        return _result(
+            name,
+            False,
+            f"{name} was not restarted, because it rejects its new configuration: {done['stderr'] or done['stdout']}\n"
+            "Correct the topology and run the same command again. Until then, its next start would fail.",
+        )
+    return _result(name, True, "accepts its configuration")
 
 
 def performed(name):

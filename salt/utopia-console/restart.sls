@@ -1,2 +1,3 @@
-{% from 'restart.jinja' import restarted with context %}
+{% from 'restart.jinja' import restarted, tried with context %}
+{{ tried('utopia-console') }}
 {{ restarted('utopia-console', probe='console') }}

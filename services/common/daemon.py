@@ -14,11 +14,14 @@ from typing import Any
 
 from services.common.settings import SettingsError
 
+CHECK_HELP = "check the settings and exit; this changes nothing, so the service may be running"
+
 
 def parser(name: str, description: str) -> argparse.ArgumentParser:
     """Return the parser of a service's command line, which needs --config."""
     made = argparse.ArgumentParser(prog=name, description=description)
     made.add_argument("--config", required=True, help="settings, a JSON file")
+    made.add_argument("--check", action="store_true", help=CHECK_HELP)
     return made
 
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 import logging
 import sys
 
-from services.common import daemon
+from services.common import daemon, logins
+from services.common.settings import secret
 from services.console import audit
 from services.console.program import serve
-from services.console.settings import load
+from services.console.settings import Settings, load
 
 
 def main(argv: list[str] | None = None) -> int:
@@ -17,7 +18,15 @@ def main(argv: list[str] | None = None) -> int:
     daemon.log_to_journal()
     logging.getLogger("kazoo").setLevel(logging.ERROR)  # common.zookeeper logs the relevant part
     audit.start()
-    return daemon.run(logging.getLogger("services.console"), lambda: serve(load(options.config)))
+    work = check if options.check else serve
+    return daemon.run(logging.getLogger("services.console"), lambda: work(load(options.config)))
+
+
+async def check(settings: Settings) -> None:
+    """Read the files that a start needs, and change nothing. Raise SettingsError or OSError."""
+    daemon.server_tls(settings.certificate, settings.key)
+    logins.load_first(settings.zookeeper_login_file, "zookeeper_login_file")
+    secret(settings.operator_password_file, "operator_password_file")
 
 
 if __name__ == "__main__":

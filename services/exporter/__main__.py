@@ -6,7 +6,7 @@ import asyncio
 import logging
 import sys
 
-from services.common import daemon, http_server
+from services.common import daemon, http_server, logins
 from services.common.settings import address
 from services.exporter.server import application
 from services.exporter.settings import Settings, load
@@ -16,7 +16,14 @@ def main(argv: list[str] | None = None) -> int:
     """Return the exit status: 0 after SIGTERM, 1 if it cannot listen, 2 for invalid settings."""
     options = daemon.parser("utopia-exporter", "metrics of a node for Prometheus").parse_args(argv)
     daemon.log_to_journal()
-    return daemon.run(logging.getLogger("services.exporter"), lambda: serve(load(options.config)))
+    work = check if options.check else serve
+    return daemon.run(logging.getLogger("services.exporter"), lambda: work(load(options.config)))
+
+
+async def check(settings: Settings) -> None:
+    """Read the files that a start needs, and change nothing. Raise SettingsError or OSError."""
+    daemon.server_tls(settings.certificate, settings.key)
+    logins.load(settings.login_file, "login_file")
 
 
 async def serve(settings: Settings) -> None:

@@ -31,8 +31,15 @@ def main(argv: list[str] | None = None) -> int:
     options = parser.parse_args(argv)
     daemon.log_to_journal()
     logging.getLogger("kazoo").setLevel(logging.WARNING)
-    work = garbage.collect if options.collect_garbage else serve
+    work = check if options.check else garbage.collect if options.collect_garbage else serve
     return daemon.run(log, lambda: work(load(options.config)), garbage.GarbageError)
+
+
+async def check(settings: Settings) -> None:
+    """Read the files that a start needs, and change nothing. Raise SettingsError or OSError."""
+    daemon.server_tls(settings.certificate, settings.key)
+    logins.load_first(settings.zookeeper_login_file, "zookeeper_login_file")
+    logins.load(settings.pull_login_file, "pull_login_file")
 
 
 async def serve(settings: Settings) -> None:

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import logging
+import shutil
 import sys
 
 from services.common import daemon, http_server
 from services.router import initial
 from services.router.api.server import application
+from services.router.haproxy.model import Layout
 from services.router.haproxy.reload import ReloadError
+from services.router.haproxy.render import Renderer
 from services.router.router import Router
-from services.router.settings import Settings, load
+from services.router.settings import Settings, SettingsError, load, secret
 
 log = logging.getLogger("services.router")
 
@@ -27,8 +30,18 @@ def main(argv: list[str] | None = None) -> int:
     options = parser.parse_args(argv)
     daemon.log_to_journal(options.log_level)
     logging.getLogger("kazoo").setLevel(logging.WARNING)
-    work = render_initial if options.render_initial else serve
+    work = check if options.check else render_initial if options.render_initial else serve
     return daemon.run(log, lambda: work(load(options.config)), ReloadError)
+
+
+async def check(settings: Settings) -> None:
+    """Read the files that a start needs, and change nothing. Raise SettingsError or OSError."""
+    daemon.server_tls(settings.api_certificate, settings.api_key)
+    for file in (settings.marathon_password_file, settings.zookeeper_credentials_file, settings.api_credentials_file):
+        secret(file)
+    Renderer(settings, secret(settings.stats_credentials_file)).config(Layout())
+    if not shutil.which(settings.haproxy_binary):
+        raise SettingsError(settings.haproxy_binary, ["haproxy_binary: no such program"])
 
 
 async def render_initial(settings: Settings) -> None:

@@ -16,6 +16,8 @@ from enum import IntEnum
 from pathlib import Path
 from typing import Any
 
+from services.common import daemon
+from services.common.settings import secret
 from services.common.zookeeper.connection import AccessError, ConnectError, Connection, SessionLostError
 from services.common.zookeeper.election import Election
 from services.scheduler import clock, core, garbage
@@ -188,6 +190,15 @@ def why(error: BaseException) -> End:
     return End(Status.SCHEDULER_ERROR, f"{type(error).__name__}: {error}")
 
 
+async def check(settings: Settings) -> None:
+    """Read the files that a start needs, and change nothing. Raise SettingsError or OSError."""
+    daemon.server_tls(settings.certificate, settings.key)
+    settings.zk_login()
+    settings.http_logins()
+    for file in filter(None, (settings.mesos_authentication_secret_file, settings.new_relic_license_file)):
+        secret(file)
+
+
 async def serve(settings: Settings) -> None:
     """Run one process. Raise the reason for its exit."""
     await Process(settings).run()
@@ -219,6 +230,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         action="store_true",
         help="forget the framework id and all instances, and end: when Mesos has removed the framework for good",
     )
+    parser.add_argument("--check", action="store_true", help=daemon.CHECK_HELP)
     logging.basicConfig(stream=sys.stderr, level=logging.INFO, format="%(levelname)s %(name)s: %(message)s")
     logging.getLogger("kazoo").setLevel(logging.ERROR)  # common.zookeeper logs the relevant part
     try:
@@ -226,7 +238,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         settings = load(given.config)
         level = {"warn": "WARNING"}.get(settings.logging_level, settings.logging_level.upper())
         logging.getLogger().setLevel(level)
-        asyncio.run(forget_framework(settings) if given.forget_framework else serve(settings))
+        work = check if given.check else forget_framework if given.forget_framework else serve
+        asyncio.run(work(settings))
     except Exception as error:
         end = why(error)
         if end.status is Status.SCHEDULER_ERROR:

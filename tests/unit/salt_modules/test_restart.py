@@ -172,3 +172,17 @@ def test_one_that_cannot_join_stays_marked(make, config):
     restart.marked("zookeeper", [config("zoo.cfg", NOW - 10)])
     assert restart.joined("zookeeper")["result"] is False
     assert restart.pending("zookeeper")["comment"] == "pending"
+
+
+@pytest.mark.parametrize("status", [0, 112])
+def test_the_configuration_of_a_marked_service_is_tried_as_its_user(make, status):
+    restart, ran = make(Systemd()), []
+    restart.__salt__["cmd.run_stdout"] = lambda *_, **__: "shop"
+    restart.__salt__["cmd.run_all"] = lambda words, **_: ran.append(words) or {"retcode": status, "stderr": "no key"}
+    assert restart.tried("web", ["web", "--check"], "/")["result"]
+    assert ran == []
+    restart.needed("web", "new files")
+    found = restart.tried("web", ["web", "--check"], "/")
+    assert (found["result"], "no key" in found["comment"], found["changes"]) == (not status, bool(status), {})
+    assert "--reuid=shop" in ran[0]
+    assert restart.pending("web")["comment"] == "pending"
