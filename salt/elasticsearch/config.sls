@@ -1,14 +1,29 @@
 {%- set elasticsearch = pillar.settings.elasticsearch %}
 
+# No owner here: members share the snapshot folder, and one that still has its old ids must not take it back.
 create the folders of elasticsearch:
   file.directory:
     - names:
       - {{ elasticsearch.data_dir }}
       - {{ elasticsearch.log_dir }}
       - {{ elasticsearch.snapshot_dir }}
+    - mode: '0750'
+
+give the elasticsearch user its ids:
+{%- include 'elasticsearch/account.jinja' %}
+    - require:
+      - user: create the elasticsearch user
+      - file: create the folders of elasticsearch
+
+give elasticsearch its folders:
+  file.directory:
+    - names:
+      - {{ elasticsearch.data_dir }}
+      - {{ elasticsearch.log_dir }}
     - user: elasticsearch
     - group: elasticsearch
-    - mode: '0750'
+    - require:
+      - account: give the elasticsearch user its ids
 
 create the folder of elasticsearch's configuration:
   file.directory:

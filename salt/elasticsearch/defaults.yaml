@@ -6,6 +6,9 @@ java_options: []  # additional lines of jvm.options
 data_dir: /var/lib/elasticsearch
 log_dir: /var/log/elasticsearch
 snapshot_dir: /var/lib/elasticsearch-snapshots  # several members need a mount that they share
+# Of the user elasticsearch, on every member. Debian's tools count up from 100 and down from 999, so 520 is usually free.
+uid: 520
+gid: 520
 ready_timeout: 300  # seconds until a started member has joined a cluster that is not red; busy hosts are slow
 # Local machines only: hide a limit of open files below 65535, with which the server does not start.
 lab_pretend_open_files: false

@@ -8,11 +8,25 @@ stop elasticsearch from moving shards:
     - seconds: {{ elasticsearch.ready_timeout }}
     - anyway: {{ anyway }}
 
+change the ids of the elasticsearch user:
+{%- include 'elasticsearch/account.jinja' %}
+    - in_roll: True
+    - require:
+      - elasticsearch: stop elasticsearch from moving shards
+
+let elasticsearch move shards if the roll stops here:
+  elasticsearch.released:
+    - name: elasticsearch
+    - seconds: 0
+    - anyway: True
+    - onfail:
+      - account: change the ids of the elasticsearch user
+
 restart elasticsearch if it is marked:
   restart.performed:
     - name: elasticsearch
     - require:
-      - elasticsearch: stop elasticsearch from moving shards
+      - account: change the ids of the elasticsearch user
 
 wait until elasticsearch is back:
   readiness.wait:

@@ -27,6 +27,7 @@ start elasticsearch:
   units.running:
     - name: elasticsearch
     - require:
+      - account: give the elasticsearch user its ids
       - archive: unpack elasticsearch
       - file: write the elasticsearch unit
       - file: configure elasticsearch

@@ -31,3 +31,5 @@ def test_a_reinstalled_node_joins_those_with_debian_12(base: str, variant: Calla
     say(f"{node} runs Debian 13 after {run.seconds:.0f} s")
     assert on_node(node, '. /etc/os-release; echo "$VERSION_ID"') == "13"
     assert run.document["phases"][-1]["name"] == "verify"
+    if node == "control-3":
+        assert on_node(node, "id elasticsearch") == on_node("control-1", "id elasticsearch"), "they share snapshots"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 
 import pytest
 from lab import NAME, SPEC, bootstrap, on_node, say, wait_for
@@ -120,14 +121,20 @@ def repository(log: LogIndex) -> Iterator[None]:
     """
     mounted = f"{SNAPSHOTS}-e2e"
     folder = f"{mounted}/utopia-e2e-{NAME}"
-    for node in log.addresses:
-        in_its_mounts(node, f"mkdir -p {mounted} && mount -t devtmpfs none {mounted} && mkdir -p -m 1777 {folder}")
-        in_its_mounts(node, f"mount --bind {folder} {SNAPSHOTS}")
-    log.must("PUT", "/_snapshot/utopia", {"type": "fs", "settings": {"location": SNAPSHOTS}})
-    yield
-    log.must("DELETE", "/_snapshot/utopia")
-    for node in log.addresses:
-        in_its_mounts(node, f"umount {SNAPSHOTS}; rm -rf {folder}; umount {mounted}; rmdir {mounted}")
+    steps = {  # each with the command that undoes it
+        f"mkdir -p {mounted}": f"rmdir {mounted}",
+        f"mount -t devtmpfs none {mounted}": f"umount {mounted}",
+        f"install -d -m 750 -o {ROLE} -g {ROLE} {folder}": f"rm -rf {folder}",
+        f"mount --bind {folder} {SNAPSHOTS}": f"umount {SNAPSHOTS}",
+    }
+    with ExitStack() as made:
+        for step, undo in steps.items():
+            for node in log.addresses:
+                in_its_mounts(node, step)
+                made.callback(in_its_mounts, node, undo)
+        made.callback(log.ask, "DELETE", "/_snapshot/utopia")  # a failed registration may leave it, too
+        log.must("PUT", "/_snapshot/utopia", {"type": "fs", "settings": {"location": SNAPSHOTS}})
+        yield
 
 
 @pytest.mark.usefixtures("repository")

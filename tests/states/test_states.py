@@ -115,7 +115,8 @@ def test_every_rolled_service_can_be_marked_asked_and_restarted(rendered):
                 steps = [(c["state"], c["fun"]) for c in answer["extra"][f"{service}.restart"]]
                 # A service may have steps of its own around these: the log index holds its shards where they are.
                 bare = [step for step in steps if step[0] in ("restart", "readiness")]
-                assert bare == [("restart", "performed"), ("readiness", "wait"), ("restart", "done")]
+                tried = [("restart", "tried")] if service.startswith("utopia-") else []
+                assert bare == [*tried, ("restart", "performed"), ("readiness", "wait"), ("restart", "done")]
                 assert steps[-1] == ("restart", "done"), "what comes after the mark is gone is not made up for"
 
 
