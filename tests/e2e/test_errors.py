@@ -222,6 +222,7 @@ def test_a_state_that_fails_on_one_node(restored: Cluster) -> None:
     assert mended.document["phases"][0]["nodes"].keys() == {"edge-1"}
 
 
+@pytest.mark.release
 def test_a_port_that_is_taken(restored: Cluster) -> None:
     on_node("agent-2", "systemctl stop mesos-agent")
     on_node("agent-2", "systemd-run --unit=squatter python3 -m http.server 5051 --bind $(hostname -i)")

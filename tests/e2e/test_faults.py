@@ -199,6 +199,7 @@ def recent_success(client: SteadyClient) -> bool:
     return client.seen.requests - len(client.seen.failures) > good + 4  # more than were under way
 
 
+@pytest.mark.release
 def test_zookeeper_is_away(marathon: MarathonApi, lasting: str, client: SteadyClient, local: Cluster) -> None:
     """First one member is killed, and then all of them are stopped, until all services have lost their sessions."""
     before = marathon.running(lasting)
