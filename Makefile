@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-others test-release molecule bench destroy clean
+.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release molecule bench destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -15,6 +15,10 @@ help:            ## this list
 
 cluster: .venv/ready  ## make and verify the cluster of ENV (local)
 	@$(BIN)/bootstrap cluster --env $(ENV)
+
+wheels: .venv/ready  ## the wheels of bootstrap and utopia, and the source archive, in dist/
+	@$(BIN)/python -m build --no-isolation --outdir dist
+	@$(BIN)/python packaging/services/cli_wheel.py --output dist
 
 test: .venv/ready  ## everything that a change can break; uses and leaves the cluster `local`
 	@$(BIN)/python tests/run.py test
@@ -72,13 +76,16 @@ services-others: .venv/ready
 machines: .venv/ready  ## the machines of ENV with everything that they need, but without services
 	@$(BIN)/bootstrap cluster --env $(ENV) --only machines,artifacts
 
-e2e: e2e-local e2e-others  ## the cluster itself: converge, verify, break, recover
+e2e: e2e-local e2e-installed e2e-others  ## the cluster itself: converge, verify, break, recover
 
 e2e-local: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "local and not release" tests/e2e
 
+e2e-installed: .venv/ready
+	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_installed.py
+
 e2e-others: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "not local and not release" --ignore=tests/e2e/test_guests.py tests/e2e
+	@$(BIN)/python -m pytest -v --durations=25 -m "not local and not release" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_installed.py tests/e2e
 
 test-release: .venv/ready  ## before a release: rare operations that take minutes each
 	@$(BIN)/python -m pytest -v --durations=25 -m release tests/e2e
@@ -107,5 +114,5 @@ destroy: .venv/ready  ## remove the machines of ENV
 	@$(BIN)/bootstrap destroy --env $(ENV)
 
 clean:           ## remove what was built in this checkout
-	@rm -rf .venv .venv-molecule build .pytest_cache .mypy_cache .ruff_cache *.egg-info
+	@rm -rf .venv .venv-molecule build dist .pytest_cache .mypy_cache .ruff_cache *.egg-info
 	@find . -name __pycache__ -type d -prune -exec rm -rf {} +

@@ -44,6 +44,7 @@ PLATFORMS: tuple[Lane, ...] = (
     ("machines", "e2e-local"),
     ("services-others",),
     ("services-scheduler",),
+    ("e2e-installed",),  # not earlier: it would only wait for the artifacts that `machines` builds
     ("services-console",),
     ("services-agents",),
     ("guest-disks",),
