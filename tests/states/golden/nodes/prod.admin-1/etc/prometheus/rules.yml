@@ -7,7 +7,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.node }} sends no metrics"
-      runbook: "bootstrap status; then bootstrap ssh {{ $labels.node }} -- journalctl -u utopia-exporter, or start the machine again"
+      runbook: "bootstrap status --env prod; then bootstrap ssh --env prod {{ $labels.node }} -- journalctl -u utopia-exporter, or start the machine again"
     expr: >-
       up{job="utopia"} == 0
   - alert: PartDown
@@ -15,7 +15,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.part }} of {{ $labels.node }} does not answer"
-      runbook: "bootstrap ssh {{ $labels.node }} -- systemctl --failed; journalctl -u utopia-exporter has the reason"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- systemctl --failed; journalctl -u utopia-exporter has the reason"
     expr: >-
       utopia_part_up == 0 or
       (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)
@@ -24,7 +24,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "a disk of {{ $labels.node }} has {{ printf \"%.3g\" $value }} of its space free"
-      runbook: "bootstrap ssh {{ $labels.node }} -- du -xh --max-depth=3 /var/lib | sort -h; ZooKeeper: autopurge.purgeInterval must not be 0; Elasticsearch: journalctl -u elasticsearch-retention lists deleted indices"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- du -xh --max-depth=3 /var/lib | sort -h; ZooKeeper: autopurge.purgeInterval must not be 0; Elasticsearch: journalctl -u elasticsearch-retention lists deleted indices"
     expr: >-
       min by (node, device) (node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs"} / node_filesystem_size_bytes{fstype!~"tmpfs|ramfs|squashfs"}) < 0.15
   - alert: MemoryLow
@@ -32,7 +32,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.node }} has {{ printf \"%.3g\" $value }} of its memory free"
-      runbook: "bootstrap ssh {{ $labels.node }} -- ps aux --sort=-rss; reserve memory for the host in `resources` of the agents"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- ps aux --sort=-rss; reserve memory for the host in `resources` of the agents"
     expr: >-
       node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes < 0.05
   - alert: ClockOff
@@ -40,7 +40,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the clock of {{ $labels.node }} is {{ printf \"%.3g\" $value }} s wrong"
-      runbook: "bootstrap ssh {{ $labels.node }} -- chronyc tracking; sessions and leases depend on the time"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- chronyc tracking; sessions and leases depend on the time"
     expr: >-
       abs(timestamp(node_time_seconds) - node_time_seconds) > 5
   - alert: OwnNameWrong
@@ -48,7 +48,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the name of {{ $labels.node }} does not resolve to its address there"
-      runbook: "bootstrap ssh {{ $labels.node }} -- getent ahostsv4 {{ $labels.node }}; if /etc/hosts has a line 127.0.1.1, bootstrap cluster writes the file again. Start no services there before"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- getent ahostsv4 {{ $labels.node }}; if /etc/hosts has a line 127.0.1.1, bootstrap cluster --env prod writes the file again. Start no services there before"
     expr: >-
       utopia_own_name_right == 0
   - alert: UnitFailed
@@ -56,7 +56,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.unit }} failed on {{ $labels.node }}"
-      runbook: "bootstrap ssh {{ $labels.node }} -- journalctl -n 50 -u {{ $labels.unit }}"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u {{ $labels.unit }}"
     expr: >-
       utopia_unit_failed == 1
   - alert: RestartDue
@@ -64,7 +64,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.service }} of {{ $labels.node }} still runs with old files"
-      runbook: "bootstrap cluster continues the interrupted restarts"
+      runbook: "bootstrap cluster --env prod continues the interrupted restarts"
     expr: >-
       utopia_restart_due_seconds > 0
   - alert: CertificateEnds
@@ -72,7 +72,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the certificate at port {{ $labels.port }} of {{ $labels.node }} expires in {{ humanizeDuration $value }}"
-      runbook: "bootstrap cluster issues a new one; replace your own certificates in /etc/haproxy/tls yourself"
+      runbook: "bootstrap cluster --env prod issues a new one; replace your own certificates in /etc/haproxy/tls yourself"
     expr: >-
       utopia_certificate_ends_seconds - time() < 21 * 86400
   - alert: CertificateInvalid
@@ -80,7 +80,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the certificate at port {{ $labels.port }} of {{ $labels.node }} has expired, or is from another CA"
-      runbook: "bootstrap cluster issues a new one"
+      runbook: "bootstrap cluster --env prod issues a new one"
     expr: >-
       utopia_certificate_valid == 0
 - name: coordination
@@ -90,7 +90,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "ZooKeeper has {{ printf \"%.3g\" $value }} leaders"
-      runbook: "bootstrap status; more than one: ids or member lists differ. Compare `conf` of the members, and restart none of them"
+      runbook: "bootstrap status --env prod; more than one: ids or member lists differ. Compare `conf` of the members, and restart none of them"
     expr: >-
       (sum(zookeeper_server_state{state=~"leader|standalone"}) or vector(0)) != 1
   - alert: ZooKeeperMemberMissing
@@ -98,7 +98,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "only {{ printf \"%.3g\" $value }} members of ZooKeeper are running"
-      runbook: "bootstrap status names the missing one; after another failure there may be no quorum"
+      runbook: "bootstrap status --env prod names the missing one; after another failure there may be no quorum"
     expr: >-
       (sum(zookeeper_server_state == 1) or vector(0)) < 3
   - alert: ZooKeeperDataLarge
@@ -116,7 +116,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} Mesos masters lead"
-      runbook: "bootstrap status; journalctl -u mesos-master on the masters: no quorum of ZooKeeper or of the replicated log"
+      runbook: "bootstrap status --env prod; journalctl -u mesos-master on the masters: no quorum of ZooKeeper or of the replicated log"
     expr: >-
       (sum(mesos_master_elected) or vector(0)) != 1
   - alert: MesosRegistryNotWhole
@@ -124,7 +124,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the registry of the Mesos masters has {{ printf \"%.3g\" $value }} members"
-      runbook: "never start more masters than the topology file has: bootstrap validate, then bootstrap cluster"
+      runbook: "never start more masters than the topology file has: bootstrap validate --env prod, then bootstrap cluster --env prod"
     expr: >-
       max(mesos_registrar_log_ensemble_size) != 3
   - alert: AgentGone
@@ -132,7 +132,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} of 24 Mesos agents are active"
-      runbook: "bootstrap status names the others; then journalctl -u mesos-agent there. After a change of resources or attributes, an agent must be drained first. Also compare `hostname -I` with /etc/hosts"
+      runbook: "bootstrap status --env prod names the others; then journalctl -u mesos-agent there. After a change of resources or attributes, an agent must be drained first. Also compare `hostname -I` with /etc/hosts"
     expr: >-
       max(mesos_master_slaves_active) < 24
   - alert: AgentsUnreachable
@@ -140,7 +140,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} Mesos agents are unreachable"
-      runbook: "a network partition: do not restart masters, tasks keep running and return with their agents; bootstrap status"
+      runbook: "a network partition: do not restart masters, tasks keep running and return with their agents; bootstrap status --env prod"
     expr: >-
       max(mesos_master_slaves_unreachable) > 0
   - alert: TasksLost
@@ -148,7 +148,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} tasks were lost in ten minutes"
-      runbook: "bootstrap status; if agents returned too late, raise agent_ping_timeout"
+      runbook: "bootstrap status --env prod; if agents returned too late, raise agent_ping_timeout"
     expr: >-
       sum(increase(mesos_master_tasks_lost[10m])) + sum(increase(mesos_master_tasks_gone[10m])) > 5
   - alert: OrphanContainers
@@ -156,7 +156,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} containers on {{ $labels.node }} belong to no task"
-      runbook: "bootstrap ssh {{ $labels.node }} -- docker ps; drain a node before you upgrade Docker"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- docker ps; drain a node before you upgrade Docker"
     expr: >-
       utopia_orphan_containers > 0
 - name: applications
@@ -166,7 +166,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "no Marathon answers"
-      runbook: "bootstrap status; journalctl -u utopia-scheduler (or marathon): docs/scheduler.md explains its exit status"
+      runbook: "bootstrap status --env prod; journalctl -u utopia-scheduler (or marathon): docs/scheduler.md explains its exit status"
     expr: >-
       (max(up{job="marathon"}) or vector(0)) == 0
   - alert: FrameworkGone
@@ -216,7 +216,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the router of {{ $labels.node }} last read Marathon {{ printf \"%.3g\" $value }} s ago"
-      runbook: "bootstrap ssh {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last configuration"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last configuration"
     expr: >-
       utopia_router_view_age_seconds > 150
   - alert: RouterNotApplied
@@ -232,7 +232,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} reloads of HAProxy failed on {{ $labels.node }}"
-      runbook: "bootstrap ssh {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last valid configuration"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last valid configuration"
     expr: >-
       increase(utopia_router_failed_reloads_total[10m]) > 0
   - alert: EdgeErrors
@@ -240,7 +240,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} of the requests at {{ $labels.node }} end in 5xx"
-      runbook: "GET /haproxy_stats on the edge names the backend; bootstrap status"
+      runbook: "GET /haproxy_stats on the edge names the backend; bootstrap status --env prod"
     expr: >-
       sum by (node) (rate(haproxy_frontend_http_responses_total{code="5xx"}[5m])) / sum by (node) (rate(haproxy_frontend_http_requests_total[5m])) > 0.05
 - name: logs
@@ -250,7 +250,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "Elasticsearch has lost primary shards"
-      runbook: "bootstrap status; start the member that has them, then GET /_cluster/allocation/explain"
+      runbook: "bootstrap status --env prod; start the member that has them, then GET /_cluster/allocation/explain"
     expr: >-
       max(elasticsearch_cluster_health_status{color="red"}) == 1
   - alert: ElasticsearchYellow
@@ -266,7 +266,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "a member of Elasticsearch on {{ $labels.node }} sees {{ printf \"%.3g\" $value }} members"
-      runbook: "it may have formed a cluster of its own: stop it, and start no other member; then bootstrap status"
+      runbook: "it may have formed a cluster of its own: stop it, and start no other member; then bootstrap status --env prod"
     expr: >-
       elasticsearch_cluster_health_number_of_nodes < 3
   - alert: ElasticsearchDiskFull
@@ -290,7 +290,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} indices are read-only because a disk is full"
-      runbook: "bootstrap status names the disk; free space (docs/elasticsearch.md, \"The disk is full now\"), then they are opened automatically"
+      runbook: "bootstrap status --env prod names the disk; free space (docs/elasticsearch.md, \"The disk is full now\"), then they are opened automatically"
     expr: >-
       max(elasticsearch_indices_readonly) > 0
   - alert: ElasticsearchHeapFull
@@ -314,7 +314,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "Elasticsearch on {{ $labels.node }} slows down writes because merging cannot keep up"
-      runbook: "its disk is too slow for so many lines: faster disks, more members, or fewer lines; bootstrap status"
+      runbook: "its disk is too slow for so many lines: faster disks, more members, or fewer lines; bootstrap status --env prod"
     expr: >-
       elasticsearch_indices_indexing_is_throttled == 1
   - alert: SnapshotOld
@@ -322,7 +322,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ if gt $value 1e9 }}the log index has no complete snapshot{{ else }}the newest complete snapshot of the log index is {{ humanizeDuration $value }} old{{ end }}"
-      runbook: "bootstrap backup --list; then bootstrap backup, and check why the nightly one does not run"
+      runbook: "bootstrap backup --env prod --list; then bootstrap backup --env prod, and check why the nightly one does not run"
     expr: >-
       time() - max(elasticsearch_snapshot_taken_seconds) > 48 * 3600
   - alert: LogsLost
@@ -330,7 +330,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} log lines of {{ $labels.node }} were lost"
-      runbook: "the buffer was full, or the log index rejected lines: see the shipper and Elasticsearch in bootstrap status"
+      runbook: "the buffer was full, or the log index rejected lines: see the shipper and Elasticsearch in bootstrap status --env prod"
     expr: >-
       sum by (node) (increase(utopia_log_lines_lost_total[10m])) + sum by (node) (increase(utopia_log_lines_refused_total[10m])) > 0
   - alert: LogsWait
@@ -338,7 +338,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "many log lines wait on {{ $labels.node }} ({{ printf \"%.3g\" $value }} of them, or that share of the buffer)"
-      runbook: "Elasticsearch is slow or does not answer: bootstrap status; the buffer on disk is limited"
+      runbook: "Elasticsearch is slow or does not answer: bootstrap status --env prod; the buffer on disk is limited"
     expr: >-
       utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5
   - alert: LogsFull
@@ -346,7 +346,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the log buffer of {{ $labels.node }} is full"
-      runbook: "reading waits, and lines that sources delete meanwhile are lost: start Elasticsearch (bootstrap status), or raise buffer_megabytes"
+      runbook: "reading waits, and lines that sources delete meanwhile are lost: start Elasticsearch (bootstrap status --env prod), or raise buffer_megabytes"
     expr: >-
       utopia_log_buffer_full_share > 0.95
   - alert: NoCanary
@@ -354,6 +354,6 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the newest test line of {{ $labels.source }} is {{ printf \"%.3g\" $value }} s old"
-      runbook: "lines from there do not reach the log index: bootstrap ssh {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
+      runbook: "lines from there do not reach the log index: bootstrap ssh --env prod {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
     expr: >-
       time() - max by (source) (utopia_log_canary_found_seconds) > 600
