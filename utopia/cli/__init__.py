@@ -15,6 +15,7 @@ from pathlib import Path
 
 from utopia import __version__, file_access
 from utopia.cli._parser import Parser, common, parse
+from utopia.completion import REQUEST, candidates
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 from utopia.suggestions import suggest
@@ -75,6 +76,11 @@ def _run(words: list[str], screen: Screen) -> int:
         screen.line(f"utopia {__version__}")
         return Exit.OK
     names = command_names()
+    if words[0] == REQUEST:
+        from utopia.console import environments
+
+        Screen().lines(candidates({name: parser_of(name) for name in names}, words[1:], environments.saved))
+        return Exit.OK
     if words[0] not in names:
         raise UsageError(f"there is no command `utopia {words[0]}`", suggest(words[0], names, "utopia "))
     args = parse(parser_of(words[0]), words[1:])

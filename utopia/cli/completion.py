@@ -1,0 +1,20 @@
+"""`utopia completion SHELL`: print the script for Tab completion."""
+
+from __future__ import annotations
+
+import argparse
+
+from utopia import completion
+from utopia.errors import Exit
+from utopia.screen.output import Screen
+
+HELP = completion.HELP
+add_arguments = completion.add_arguments
+
+
+def run(args: argparse.Namespace, screen: Screen) -> int:
+    """Print the script."""
+    script = completion.script("utopia", args.shell)
+    screen.json({"shell": args.shell, "script": script})
+    screen.lines(script.splitlines())
+    return Exit.OK
