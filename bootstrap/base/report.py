@@ -16,6 +16,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TextIO
 
+from bootstrap.base import hints
 from bootstrap.base.errors import OperatorError
 from bootstrap.base.events import Event, Kind
 from bootstrap.base.run_log import RunLog
@@ -32,6 +33,7 @@ class Report:
     def __init__(self, *, as_json: bool = False, verbose: bool = False) -> None:
         self.as_json = as_json
         self.verbose = verbose
+        self.env = ""  # the value of `--env` for suggested commands
         self._started = time.monotonic()
         self._lock = threading.Lock()
         self._log: RunLog | None = None  # of the current run
@@ -40,16 +42,16 @@ class Report:
 
     def json(self, document: Any) -> None:
         """Print the result as one JSON document."""
-        print(json.dumps(document, indent=2, sort_keys=False, default=str))
+        print(json.dumps(hints.in_document(document, self.env), indent=2, sort_keys=False, default=str))
 
     def line(self, text: str = "") -> None:
         """Print one line of a result. With `--json`, print nothing."""
         if not self.as_json:
-            print(text)
+            print(hints.with_env(text, self.env))
 
     def warning(self, text: str) -> None:
         """Print a warning to standard error, also with `--json`."""
-        print(f"warning: {text}", file=sys.stderr, flush=True)
+        print(f"warning: {hints.with_env(text, self.env)}", file=sys.stderr, flush=True)
 
     def heading(self, text: str) -> None:
         """Print a heading."""
@@ -59,7 +61,7 @@ class Report:
         """Print a table. With `--json`, print nothing."""
         if self.as_json:
             return
-        cells = [[str(cell) for cell in row] for row in rows]
+        cells = [[hints.with_env(str(cell), self.env) for cell in row] for row in rows]
         widths = [max([len(header), *(len(row[i]) for row in cells)]) for i, header in enumerate(headers)]
         self.heading("  ".join(header.upper().ljust(width) for header, width in zip(headers, widths, strict=True)))
         for row in cells:
@@ -83,6 +85,7 @@ class Report:
         """Report an event of a phase, or of one of its nodes or artifacts."""
         if self._stopped:
             return
+        text = hints.with_env(text, self.env)
         event = Event(phase, text, node, kind)
         if self._log is not None:
             self._log.write(event)
@@ -133,7 +136,7 @@ class Report:
         if error.next_step:
             out.append(f"  next:  {error.next_step}")
         with self._lock:
-            print("\n".join(out), file=sys.stderr, flush=True)
+            print(hints.with_env("\n".join(out), self.env), file=sys.stderr, flush=True)
 
     def interrupted(self) -> None:
         """Print the end of an interrupted run."""
