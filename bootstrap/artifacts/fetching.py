@@ -46,7 +46,7 @@ def _url(entry: Entry, url: str, target: Path) -> None:
     have = target.stat().st_size if target.exists() else 0
     request = urllib.request.Request(url, headers={"Range": f"bytes={have}-"} if have else {})  # noqa: S310
     try:
-        with urllib.request.urlopen(request, timeout=_STALL_SECONDS) as answer:  # noqa: S310 - the catalogue is ours
+        with urllib.request.urlopen(request, timeout=_STALL_SECONDS) as answer:  # noqa: S310 - overlay.py checks it
             resumed = getattr(answer, "status", 200) == 206
             with target.open("ab" if resumed else "wb") as out:
                 done = _copy(answer.read, out.write, entry.size, have if resumed else 0)

@@ -146,7 +146,8 @@ class Store:
             where=entry.file,
             lines=tried,
             cause="the source cannot be reached, or it returns another file than the expected one",
-            next_step=f"get the file elsewhere, and put it on your own mirror, named by {fetching.MIRROR_VARIABLE}",
+            next_step=f"get the file elsewhere, and put it on your own mirror, named by {fetching.MIRROR_VARIABLE}; "
+            "or add a source to your own artifacts.yaml",
         )
 
     def _fetch(self, entry: Entry, source: Source, progress: Progress) -> None:
@@ -225,10 +226,12 @@ def _unknown_sum(entry: Entry) -> ArtifactError:
     """Return the error for a file without a known checksum, which the operator must supply."""
     mirrored = [source.value for source in entry.sources if source.kind == "mirror"]
     lines = [f"put {entry.file} at {path} below the mirror that {fetching.MIRROR_VARIABLE} names" for path in mirrored]
-    lines.append(f"check it against its publisher's own sum, then fill in artifacts.{entry.name}.sha256")
+    lines.append(f"check it against its publisher's own sum, then fill in artifacts.{entry.name}.sha256:")
+    lines += ["  artifacts:", f'    {entry.name}: {{version: "{entry.version}", sha256: CHECKSUM}}']
+    lines.append("instead of a mirror, the entry can name the file: sources: [{path: FILE}]")
     return ArtifactError(
         f"the checksum of {entry.name} {entry.version} is not filled in",
-        where=str(catalogue.FILE),
+        where="artifacts.yaml, in or next to the folder of your environment",
         lines=lines,
         cause="nothing is fetched without a checksum, and this file is for its operator to get and to check",
         next_step=f"set artifacts.{entry.name}.sha256 as above, then: bootstrap artifacts fetch {entry.name}; "

@@ -21,6 +21,9 @@ from bootstrap.base.report import Report
 from bootstrap.cli import _example
 from bootstrap.cli._parser import Parser, parse
 from utopia import file_access
+from utopia.completion import REQUEST, candidates
+
+_WITHOUT_ENV = ("completion", "env", "init")  # their messages are not about the environment of `--env`
 
 
 def command_names() -> list[str]:
@@ -33,7 +36,8 @@ def parsers() -> tuple[Parser, dict[str, Parser]]:
     parser = Parser(
         prog="bootstrap",
         description="Turn your machines into a platform for containers, and check every node.",
-        epilog="Exit statuses are listed in docs/errors.md. Start with: bootstrap cluster --env local",
+        epilog="Exit statuses are listed in docs/errors.md. Start with: bootstrap cluster --env local, "
+        "or for your own hosts: bootstrap init NAME",
     )
     parser.add_argument("--version", action="version", version=f"bootstrap {__version__}")
     common = Parser(add_help=False)
@@ -53,16 +57,13 @@ def parsers() -> tuple[Parser, dict[str, Parser]]:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one command. An expected error becomes a message and an exit status."""
-    report = Report(as_json="--json" in (sys.argv[1:] if argv is None else argv))
+    words = sys.argv[1:] if argv is None else list(argv)
+    report = Report(as_json="--json" in words)
     signal.signal(signal.SIGTERM, _interrupt)
     if signal.getsignal(signal.SIGHUP) is signal.SIG_DFL:  # `nohup` ignores it
         signal.signal(signal.SIGHUP, _hang_up)
     try:
-        args = parse(*parsers(), argv)
-        report.as_json, report.verbose = args.json, args.verbose
-        _example.check(args.env, report)
-        temporary.begin()
-        status = args.run(args, report)
+        status = _complete(words[1:]) if words[:1] == [REQUEST] else _run(words, report)
     except OperatorError as error:
         report.error(error)
         status = error.status
@@ -88,6 +89,26 @@ def main(argv: Sequence[str] | None = None) -> int:
     finally:
         temporary.end()
     return int(status)
+
+
+def _run(words: Sequence[str], report: Report) -> int:
+    args = parse(*parsers(), words)
+    report.as_json, report.verbose = args.json, args.verbose
+    report.env = "" if args.command in _WITHOUT_ENV else args.env
+    _example.check(args.env, report)
+    temporary.begin()
+    from bootstrap.topology import catalogue, config
+
+    with catalogue.read_by(lambda: config.artifacts(args.env)):
+        return int(args.run(args, report))
+
+
+def _complete(words: Sequence[str]) -> int:
+    from bootstrap.topology import config
+
+    for word in candidates(parsers()[1], words, config.environments):
+        Report().line(word)
+    return ExitStatus.OK
 
 
 def _interrupt(_signal: int, _frame: object) -> None:

@@ -120,12 +120,19 @@ class Context:
             return self._salt
 
     @cached_property
-    def state_sums(self) -> Mapping[str, str]:
-        """Return the checksums of all state files that the master serves."""
+    def state_files(self) -> dict[str, tuple[bytes, int]]:
+        """Return our states and the operator's. They are read once, so an edit during a run has no effect."""
         from bootstrap.base import paths
         from bootstrap.salt import files as salt_files
 
-        return salt_files.state_sums(paths.SALT)
+        return salt_files.states(paths.SALT) | salt_files.own_states(self.cluster.state_files)
+
+    @cached_property
+    def state_sums(self) -> Mapping[str, str]:
+        """Return the checksums of all state files that the master serves."""
+        from bootstrap.salt import files as salt_files
+
+        return salt_files.sums(self.state_files)
 
     def close(self) -> None:
         """Close the connections that were opened."""

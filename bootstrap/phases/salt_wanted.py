@@ -48,7 +48,7 @@ def derive(context: Context, nodes: Sequence[str], repository: Repository | None
         minions[node] = {**files, **seeded}
     return Wanted(
         admin=admin.name,
-        served=salt_files.states(paths.SALT) | _pillar(context, repository) | salt_files.accepted_keys(keys),
+        served=context.state_files | _pillar(context, repository) | salt_files.accepted_keys(keys),
         master=salt_files.master(
             admin.name,
             master_key,

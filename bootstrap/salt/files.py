@@ -15,7 +15,7 @@ from typing import Any
 import yaml
 
 from bootstrap.salt.keys import KeyPair
-from bootstrap.topology.model import CA_FILE
+from bootstrap.topology.model import CA_FILE, OWN_STATES
 
 Files = Mapping[str, tuple[bytes, int]]
 
@@ -70,9 +70,18 @@ def states(folder: Path) -> dict[str, tuple[bytes, int]]:
     return files
 
 
+def own_states(found: Mapping[str, Path]) -> dict[str, tuple[bytes, int]]:
+    """Return the operator's states as the master serves them. `found`: `Cluster.state_files`."""
+    return {f"{STATES}/{OWN_STATES}/{name}": (path.read_bytes(), 0o600) for name, path in found.items()}
+
+
 def state_sums(folder: Path) -> dict[str, str]:
     """Return the checksums of these states by their path on the master."""
-    files = states(folder)
+    return sums(states(folder))
+
+
+def sums(files: Files) -> dict[str, str]:
+    """Return the checksums of served files by their path under salt://."""
     return {
         path.removeprefix(f"{STATES}/"): hashlib.sha256(content).hexdigest() for path, (content, _) in files.items()
     }

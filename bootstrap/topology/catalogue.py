@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -61,10 +62,28 @@ class Entry:
         return (self.version, *self.releases)
 
 
-def load(path: Path = FILE) -> dict[str, Entry]:
-    """Return all entries by name. Raise InvalidTopologyError with every error of the file."""
+_readers: list[Callable[[], dict[str, Entry]]] = [lambda: load(FILE)]
+
+
+@contextmanager
+def read_by(reader: Callable[[], dict[str, Entry]]) -> Iterator[None]:
+    """Let `load()` return the result of `reader` in all threads, so that a whole command sees one overlay."""
+    _readers.append(reader)
+    try:
+        yield
+    finally:
+        _readers.remove(reader)
+
+
+def load(path: Path | None = None) -> dict[str, Entry]:
+    """Return all entries of a file by name. Without `path`, return those of the running command's environment.
+
+    Raise InvalidTopologyError with every error of the file.
+    """
     from bootstrap.topology import pure_yaml
 
+    if path is None:
+        return _readers[-1]()
     document = pure_yaml.read(path, str(path), dates=True)
     problems = [str(finding) for finding in document.findings]
     data = document.data.get("artifacts") if isinstance(document.data, dict) else None

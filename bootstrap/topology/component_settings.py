@@ -13,7 +13,10 @@ from bootstrap.topology.model import Cluster
 
 def of(cluster: Cluster, component: str) -> dict[str, Any]:
     """Return the settings of a component. Mappings are merged key by key, as Salt does on the nodes."""
-    return _merged(defaults(component), cluster.settings.get(component, {}))
+    for state in cluster.states:
+        if state.component == component:
+            return dict(state.settings)
+    return merged(defaults(component), cluster.settings.get(component, {}))
 
 
 def of_all(cluster: Cluster) -> dict[str, dict[str, Any]]:
@@ -34,9 +37,10 @@ def defaults(component: str) -> Mapping[str, Any]:
     return pure_yaml.read(path, str(path)).data or {} if path.is_file() else {}
 
 
-def _merged(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
-    merged = dict(below)
+def merged(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
+    """Return `below` with the values of `above`. Mappings are merged key by key."""
+    values = dict(below)
     for key, value in above.items():
-        both = isinstance(value, Mapping) and isinstance(merged.get(key), Mapping)
-        merged[key] = _merged(merged[key], value) if both else value
-    return merged
+        both = isinstance(value, Mapping) and isinstance(values.get(key), Mapping)
+        values[key] = merged(values[key], value) if both else value
+    return values

@@ -4,15 +4,25 @@ from __future__ import annotations
 
 import json
 import os
+import stat
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from bootstrap.base import paths
+from bootstrap.base import hints, paths
 from bootstrap.base.errors import InvalidTopologyError, UsageError
 from bootstrap.base.events import amount
-from bootstrap.topology import catalogue, ensemble_record, pure_yaml, reading, release_record, rules
+from bootstrap.topology import (
+    catalogue,
+    ensemble_record,
+    overlay,
+    own_states,
+    pure_yaml,
+    reading,
+    release_record,
+    rules,
+)
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.fields import plain
 from bootstrap.topology.finding import FileFinding
@@ -37,7 +47,7 @@ class InvalidFilesError(InvalidTopologyError):
         errors = [finding for finding in findings if finding.severity == "error"]
         super().__init__(
             f"{amount(len(errors), 'error')} in the files of environment {env}",
-            lines=[str(finding) for finding in errors],
+            lines=[hints.with_env(str(finding), env) for finding in errors],
             next_step=f"correct the files, then: bootstrap validate --env {env}",
         )
         self.findings = tuple(findings)
@@ -94,18 +104,43 @@ def check(
     draft = reading.read(name, document.file, data, roles, findings)
     draft.defaults = lambda component: _defaults(salt, component, findings)
     draft.removed = removed
-    draft.releases = lambda: {name: entry.versions for name, entry in catalogue.load(pillar / "artifacts.yaml").items()}
+    overlays = overlay.read(_own_folders(path))
+    findings += [finding for each in overlays for finding in each.findings]
+    if overlays or draft.versions:
+        entries = overlay.applied(catalogue.load(pillar / "artifacts.yaml"), overlays, findings)
+        draft.releases = lambda: {name: entry.versions for name, entry in entries.items()}
     draft.remembered_in = str(_remembered_file(name))
     draft.remembered = _remembered(name, findings)
     draft.members_in = str(ensemble_record.path_of(name))
     draft.members = _members(name, findings)
     findings += rules.run(draft)
-    lined = _in_order(_causes(findings, (table, document)), (table, document))
+    files = own_states.files(_own_folders(path), findings) if draft.states else {}
+    states = own_states.read(draft, files, findings)
+    documents = (table, document, *overlays)
+    lined = _in_order(_causes(findings, documents), documents)
     failed = any(finding.severity == "error" for finding in lined)
     if failed:
         return Checked(name, None, lined)
-    cluster = replace(_cluster(draft, path), upgrade_from=record.upgrade_from)
+    cluster = replace(_cluster(draft, path), upgrade_from=record.upgrade_from, states=states, state_files=files)
     return Checked(name, older_defaults.settings(cluster, record.first), lined)
+
+
+def artifacts(env: str) -> dict[str, catalogue.Entry]:
+    """Return the catalogue with the operator's checksums, sources and releases. Raise InvalidFilesError."""
+    overlays = overlay.read(_own_folders(locate(env)))
+    findings = [finding for each in overlays for finding in each.findings]
+    entries = overlay.applied(catalogue.load(catalogue.FILE), overlays, findings)
+    if any(finding.severity == "error" for finding in findings):
+        raise InvalidFilesError(env, _in_order(_causes(findings, overlays), overlays))
+    return entries
+
+
+def _own_folders(path: Path) -> tuple[Path, ...]:
+    """Return the places of the operator's artifacts.yaml and states/: for all environments, then for this one."""
+    own = path.resolve().parent
+    shared = operator_folder() if own.is_relative_to(paths.PILLAR) else own.parent
+    # These files run as root on the nodes, and every user can write to a folder like /tmp.
+    return (own,) if shared.stat().st_mode & stat.S_ISVTX else (shared, own)
 
 
 def locate(env: str, pillar: Path = paths.PILLAR) -> Path:
@@ -114,7 +149,7 @@ def locate(env: str, pillar: Path = paths.PILLAR) -> Path:
         path = Path(env).expanduser()
         path = path / _FILE if path.is_dir() else path
         if path.is_file():
-            return path
+            return path.absolute()  # the checks of `verify` run in another folder
         raise UsageError(f"there is no file {path}", next_step="give the path of a cluster.yaml, or a name")
     if env and os.path.lexists(own_file(env)):  # a broken link is an error, not a reason to use another file
         return own_file(env)
@@ -145,9 +180,10 @@ def own_file(env: str) -> Path:
 
 
 def env_option(cluster: Cluster) -> str:
-    """Return what `--env` takes for this environment: its name, or the path of a file outside the checkout."""
-    known = cluster.path.absolute() == paths.PILLAR / "env" / cluster.env / _FILE
-    return cluster.env if known and not os.path.lexists(own_file(cluster.env)) else str(cluster.path)
+    """Return what `--env` takes for this environment: its name if that finds it from here, else its path."""
+    own = own_file(cluster.env)
+    named = own if os.path.lexists(own) else paths.PILLAR / "env" / cluster.env / _FILE
+    return cluster.env if cluster.path.absolute() == named else str(cluster.path)
 
 
 def environments(pillar: Path = paths.PILLAR) -> list[str]:

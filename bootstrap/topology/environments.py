@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from bootstrap.base import paths
 from bootstrap.base.errors import UsageError
 from bootstrap.topology import catalogue, config, plan, yaml_edit
 from bootstrap.topology.model import Cluster
@@ -36,7 +37,7 @@ class Promotion:
 
 def versions_of(cluster: Cluster) -> dict[str, str]:
     """Return the release of each artifact that the nodes of an environment use."""
-    entries = catalogue.chosen(catalogue.load(), cluster.versions)
+    entries = catalogue.chosen(config.artifacts(str(cluster.path)), cluster.versions)
     return {name: entries[name].version for name in plan.make(cluster).artifacts if name in entries}
 
 
@@ -54,6 +55,9 @@ def facts(cluster: Cluster) -> dict[str, Any]:
     found |= {f"provider of {name}": cluster.roles[name].provider for name, nodes in roles.items() if nodes}
     found |= {f"version of {name}": version for name, version in versions_of(cluster).items()}
     found |= {f"setting {path}": value for path, value in _leaves("", cluster.settings)}
+    for state in cluster.states:
+        found[f"nodes with {state.component}"] = len(state.nodes)
+        found |= {f"setting {state.component}.{path}": value for path, value in _leaves("", state.settings)}
     return {name: value for name, value in found.items() if value != ""}
 
 
@@ -89,6 +93,12 @@ def promotion(source: Cluster, target: Cluster, last_run: str) -> Promotion:
 def write(promoted: Promotion, target: Cluster) -> None:
     """Replace the file and read it again. Restore the old file if the new one is invalid."""
     path = target.path.resolve()
+    if paths.INSTALLED and path.is_relative_to(paths.PILLAR):
+        raise UsageError(
+            f"{target.env} is shipped with bootstrap, and its file is never changed",
+            where=str(path),
+            next_step=f"change to the folder that contains your own {target.env}/, or copy {path.parent} here",
+        )
     before, mode = path.read_bytes(), path.stat().st_mode & 0o777
     atomic.write(path, promoted.text, mode=mode)
     try:

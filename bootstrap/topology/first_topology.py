@@ -52,6 +52,9 @@ nodes:
 
 # Settings that differ from the defaults, such as zookeeper: {{heap: 2g}}
 {settings}
+
+# Your own Salt states, such as motd: {{roles: [ingress]}} for ../states/motd/init.sls
+states: {{}}
 """
 
 

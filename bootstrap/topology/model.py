@@ -15,6 +15,7 @@ from typing import Any
 CA_FILE = "/etc/utopia/ca.crt"  # the CA of the environment, on every node
 BASE_ROLE = "base"  # every node has it implicitly
 ADMIN_ROLE = "admin"  # the node with the Salt master and the artifact server
+OWN_STATES = "site"  # the folder of the operator's states on the master, and their pillar key; never a component
 CALLERS = ("nodes", "operator", "users", "network")  # callers of a port that are not roles
 LAB_DRIVERS = ("docker", "vagrant")  # their machines are disposable and share the kernel of their host
 VAGRANT_PROVIDERS = ("docker", "libvirt", "virtualbox")  # of driver vagrant; the first is the default
@@ -206,11 +207,26 @@ class Opening:
 
 
 @dataclass(frozen=True, slots=True)
+class OwnState:
+    """A Salt state from the operator's folder, the nodes that get it, and all its settings."""
+
+    name: str
+    nodes: frozenset[str]
+    settings: Mapping[str, Any]
+
+    @property
+    def component(self) -> str:
+        """Return its name for Salt, which is also the name of its phase."""
+        return f"{OWN_STATES}.{self.name}"
+
+
+@dataclass(frozen=True, slots=True)
 class Cluster:
     """One validated environment. `settings`: component -> key -> value, only what differs from the defaults.
 
     `versions`: artifact -> release, if not the default. `waivers`: preflight rule -> reason.
     `upgrade_from`: the older release that its services may still run, or "".
+    `state_files`: path under the operator's states/ -> the file.
     """
 
     env: str
@@ -227,6 +243,8 @@ class Cluster:
     waivers: Mapping[str, str] = field(default_factory=dict)
     upgrade_from: str = ""
     openings: tuple[Opening, ...] = ()
+    states: tuple[OwnState, ...] = ()
+    state_files: Mapping[str, Path] = field(default_factory=dict)
 
     @property
     def lab(self) -> bool:

@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import Any
 
 from bootstrap.topology import component_settings, console, firewall, logins, parts, registry, scraping, sites, trees
-from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, Cluster, Node, Role
+from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, OWN_STATES, Cluster, Node, Role
 from bootstrap.topology.older import names as older_names
 
 # These run before the roles, one after another; `verify` runs after all roles.
@@ -162,6 +162,10 @@ def _phases(cluster: Cluster, used: tuple[Role, ...]) -> tuple[Phase, ...]:
         edges = tuple(node.name for node in cluster.with_role(sites.INGRESS))
         phases.append(Phase("smoke", "smoke", _SMOKE_ROLES, edges))
         last = (*(name for name in last if name not in _SMOKE_ROLES), "smoke")
+    for state in cluster.states:  # they run like the role base, which restarts no services
+        if nodes := tuple(name for name in everyone if name in state.nodes):
+            phases.append(Phase(state.component, "role", last, nodes, BASE_ROLE, (state.component,)))
+            last = (state.component,)
     return (*phases, Phase("verify", "verify", last, everyone))
 
 
@@ -318,6 +322,9 @@ def _node_pillar(
             pillars[node.name]["monitoring"] = exporters[node.name]
         if server := scraping.of_server(cluster, node, exporters):
             pillars[node.name]["alerts"] = server
+        if own := [state for state in cluster.states if node.name in state.nodes]:
+            pillars[node.name]["components"] = [*kinds[node.roles][0], *(state.component for state in own)]
+            pillars[node.name][OWN_STATES] = {state.name: state.settings for state in own}
     return pillars
 
 

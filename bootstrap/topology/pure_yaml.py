@@ -51,7 +51,7 @@ class Document:
         return line
 
 
-def read(path: Path, file: str, *, dates: bool = False) -> Document:
+def read(path: Path, file: str, *, dates: bool = False, may_be_empty: bool = False) -> Document:
     """Read `path`. Findings call the file `file`. `dates`: whether its readers expect dates; else they are text."""
     document = Document(file)
     try:
@@ -69,10 +69,10 @@ def read(path: Path, file: str, *, dates: bool = False) -> Document:
                 f"Jinja in a file that is pure YAML: {line_text.strip()[:60]}",
                 "write the value itself; what can be derived is derived by `bootstrap plan`",
             )
-    return document if document.findings else _parse(document, text, dates)
+    return document if document.findings else _parse(document, text, dates, may_be_empty)
 
 
-def _parse(document: Document, text: str, dates: bool) -> Document:
+def _parse(document: Document, text: str, dates: bool, may_be_empty: bool) -> Document:
     loader = _LOADER(text)
     try:
         if line := _too_deep(text):
@@ -83,8 +83,10 @@ def _parse(document: Document, text: str, dates: bool) -> Document:
                 "close the brackets before this place, or write the values with fewer levels",
             )
         document.root = loader.get_single_node()
+        if document.root is None and may_be_empty:
+            return document
         if document.root is None:
-            return _refused(document, 1, "the file is empty", "see pillar/env/prod/cluster.yaml for a complete example")
+            return _refused(document, 1, "the file is empty", "`bootstrap init NAME` writes a complete example")
         document.data = _Values(document, loader, dates).value(document.root, ())
     except yaml.MarkedYAMLError as error:
         line, near = yaml_file.wrong_line(error, text)

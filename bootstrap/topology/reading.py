@@ -24,13 +24,14 @@ _TOP = (
     "nodes",
     "settings",
     "waivers",
+    "states",
 )
 _NODE = ("address", "roles", "zookeeper_id", "attributes", "resources")
 
 
 def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: list[FileFinding]) -> Draft:
     """Return everything that could be understood, and add findings for the rest."""
-    top = Fields(file, (), data, findings, fix="see pillar/env/prod/cluster.yaml for a complete example")
+    top = Fields(file, (), data, findings, fix="`bootstrap init NAME` writes a complete example")
     top.only(*_TOP)
     driver, driver_settings = _driver(top)
     everywhere = _known(top, "everywhere", roles)
@@ -50,6 +51,7 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
         everywhere=everywhere,
         versions=top.section("versions"),
         waivers=top.section("waivers"),
+        states=top.section("states"),
         complete=complete,
     )
 

@@ -10,7 +10,7 @@ from bootstrap.topology.finding import FileFinding, Keys, unknown
 
 
 def versions(draft: Draft) -> Iterator[FileFinding]:
-    """Report versions that are not in pillar/artifacts.yaml, and artifacts that no node uses."""
+    """Report versions that are not in the catalogue, and artifacts that no node uses."""
     if not draft.versions:
         return
     known, taken = draft.releases(), _taken(draft)
@@ -22,8 +22,8 @@ def versions(draft: Draft) -> Iterator[FileFinding]:
             message = f"must be text, not {kind(version)}"
             yield draft.finding(keys, version, message, f'put quotes around it: "{plain(version)}"')
         elif version not in known[name]:
-            fix = f"known: {', '.join(known[name])}; or add the release to pillar/artifacts.yaml"
-            yield draft.finding(keys, version, f"no release of {name} in pillar/artifacts.yaml", fix)
+            fix = f"known: {', '.join(known[name])}; or add the release to your own artifacts.yaml"
+            yield draft.finding(keys, version, f"no release of {name} in the catalogue", fix)
         elif name not in taken:
             message = f"without effect: no node takes {name}"
             yield draft.finding(keys, None, message, "remove it", severity="warning")

@@ -1,5 +1,5 @@
 ---
-# A complete example of a production environment on existing machines. Copy it, then change addresses and names.
+# A complete example of a production environment on existing machines. `bootstrap init NAME` creates your own.
 # `bootstrap validate --env prod` checks it, and `bootstrap plan --env prod` shows what would be done.
 
 # How to reach the machines. `ssh` uses existing machines with Debian 12 or 13.
@@ -30,7 +30,7 @@ production: true
 #   providers: {marathon: marathon, ingress: bamboo, logs: fluentd, elasticsearch: elasticsearch}
 providers: {}
 
-# Releases from pillar/artifacts.yaml, if not the default. `bootstrap env promote local prod` copies the versions of
+# Releases of artifacts, if not the default. `bootstrap env promote local prod` copies the versions of
 # another environment.
 versions: {}
 

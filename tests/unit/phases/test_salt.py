@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from bootstrap.artifacts import wheelhouse
+from bootstrap.base import paths
 from bootstrap.base.errors import SaltError, UnreachableError
 from bootstrap.base.process import Result
 from bootstrap.phases import salt as phase_salt
@@ -124,6 +125,7 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
     context = SimpleNamespace(
         applies_roles=True,
         settled=False,
+        state_files=salt_files.states(paths.SALT),
         state_sums={},
         plan=made,
         cluster=made.cluster,

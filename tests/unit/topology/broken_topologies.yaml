@@ -192,7 +192,8 @@ cases:
     change:
       colour: red
     expect:
-      - 'colour: unknown key colour; known: driver, domain, network, production, providers, versions, everywhere, nodes, settings, waivers'
+      - 'colour: unknown key colour; known: driver, domain, network, production, providers, versions, everywhere, nodes, settings,
+        waivers, states'
 
   - case: no driver
     change:
@@ -2023,8 +2024,8 @@ cases:
     change:
       versions: {mesos: 1.11.2}
     expect:
-      - 'versions.mesos: no release of mesos in pillar/artifacts.yaml (found 1.11.2); known: 1.11.0, 1.11.1; or add the
-        release to pillar/artifacts.yaml'
+      - 'versions.mesos: no release of mesos in the catalogue (found 1.11.2); known: 1.11.0, 1.11.1; or add the
+        release to your own artifacts.yaml'
 
   - case: 'versions: a number'
     change:
@@ -2162,8 +2163,8 @@ cases:
       - 'nodes.edge-1.address: 10.1.0.31 is outside the network 10.2.0.0/24 (found 10.1.0.31); correct the address,
         or widen network'
       - 'nodes.edge-1.roles: unknown role zookeper; did you mean zookeeper?'
-      - 'versions.mesos: no release of mesos in pillar/artifacts.yaml (found "1.10"); known: 1.11.0, 1.11.1; or add
-        the release to pillar/artifacts.yaml'
+      - 'versions.mesos: no release of mesos in the catalogue (found "1.10"); known: 1.11.0, 1.11.1; or add
+        the release to your own artifacts.yaml'
 
   - case: 'many: addresses'
     change:
@@ -2276,8 +2277,8 @@ cases:
         zookeeper: etcd
         dockr: docker
     expect:
-      - 'versions.mesos: no release of mesos in pillar/artifacts.yaml (found 2.0.0); known: 1.11.0, 1.11.1; or add
-        the release to pillar/artifacts.yaml'
+      - 'versions.mesos: no release of mesos in the catalogue (found 2.0.0); known: 1.11.0, 1.11.1; or add
+        the release to your own artifacts.yaml'
       - 'versions.meso: unknown artifact meso; did you mean mesos?'
       - 'providers.zookeeper: unknown provider etcd of role zookeeper; known: zookeeper'
       - 'providers.dockr: unknown role dockr; did you mean docker?'

@@ -109,13 +109,13 @@ def test_prod_is_a_complete_example(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("text", "line", "path", "message", "fix"),
     [
-        ("", 1, "", "the file is empty", "see pillar/env/prod/cluster.yaml for a complete example"),
+        ("", 1, "", "the file is empty", "`bootstrap init NAME` writes a complete example"),
         (
             "# nothing but words\n",
             1,
             "",
             "the file is empty",
-            "see pillar/env/prod/cluster.yaml for a complete example",
+            "`bootstrap init NAME` writes a complete example",
         ),
         (
             "domain: a.example\ndriver: {name: docker\nnodes: {}\n",

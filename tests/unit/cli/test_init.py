@@ -1,0 +1,115 @@
+"""`bootstrap init`, and how other commands find its environment."""
+
+from __future__ import annotations
+
+import json
+import random
+from pathlib import Path
+
+import pytest
+from operator_folder import VALUES, enter, init
+
+from bootstrap import cli
+from bootstrap.base import paths, terminal
+from bootstrap.drivers import ssh_access
+from bootstrap.state import state_folder
+from bootstrap.topology import config
+from utopia import atomic
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    return enter(tmp_path, monkeypatch)
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_every_host_gets_the_roles_of_all_its_groups(seed):
+    chance, hosts = random.Random(seed), [f"10.3.{number}.7" for number in range(6)]
+    groups = {
+        "admin": hosts[:1],
+        "control": chance.sample(hosts, chance.choice([1, 3, 5])),
+        "agent": chance.sample(hosts, 3),
+        "edge": chance.sample(hosts[1:], 2),
+    }
+    assert init("stage", **{group: ", ".join(members) for group, members in groups.items()}) == 0
+    cluster = config.load("stage")
+    for role, members in zip(("admin", "zookeeper", "mesos-agent", "ingress"), groups.values(), strict=True):
+        assert {str(node.address) for node in cluster.with_role(role)} == set(members)
+
+
+@pytest.mark.parametrize("user", ["no", "010", "a: b", "x # y", "CORP\\jörg", "[a], 'b'"])
+def test_text_stays_text(user):
+    assert init("stage", user=user) == 0
+    assert config.load("stage").driver_settings == {"user": user}
+
+
+def test_ssh_options_reach_the_driver(folder):
+    key = "SHA256:" + "a" * 43
+    pins = (f"--host-key=gate.test={key}", f"--host-key=10.20.0.22={key}")
+    assert init("stage", *pins, "--ask-sudo-password", "--lab", key="id", port="2222", jump="in@gate.test:23") == 0
+    cluster = config.load("stage")
+    machine = ssh_access.machines(cluster)[0]
+    assert (machine.port, Path(machine.key).resolve(), machine.sudo_password) == (2222, folder / "id", "ask")
+    assert (machine.through.user, machine.through.port) == ("in", 23)
+    assert ssh_access.given_keys(cluster) == {"agent-2": (key,), "jump.gate.test": (key,)}
+    assert (cluster.lab, cluster.production, str(cluster.network)) == (True, False, "10.20.0.0/24")
+
+
+@pytest.mark.parametrize(
+    ("name", "values", "expected"),
+    [
+        ("../up", {}, ["cannot name an environment"]),
+        ("a", {"domain": "", "user": ""}, ["--domain: ", "--user: "]),
+        ("a", {"admin": "host", "edge": "10.20.0.9,10.20.0.9"}, ["'host' is not an IPv4", "more than once"]),
+        ("a", {"edge": VALUES["admin"], "control": "10.20.0.[1:2]"}, ["both listen on 8000", "is on 2 nodes"]),
+        ("a", {"edge": "10.99.0.1"}, ["--network: is needed"]),
+        ("a", {"network": "10.21.0.0/24", "port": "0"}, ["outside the network", "driver.port"]),
+    ],
+)
+def test_bad_values_write_nothing(folder, capsys, name, values, expected):
+    assert init(name, **values) == 2
+    error = capsys.readouterr().err
+    assert [part for part in expected if part not in error] == []
+    assert list(folder.iterdir()) == []
+
+
+def test_questions_repeat_after_a_bad_address(monkeypatch):
+    answers = iter(["10.20.0", *VALUES.values()])
+    monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
+    assert cli.main(["init", "stage"]) == 0
+    assert len(config.load("stage").nodes) == 5
+
+
+def test_it_never_overwrites():
+    assert [init("stage"), init("stage", domain="other.test")] == [0, 2]
+    assert config.load("stage").domain == "apps.test"
+
+
+def test_own_environments_come_first_also_from_inside(folder, monkeypatch):
+    assert [init("prod"), init("stage")] == [0, 0]
+    monkeypatch.chdir("stage")
+    assert config.environments() == ["local", "prod", "small", "stage", "vagrant"]
+    assert config.locate("prod") == folder / "prod/cluster.yaml"
+    assert config.locate("cluster.yaml") == folder / "stage/cluster.yaml"
+    example = str(paths.PILLAR / "env/prod/cluster.yaml")
+    assert [config.env_option(config.load(env)) for env in ("prod", example)] == ["prod", example]
+
+
+@pytest.mark.parametrize("words", [["validate", "--env", "prod"], ["env", "show", "prod"]])
+def test_the_example_never_silently_replaces_prod(tmp_path, monkeypatch, capsys, words):
+    assert init("prod", network="10.20.0.0/16") == 0  # driver and network are those of the example
+    own = config.load("prod")
+    monkeypatch.chdir(tmp_path)
+    assert cli.main(words) == 0
+    assert "means the shipped example" in capsys.readouterr().err
+    state_folder.claim(own)
+    assert cli.main([*words, "--json"]) == 2
+    assert str(own.path) in json.loads(capsys.readouterr().out)["lines"][0]
+
+
+def test_promote_writes_only_to_the_operators_folder(monkeypatch):
+    monkeypatch.setattr(paths, "INSTALLED", True)
+    assert [init("stage"), cli.main(["env", "promote", "local", "stage"])] == [0, 0]
+    assert config.load("stage").versions["mesos"] == "1.11.0"
+    monkeypatch.setattr(atomic, "write", lambda path, *_, **__: pytest.fail(f"wrote {path}"))
+    assert cli.main(["env", "promote", "stage", "small"]) == 2
