@@ -27,7 +27,7 @@ _URL = re.compile(r"https?://([\w-]+(\.[\w-]+)*|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?
 def read(folders: Iterable[Path]) -> list[pure_yaml.Document]:
     """Return the files that exist in these folders."""
     files = [folder / _FILE for folder in folders if os.path.lexists(folder / _FILE)]
-    return [pure_yaml.read(file, str(file), may_be_empty=True) for file in files if file != catalogue.FILE]
+    return [pure_yaml.read(file, str(file), dates=True, may_be_empty=True) for file in files if file != catalogue.FILE]
 
 
 def applied(
@@ -85,9 +85,9 @@ def _release(entry: Entry, row: Fields) -> Entry:
         if size <= 0:
             row.add("size", size, "is not a number of bytes", "correct or remove it")
         entry = replace(entry, size=size)
-    if (day := row.text("end_of_life")) is not None:
+    if (day := row.raw.get("end_of_life")) is not None:
         try:
-            entry = replace(entry, end_of_life=datetime.date.fromisoformat(day))
+            entry = replace(entry, end_of_life=datetime.date.fromisoformat(str(day)))
         except ValueError:
             row.add("end_of_life", day, "is not a date", "write YYYY-MM-DD")
     if (sources := row.raw.get("sources")) is not None:

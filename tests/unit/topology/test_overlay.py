@@ -48,6 +48,12 @@ def test_an_own_release_stays_valid_when_it_becomes_the_default():
     assert (entry.sha256, entry.versions) == (SUM, ("0.3.1",))
 
 
+@pytest.mark.parametrize("day", ["2027-01-02", '"2027-01-02"'])
+def test_a_date_needs_no_quotes(day):
+    write("artifacts.yaml", f"artifacts: {{bamboo: {{end_of_life: {day}}}}}")
+    assert config.artifacts("stage")["bamboo"].end_of_life.isoformat() == "2027-01-02"
+
+
 @pytest.mark.parametrize(
     ("row", "expected"),
     [
@@ -58,6 +64,7 @@ def test_an_own_release_stays_valid_when_it_becomes_the_default():
         ("bamboo: {version: 0.3.1, sha256: abc}", "64 hexadecimal"),
         ("bamboo: {file: ../x}", "plain file name"),
         ("bamboo: {end_of_life: soon}", "YYYY-MM-DD"),
+        ("bamboo: {end_of_life: 2027-02-30}", "end_of_life"),
         ("bamboo: {sources: x}", "must be a list"),
         ("bamboo: {sources: [{url: files/x}]}", "URL"),
         ("bamboo: {sources: [{url: 'https://a:hidden@host.test/x'}]}", "without a login"),
