@@ -44,6 +44,7 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
     metrics.count("marathon.deployments.counter", lambda: deployments.started)
     metrics.count("marathon.deployments.dismissed.counter", lambda: deployments.dismissed)
     metrics.count("marathon.tasks.launched.counter", lambda: engine.launcher.launched)
+    metrics.gauge("marathon.tasks.launched.gauge", lambda: engine.launcher.launched)  # the name in 0.1.0
     metrics.count("marathon.mesos.offers.declined.counter", lambda: engine.launcher.declined)
     metrics.count("marathon.mesos.offers.used.counter", lambda: engine.mesos.calls["ACCEPT"])
     metrics.count("marathon.mesos.offer-operations.launch.counter", lambda: engine.mesos.calls["ACCEPT"])

@@ -27,6 +27,18 @@ _WORDS = {
     "address": r"\d+(\.\d+){3}",
 }
 ANYTHING = "<any>"  # the moment decides, and the key may be missing
+# Release 0.1.0 answered with more than Marathon, and scripts rely on it. tests/releases checks these values.
+_ALSO_IF_EMPTY = {
+    "constraints",
+    "dependencies",
+    "env",
+    "fetch",
+    "healthChecks",
+    "readinessChecks",
+    "labels",
+    "tasks",
+    "ignoreHttp1xx",
+}
 _ANY_WORD = re.compile(r"<(\w+)>")
 
 
@@ -55,6 +67,7 @@ def whole(expected: Json, sent: Json = None) -> Json:
 def differences(expected: Json, found: Json, path: str = "") -> list[str]:
     """Return what differs, one text for each value."""
     if isinstance(expected, dict) and isinstance(found, dict):
+        found = _without_additions(expected, found)
         texts = [f"{path}/{key}: missing" for key in expected.keys() - found.keys() if expected[key] != ANYTHING]
         texts += [f"{path}/{key}: {found[key]!r} is too much" for key in found.keys() - expected.keys()]
         for key in expected.keys() & found.keys():
@@ -73,6 +86,12 @@ def differences(expected: Json, found: Json, path: str = "") -> list[str]:
     return (
         [] if expected == ANYTHING or _equal(expected, found) else [f"{path or '/'}: {found!r} instead of {expected!r}"]
     )
+
+
+def _without_additions(expected: dict[str, Json], found: dict[str, Json]) -> dict[str, Json]:
+    added = {"taskStats", "versionInfo", *(key for key in _ALSO_IF_EMPTY if not found.get(key))} - expected.keys()
+    kept = {key: value for key, value in found.items() if key not in added}
+    return kept | {"servicePorts": []} if expected.get("servicePorts") == [] and "servicePorts" in kept else kept
 
 
 def _equal(expected: Json, found: Json) -> bool:

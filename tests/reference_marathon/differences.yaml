@@ -28,3 +28,5 @@
   requests: [group.create.twice]
 - reason: A group must be an object and must not contain an id twice
   requests: [2.group.dup, 2.group.put.array]
+- reason: JSON with the content type of `curl -d` is accepted, except from browsers
+  requests: [ctype.form, 2.put.ctype-form]

@@ -39,7 +39,7 @@ async def delete(context: Context, request: web.Request, name: str) -> web.Strea
     found = [each for each in _live(context, app) if host in (None, "*") or host in each.hostname]
     if queries.flag(request, "scale"):
         return answers.deployed(await kill_and_scale(context, request, {app.id: found}))
-    tasks = [context.fragments.task(each) for each in found]
+    tasks = [context.fragments.task(each, app.service_ports) for each in found]
     kill(context, request, found)
     return answers.raw(b'{"tasks":[' + b",".join(tasks) + b"]}")
 
@@ -53,7 +53,7 @@ async def delete_one(context: Context, request: web.Request, name: str, task: st
         return answers.deployed(await kill_and_scale(context, request, {app.id: found}))
     if not found:
         raise answers.unknown_task(task)
-    document = context.fragments.task(found[0])
+    document = context.fragments.task(found[0], app.service_ports)
     kill(context, request, found)
     return answers.raw(b'{"task":' + document + b"}")
 

@@ -50,11 +50,10 @@ async def post(context: Context, request: web.Request) -> web.StreamResponse:
         change, force=queries.flag(request, "force"), group_id=parent(canonical(str(document.get("id", ""))))
     )
     definition = output.app(made[-1])
-    del definition["versionInfo"]
     posted(context, request, definition)
     numbers = {"tasksStaged": 0, "tasksRunning": 0, "tasksHealthy": 0, "tasksUnhealthy": 0}
     headers = {answers.DEPLOYMENT_HEADER: plan.id, "Location": f"/v2/apps{made[-1].id}"}
-    return answers.document({**definition, **numbers, "deployments": [{"id": plan.id}]}, 201, headers)
+    return answers.document({**definition, **numbers, "tasks": [], "deployments": [{"id": plan.id}]}, 201, headers)
 
 
 async def put(context: Context, request: web.Request) -> web.StreamResponse:

@@ -32,6 +32,8 @@ async def get(context: Context, request: web.Request) -> web.StreamResponse:
     response.headers.update(request[HEADERS])
     subscription = bus.subscribe(types)  # before the headers: after them, clients read the state and rely on events
     bus.publish("event_stream_attached", remoteAddress=remote)
+    context.metrics.counter("marathon.http.event-streams.attached.counter").add()
+    sent = context.metrics.counter("marathon.http.event-streams.responses.size.counter.bytes")
     try:
         await response.prepare(request)
         if request.method == hdrs.METH_HEAD:  # only headers
@@ -39,6 +41,7 @@ async def get(context: Context, request: web.Request) -> web.StreamResponse:
         while (text := await _next(subscription)) is not None:
             async with asyncio.timeout(WRITE_SECONDS):
                 await response.write(text)
+            sent.add(len(text))
     except TimeoutError:
         subscription.dropped = True
     except ConnectionError:

@@ -23,6 +23,9 @@ def check(request: web.Request) -> None:
     sent = request.headers.get(hdrs.CONTENT_TYPE)
     if sent is None or not request.can_read_body or request.method not in _WITH_BODY:
         return
+    # `curl -d` sends this type, and release 0.1.0 accepted it. Forms of other web sites also send it, with an origin.
+    if request.content_type == "application/x-www-form-urlencoded" and hdrs.ORIGIN not in request.headers:
+        return
     if request.path.startswith("/v2/apps") and request.content_type != JSON:
         raise Refusal(415, f"Unsupported media type {request.content_type}: send 'Content-Type: {JSON}'.")
 

@@ -136,7 +136,7 @@ class Fragments:
         self._tasks.pop(instance.id, None)
 
     def task(self, instance: Instance, service_ports: Collection[int] = ()) -> bytes:
-        """Return one task. As in Marathon, only `/v2/tasks` has its service ports."""
+        """Return one task. Marathon has its service ports only in `/v2/tasks`, release 0.1.0 everywhere."""
         kept = self._tasks.get(instance.id)
         if kept is None:
             kept = self._tasks[instance.id] = orjson.dumps(task(instance))[:-1]
@@ -144,9 +144,10 @@ class Fragments:
 
     def tasks(self, app: App) -> Iterator[bytes]:
         """Yield the active tasks of an application."""
+        ports = app.service_ports
         for instance in tuple(self._instances(app.id).values()):
             if not instance.condition.is_terminal:
-                yield self.task(instance)
+                yield self.task(instance, ports)
 
     def app(self, app: App, embeds: Collection[str]) -> bytes:
         """Return an application with the requested data about its tasks."""
@@ -166,11 +167,12 @@ class Fragments:
         if queries.READINESS in embeds:
             parts.append(b'"readinessCheckResults":' + orjson.dumps(self._readiness(app.id)))
         if queries.TASKS in embeds:
-            parts.append(b'"tasks":[' + b",".join(map(self.task, instances)) + b"]")
+            parts.append(b'"tasks":[' + b",".join(self.tasks(app)) + b"]")
         if queries.FAILURE in embeds and (failure := self._failure(app.id)) is not None:
             parts.append(b'"lastTaskFailure":' + orjson.dumps(failure))
         if queries.STATS in embeds:
-            parts.append(b'"tasksStats":' + orjson.dumps(task_stats(app, instances)))
+            stats = orjson.dumps(task_stats(app, instances))
+            parts.append(b'"tasksStats":%s,"taskStats":%s' % (stats, stats))  # Marathon's key, and that of 0.1.0
         return b"{" + b",".join(parts) + b"}"
 
     def keep_only(self, app_ids: Collection[str]) -> None:

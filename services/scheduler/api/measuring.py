@@ -24,6 +24,7 @@ class RequestLog(AbstractAccessLogger):
             return
         metrics = request.app[METRICS]
         metrics.meter(f"{_ANSWERS}.{response.status // 100}xx.rate.meter").add()
+        metrics.counter(f"{_ANSWERS}.{response.status // 100}xx.counter").add()  # the name in 0.1.0
         if request.path == EVENTS:
             metrics.counter(f"{_ANSWERS}.event-stream.size.counter.bytes").add(response.body_length)
             return
@@ -34,6 +35,8 @@ class RequestLog(AbstractAccessLogger):
         method = request.method.lower()
         for name in ("", f".{method if method in METHODS else 'other'}"):
             metrics.timer(f"{_REQUESTS}{name}.duration.timer.seconds").add(time)
+        if request.method in hdrs.METH_ALL:
+            metrics.timer(f"{_REQUESTS}.{method}.timer.seconds").add(time)  # the name in 0.1.0
 
 
 def prepare(metrics: Metrics) -> None:

@@ -55,7 +55,8 @@ async def delete(context: Context, request: web.Request) -> web.StreamResponse:
     if queries.flag(request, "scale"):
         return answers.deployed(await kill_and_scale(context, request, found))
     tasks: list[bytes] = []
-    for instances in found.values():
-        tasks += map(context.fragments.task, instances)
+    for app_id, instances in found.items():
+        app = context.core.root.app(app_id)
+        tasks += [context.fragments.task(each, app.service_ports if app else ()) for each in instances]
         kill(context, request, instances)
     return answers.raw(b'{"tasks":[' + b",".join(tasks) + b"]}")

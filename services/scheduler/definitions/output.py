@@ -27,7 +27,10 @@ _EXACT = 2**53  # floats are exact up to here
 
 
 def app(app: App) -> Document:
-    """Return the definition without empty lists. `parse.app` turns it back into the same application."""
+    """Return the definition. `parse.app` turns it back into the same application.
+
+    Marathon omits empty lists. Here they stay where release 0.1.0 had them, because scripts read them.
+    """
     document: Document = {
         "id": app.id,
         "acceptedResourceRoles": list(app.accepted_resource_roles) or None,
@@ -36,12 +39,12 @@ def app(app: App) -> Document:
         "backoffSeconds": _plain(app.backoff_seconds),
         "check": app.check,
         "cmd": app.cmd,
-        "constraints": [_constraint(each.field, each.operator, each.value) for each in app.constraints] or None,
+        "constraints": [_constraint(each.field, each.operator, each.value) for each in app.constraints],
         "container": _container(app) if app.container else None,
         "cpus": _plain(app.cpus),
-        "dependencies": list(app.dependencies) or None,
+        "dependencies": list(app.dependencies),
         "disk": _plain(app.disk),
-        "env": app.env or None,
+        "env": app.env,
         "executor": app.executor,
         "fetch": [
             _given(
@@ -52,10 +55,9 @@ def app(app: App) -> Document:
                 destPath=each.dest_path,
             )
             for each in app.fetch
-        ]
-        or None,
+        ],
         "gpus": app.gpus,
-        "healthChecks": [health_check(each) for each in app.health_checks] or None,
+        "healthChecks": [health_check(each) for each in app.health_checks],
         "instances": app.instances,
         "killSelection": app.kill_selection,
         "labels": app.labels,
@@ -63,7 +65,7 @@ def app(app: App) -> Document:
         "mem": _plain(app.mem),
         "networks": [_network(each) for each in app.networks],
         "portDefinitions": [_port_definition(each) for each in app.port_definitions] if _on_host(app) else None,
-        "readinessChecks": [_readiness_check(each) for each in app.readiness_checks] or None,
+        "readinessChecks": [_readiness_check(each) for each in app.readiness_checks],
         "requirePorts": app.require_ports,
         "resourceLimits": _given(cpus=_limit(app.cpus_limit), mem=_limit(app.mem_limit)) or None,
         "role": app.role,
@@ -163,7 +165,7 @@ def _port_definition(definition: PortDefinition) -> Document:
         port=definition.port,
         protocol=definition.protocol,
         name=definition.name,
-        labels=definition.labels or None,
+        labels=definition.labels,
     )
 
 
@@ -208,7 +210,7 @@ def health_check(check: HealthCheck) -> Document:
         command=None if check.command is None else {"value": check.command},
         delaySeconds=check.delay_seconds,
         gracePeriodSeconds=check.grace_period_seconds,
-        ignoreHttp1xx=check.ignore_http1xx if check.protocol in ("HTTP", "HTTPS") else None,
+        ignoreHttp1xx=check.ignore_http1xx,
         intervalSeconds=check.interval_seconds,
         ipProtocol=check.ip_protocol,
         maxConsecutiveFailures=check.max_consecutive_failures,

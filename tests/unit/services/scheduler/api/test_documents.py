@@ -26,7 +26,7 @@ def test_an_application_with_everything() -> None:
         assert app["tasksStats"]["totalSummary"]["stats"]["counts"]["running"] == 1
         first, second = app["tasks"]
         assert first["state"] == "TASK_RUNNING"
-        assert first["servicePorts"] == []
+        assert first["servicePorts"] == [10000]
         (listed, *_) = (await api.ask("GET", "/v2/tasks")).json()["tasks"]
         assert listed["servicePorts"] == [10000]
         assert first["ipAddresses"] == [

@@ -45,6 +45,7 @@ SHOWN = {
             "path": "/",
             "portIndex": 0,
             "delaySeconds": 15,
+            "ignoreHttp1xx": False,
             "gracePeriodSeconds": 300,
             "intervalSeconds": 60,
             "ipProtocol": "IPv4",
@@ -92,9 +93,9 @@ def test_an_application_is_shown_as_the_api_names_it() -> None:
 def test_what_is_not_there_is_not_shown() -> None:
     shown = output.app(parse.app({"id": "/web", "cmd": "serve"}, version=V))
     assert not {"args", "user", "container", "check", "tty", "resourceLimits", "acceptedResourceRoles"} & shown.keys()
-    assert shown["portDefinitions"] == [{"port": 0, "protocol": "tcp", "name": "default"}]
+    assert shown["portDefinitions"] == [{"port": 0, "protocol": "tcp", "name": "default", "labels": {}}]
     empty = {"constraints", "dependencies", "env", "fetch", "healthChecks", "readinessChecks"}
-    assert not empty & shown.keys()
+    assert not any(shown[key] for key in empty)
     assert shown["labels"] == {}
 
 
