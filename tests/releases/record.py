@@ -1,0 +1,42 @@
+"""Record what a release offers and stores, in records/VERSION. The tests of this folder compare today's code with it.
+
+    RELEASE/.venv/bin/python tests/releases/record.py RELEASE VERSION
+
+RELEASE is a checkout of the release; for a new release, this one. The probes run with its code, not with today's.
+Record a release again only after you have extended a probe. Never edit a record.
+"""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from pathlib import Path
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("release", type=Path)
+    parser.add_argument("version")
+    options = parser.parse_args()
+    if not (options.release / "bootstrap" / "cli").is_dir():
+        parser.error(f"{options.release} is not a checkout of a release")
+    sys.dont_write_bytecode = True
+    sys.path[:1] = [str(options.release.resolve()), str(Path(__file__).resolve().parents[1])]
+    from releases import files
+    from releases.probes import commands, declared, developers, marathon, settings, state_folder
+
+    accepted = settings.accepted()
+    stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
+    names = declared.names() | commands.names(accepted["topologies"])
+    for name, probe in stories.items():
+        stored, seen = probe.story()
+        names |= seen
+        files.write(options.version, name, {"stored": stored, "answers": probe.answers(stored)})
+    stored = state_folder.story(accepted["topologies"]["small"])
+    files.write(options.version, "state-folder", {"stored": stored, "answers": state_folder.answers(stored)})
+    files.write(options.version, "settings", accepted)
+    files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
+
+
+if __name__ == "__main__":
+    main()

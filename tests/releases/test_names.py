@@ -1,0 +1,24 @@
+"""Test that no command, option, exit status, JSON key, route or metric of a release is gone."""
+
+from __future__ import annotations
+
+from functools import cache
+
+import pytest
+from releases import files
+from releases.comparing import Names
+from releases.probes import commands, declared, developers, marathon
+
+
+@cache
+def _today() -> Names:
+    return declared.names() | marathon.story()[1] | developers.story()[1]
+
+
+@pytest.mark.parametrize("version", files.versions())
+def test_every_name_still_exists(version: str) -> None:
+    today = _today() | commands.names(files.read(version, "settings")["topologies"])
+    gone = []
+    for group, names in files.read(version, "names").items():
+        gone += [f"{group}: {name}" for name in names if name not in today[group]] if group in today else [group]
+    assert not gone, f"Users of {version} rely on these. Keep them next to the new names:\n" + "\n".join(gone)

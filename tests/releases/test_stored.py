@@ -1,0 +1,66 @@
+"""Open what each release has stored, and compare answers and routes with those of the release itself."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from typing import Any
+
+import pytest
+from releases import files
+from releases.comparing import losses
+from releases.probes import developers, marathon, platform, state_folder
+
+PROBES = {"marathon": marathon, "developers": developers, "state-folder": state_folder}
+# Where two releases contradict each other, only one value can stay. Nothing else belongs here.
+CONTRADICTED = {
+    "0.1.0": r"\.instanceId was '(.+)', is 'instance \[\1\]'$",  # as 0.2.0 and Marathon write it
+    "0.2.0": r"\.servicePorts was \[\], is \[\d",  # 0.1.0 listed them
+}
+
+
+def _compare(version: str, then: Any, now: Any) -> None:
+    lost = [text for text in losses(then, now) if not re.search(CONTRADICTED.get(version, "^$"), text)]
+    assert not lost, "\n".join(lost)
+
+
+@pytest.mark.parametrize(("version", "name"), [(version, name) for name in PROBES for version in files.versions(name)])
+def test_the_answers_are_the_same(version: str, name: str) -> None:
+    record = files.read(version, name)
+    _compare(version, record["answers"], PROBES[name].answers(record["stored"]))
+
+
+def test_instances_of_the_first_release_that_the_second_stored_again() -> None:
+    record = files.read("0.1.0", "marathon")
+    for path, data in record["stored"]["zookeeper"].items():
+        if "/instances/" in path:
+            data[0] |= {"checks": [], "health": []}
+            del data[0]["health_since"], data[0]["consecutive_failures"], data[0]["container_id"]
+    then = {key: record["answers"][key] for key in ("edge", "edge after the deployment", "launched", "killed")}
+    _compare("0.1.0", then, marathon.answers(record["stored"]))
+
+
+def test_a_new_edge_gets_the_routes_of_the_first_release_from_another_edge() -> None:
+    record = files.read("0.1.0", "marathon")
+
+    async def story() -> dict[str, Any]:
+        async with platform.running(record["stored"]) as upgraded:
+            await upgraded.route()
+            shared = upgraded.router.routes.contested
+        del record["stored"]["router state"]
+        async with platform.running(record["stored"]) as new:
+            new.router.store.owners = shared
+            await new.route()
+            return marathon.edge(new)
+
+    _compare("0.1.0", record["answers"]["edge"], asyncio.run(story()))
+
+
+def test_scripts_can_write_a_rule_of_the_first_release_again_but_not_a_new_one_like_it() -> None:
+    async def story() -> list[int]:
+        async with platform.running(files.read("0.1.0", "marathon")["stored"]) as upgraded:
+            await upgraded.route()
+            rules = [{"id": "/pictures", "acl": f"path_end {end}"} for end in (".png", ".jpg")]
+            return [(await upgraded.ask(upgraded.router_url, "POST /api/services", rule))[0] for rule in rules]
+
+    assert asyncio.run(story()) == [200, 400]
