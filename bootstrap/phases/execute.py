@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from bootstrap import __version__
 from bootstrap.base import process
 from bootstrap.base.errors import BusyError, DiskFullError, ExitStatus, OperatorError, UsageError
 from bootstrap.base.events import Kind, amount
@@ -115,7 +116,7 @@ def execute(plan: Plan, phases: Sequence[Phase], context: Context, journal: Jour
     """
     started = time.monotonic()
     context.applies_roles = any(phase.kind == "role" for phase in phases)
-    journal.write("run-start", env=plan.env, phases=[phase.name for phase in phases])
+    journal.write("run-start", release=__version__, env=plan.env, phases=[phase.name for phase in phases])
     outcomes: list[PhaseOutcome] = []
     pool = ThreadPoolExecutor(max_workers=max(1, len(phases)), thread_name_prefix="phase")
     try:

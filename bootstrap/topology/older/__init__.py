@@ -21,6 +21,7 @@ RELEASE_OF_ADMIN = (
     f"elif [ -e /srv/utopia/salt/sandbox.jinja ]; then echo {SECOND}; fi"
 )
 _TOO_OLD = "THIS TOOL IS TOO OLD: install that release"
+_NAMED_RELEASE = re.compile(r'("run": "[0-9-]+"), "event": "run-start", "release"')
 _CHANGED_NODES = re.compile(r'("run": "[0-9-]+"), "event": "phase-start", "phase": "salt"')
 
 
@@ -31,7 +32,8 @@ def release_of_folder(folder: Path) -> str:
     if not journal.is_file() or not claim.is_file() or _TOO_OLD.encode() in claim.read_bytes():
         return ""
     text = journal.read_text(encoding="utf-8", errors="replace")
-    runs = _CHANGED_NODES.findall(text)
+    newer = set(_NAMED_RELEASE.findall(text))
+    runs = [run for run in _CHANGED_NODES.findall(text) if run not in newer]
     if not runs:
         return ""
     return FIRST if any(runs[-1] in line and '"seal"' in line for line in text.splitlines()) else SECOND

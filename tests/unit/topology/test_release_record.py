@@ -9,6 +9,8 @@ import pytest
 from bootstrap import __version__
 from bootstrap.base import paths
 from bootstrap.base.errors import ReleaseError
+from bootstrap.phases import Context, PhaseResult
+from bootstrap.phases.execute import execute, select
 from bootstrap.state import state_folder
 from bootstrap.state.journal import Journal
 from bootstrap.topology import config, plan, release_record
@@ -36,6 +38,14 @@ def test_older_releases_are_known_by_their_last_run_that_changed_nodes(folder):
     assert release_record.read("small").release == "0.1.0"
     ran(folder, 3, ["salt", "firewall"])
     assert release_record.read("small").release == "0.2.0"
+
+
+def test_a_run_of_this_release_is_not_taken_for_an_older_one(folder, monkeypatch):
+    ran(folder, 1, ["salt", "seal"])
+    made = plan.make(config.load("small"))
+    monkeypatch.setattr("bootstrap.phases.salt.run", lambda _context, _phase: PhaseResult())
+    execute(made, select(made, only=["salt"]), Context(made, lambda *_words, **_more: None), Journal(folder))
+    assert release_record.read("small").release == "0.1.0"
 
 
 def test_a_claim_alone_leaves_the_folder_to_the_older_tool(folder):
