@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 import socket
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -24,7 +24,6 @@ ZK_URL = re.compile(r"zk://(?:(?P<login>[^@/]+)@)?(?P<hosts>[^/@]+)(?P<path>/[^?
 MASTER = re.compile(r"(zk://[^/]+/.+|(https?://)?[^/:@]+:\d+(,(https?://)?[^/:@]+:\d+)*)")
 FEATURES = frozenset({"task_killing", "gpu_resources", "maintenance_mode"})
 GONE = {  # flags of Marathon that are rejected, with their replacements
-    "allow_privileged": 'write policy: {"/": {"privileged": true}}',
     "executor": "tasks run under Mesos' own executors",
     "gpu_scheduling_behavior": "GPUs are not scheduled",
     "launch_tokens": "launches are not rationed",
@@ -138,6 +137,7 @@ class Settings:
     kill_drain_seconds: float = 3.0  # between the state Killing, which routers see, and the signal
     # What applications may do on their hosts, by group. Without it: the same as with Marathon.
     policy: dict[str, Permissions] = field(default_factory=lambda: dict(AS_MARATHON))
+    allow_privileged: bool = False  # the older name of policy./.privileged
     advertise_port: int | None = None  # port for other schedulers, if it differs from http_port
     certificate: str | None = None  # PEM files for TLS
     key: str | None = None
@@ -207,6 +207,8 @@ def parse(document: object, *, source: str = "settings") -> Settings:
     made = settings.parse(Settings, document, source, settings.Rules(ranges=_RANGES, gone=GONE, value=_value_problem))
     if problems := _joint_problems(made):
         raise SettingsError(source, problems)
+    if made.allow_privileged:
+        return replace(made, policy={**made.policy, "/": replace(made.policy.get("/", Permissions()), privileged=True)})
     return made
 
 

@@ -13,9 +13,8 @@ from bootstrap.topology.model import Role
 from bootstrap.topology.rules import service_settings
 from utopia.suggestions import nearest
 
-# Removed settings: "component.key" -> what to do now. Delete an entry after one release.
-_FULL_BUFFER = "remove it: when the buffer is full, reading waits; rsyslog.buffer_megabytes makes it larger"
-REMOVED: Mapping[str, str] = {"rsyslog.when_full": _FULL_BUFFER, "rsyslog.relay_port": _FULL_BUFFER}
+# Rejected settings: "component.key" -> what to do now. Those of a release stay valid: see topology/older/names.py.
+REMOVED: Mapping[str, str] = {}
 # Settings that are derived from another place of the file.
 _TABLE = "the port is in pillar/roles.yaml, where every reader finds it"
 _TOPOLOGY = "it follows from the topology"

@@ -130,3 +130,8 @@ def test_the_deployed_configuration_is_taken() -> None:
     assert (
         parse({**MASTER, **files, **defaults["config"]}).kill_drain_seconds == defaults["config"]["kill_drain_seconds"]
     )
+
+
+def test_the_older_name_allows_privileged_containers() -> None:
+    usual, allowed = parse(MASTER).policy["/"], parse({**MASTER, "allow_privileged": True}).policy["/"]
+    assert (usual.privileged, allowed) == (False, dataclasses.replace(usual, privileged=True))

@@ -39,3 +39,9 @@ def test_the_phase_seal_does_nothing(check):
     assert select(made, skip=["seal"]) == select(made)
     assert select(made, only=["seal"]) == ()
     assert [phase.name for phase in select(made, start="seal")] == ["smoke", "verify"]
+
+
+def test_a_withdrawn_version_is_a_warning(check, tmp_path):
+    pinned = changed_copy(tmp_path, "small", lambda found: found.update(versions={"fluent-package": "5.0.8"}))
+    checked = config.check(pinned)
+    assert (checked.cluster.versions, [each.path for each in checked.warnings]) == ({}, ["versions.fluent-package"])
