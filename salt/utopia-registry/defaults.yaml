@@ -3,3 +3,6 @@
 packages: [docker-registry]
 data_dir: /var/lib/docker-registry  # the images
 keep_days: 30  # after its push, for an image that no release needs
+# Of the user docker-registry. They are the same on every node, so that restored images keep their owner.
+uid: 620
+gid: 620
