@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release molecule bench destroy clean
+.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release molecule bench destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -23,7 +23,7 @@ wheels: .venv/ready  ## the wheels of bootstrap and utopia, and the source archi
 test: .venv/ready  ## everything that a change can break; uses and leaves the cluster `local`
 	@$(BIN)/python tests/run.py test
 
-check: .venv/ready  ## fast: lint, types, unit tests, rendered states
+check: .venv/ready  ## fast: lint, types, unit tests, rendered states, compatibility with releases
 	@$(BIN)/python tests/run.py check
 
 lint: .venv/ready
@@ -52,6 +52,9 @@ unit-scheduler: .venv/ready
 
 states: .venv/ready
 	@$(BIN)/python -m pytest -q tests/states
+
+releases: .venv/ready
+	@$(BIN)/python -m pytest -q tests/releases
 
 services: services-agents services-scheduler services-console services-others  ## real programs on loopback
 

@@ -36,6 +36,7 @@ CHECK: tuple[Lane, ...] = (
     ("lint",),
     ("unit-salt",),
     ("states",),
+    ("releases",),
     ("unit-artifacts",),
 )
 # Long lanes first, so that all workers end at about the same time. Tests of services mostly wait, so there are more
