@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import re
 from pathlib import Path
@@ -135,7 +136,8 @@ async def _answers(stored: dict[str, Any]) -> dict[str, Any]:
         # The executors are still those of the release. Their reports must finish the deployment and reach the edge.
         for task in [task for task in mesos.tasks.values() if task.id.startswith(("sick.", "rolling."))]:
             mesos.set_healthy(task.id, healthy=True)
-        await until(lambda: not platform.core.deployments.all())
+        with contextlib.suppress(TimeoutError):  # then `killed` differs, and the other answers show why
+            await asyncio.wait_for(until(lambda: not platform.core.deployments.all()), 60)
         await platform.route()
         found["edge after the deployment"] = edge(platform)
         found["launched"] = sorted(mesos.launched)
