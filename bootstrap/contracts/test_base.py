@@ -69,13 +69,16 @@ def test_ports(
         component_settings(name).get("libprocess_port", 0) for name in made.node_pillar[node.name]["components"]
     }
     agent, edge = "mesos-agent" in node.roles, "ingress" in node.roles
+    allowed |= firewall.opened_ports(cluster)
+    # Without our filter, no setting lists the fixed ports of applications in the host's network.
+    tasks_from = TASKS_FROM if node.name in firewall.filtered(cluster) else 0
     strange = sorted(
         port
         for protocol, address, port in facts.listening
         if protocol == "tcp"
         and not address.startswith(("127.", "169.254.", "::1"))
         and port not in allowed
-        and not (agent and port >= TASKS_FROM)
+        and not (agent and port >= tasks_from)
         and not (edge and port >= SERVICES_FROM)
     )
     wrong += [f"something listens on {port}/tcp, which no role has" for port in strange]

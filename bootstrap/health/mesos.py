@@ -54,11 +54,11 @@ def ask_master(address: str, port: int, login: Login, *, seconds: float) -> Mast
 
 
 def differences(wanted: Mapping[str, object], found: Mapping[str, str]) -> list[str]:
-    """Return flags that differ from the topology. Skip flags read from files: the answer has their content."""
+    """Return flags that differ from the topology. Skip files and JSON: the answer has them in another form."""
     return [
         f"flag {name} is {found.get(name)}, must be {value}"
         for name, value in wanted.items()
-        if not str(value).startswith("file://") and found.get(name) != str(value)
+        if not str(value).startswith(("file://", "{")) and found.get(name) != str(value)
     ]
 
 

@@ -123,7 +123,7 @@ def pillar(cluster: Cluster) -> dict[str, Any]:
 def closed_to_containers(cluster: Cluster) -> tuple[str, ...]:
     """Return ADDRESS:PORT of one node for each port that containers must not reach."""
     found = (rule for rule in of(cluster) if not rule.for_applications and rule.protocol == "tcp")
-    opened = _opened(cluster)
+    opened = opened_ports(cluster)
     return tuple(f"{_addresses(cluster, rule.role)[0]}:{rule.ports}" for rule in found if int(rule.ports) not in opened)
 
 
@@ -131,10 +131,10 @@ def closed_to_operators(cluster: Cluster, node: Node) -> tuple[int, ...]:
     """Return the ports of a node that only other nodes may reach."""
     rules = (rule for rule in of(cluster) if rule.role in (BASE_ROLE, *node.roles) and rule.protocol == "tcp")
     closed = {int(rule.ports) for rule in rules if not {_OPERATOR, USERS, NETWORK} & set(rule.callers)}
-    return tuple(sorted(closed - _opened(cluster)))
+    return tuple(sorted(closed - opened_ports(cluster)))
 
 
-def _opened(cluster: Cluster) -> set[int]:
+def opened_ports(cluster: Cluster) -> set[int]:
     """Return the ports that the settings open to more callers."""
     spans = (str(rule["ports"]).partition("-") for rule in component_settings.of(cluster, COMPONENT)["open"])
     return {port for low, _, high in spans for port in range(int(low), int(high or low) + 1)}
