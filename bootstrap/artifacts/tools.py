@@ -19,6 +19,7 @@ LOCK = paths.CHECKOUT / "packaging" / "controller" / "requirements.lock"
 PYTHONS = ("3.11", "3.12", "3.13")  # of operators: Debian 12, Ubuntu 24.04, Debian 13
 REQUIREMENTS = "requirements.txt"
 _CLI_WHEEL = paths.CHECKOUT / "packaging" / "services" / "cli_wheel.py"
+_PATH_FILE = "utopia_bootstrap.pth"  # pyproject.toml moves it to the top of the wheel
 _SECONDS = 120.0
 
 
@@ -69,6 +70,7 @@ def _own_wheel(folder: Path) -> None:
         source = Path(scratch) / "source"
         shutil.copytree(paths.PACKAGE, source / paths.PACKAGE.name, ignore=skipped)
         shutil.copytree(paths.CHECKOUT, source, ignore=skipped, dirs_exist_ok=True)
+        shutil.copy(paths.PACKAGE.with_name(_PATH_FILE), source / "packaging" / "controller")
         wheelhouse.build_wheel(source, folder)
 
 

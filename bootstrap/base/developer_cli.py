@@ -1,4 +1,4 @@
-"""Run the `utopia` of this release, whether or not the developers' wheel is installed: `bootstrap-utopia`."""
+"""Run the `utopia` of this release, whether or not the developers' wheel is installed."""
 
 import sys
 

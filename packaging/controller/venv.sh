@@ -61,4 +61,3 @@ echo "preparing $venv" >&2
 "$python" -m venv --clear "$venv"
 quietly "$venv/bin/pip" install --disable-pip-version-check --require-hashes -r "$lock"
 quietly "$venv/bin/pip" install --disable-pip-version-check --no-deps --no-build-isolation --editable .
-ln -s bootstrap-utopia "$venv/bin/utopia"

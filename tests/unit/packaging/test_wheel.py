@@ -1,4 +1,4 @@
-"""The wheel of `bootstrap` is complete, gives the results of a checkout, and shares no file with `utopia`."""
+"""The wheel of `bootstrap` is complete, gives the results of a checkout, and shares no module with `utopia`."""
 
 from __future__ import annotations
 
@@ -64,7 +64,11 @@ def installed(tmp_path_factory: pytest.TempPathFactory, wheel: Path) -> Installa
 def test_the_wheel_has_one_top_level_package(wheel: Path) -> None:
     with zipfile.ZipFile(wheel) as archive:
         names = archive.namelist()
-    assert {name.partition("/")[0] for name in names} == {"bootstrap", f"utopia_bootstrap-{__version__}.dist-info"}
+    assert {name.partition("/")[0] for name in names} == {
+        "bootstrap",
+        "utopia_bootstrap.pth",
+        f"utopia_bootstrap-{__version__}.dist-info",
+    }
     assert [name for name in names if "__pycache__" in name] == []
 
 
@@ -78,6 +82,7 @@ def test_every_file_of_the_product_is_installed_unchanged(installed: Installatio
         for name in tracked
         if not name.startswith(FOR_CONTRIBUTORS)
     }
+    places["packaging/controller/utopia_bootstrap.pth"] = installed.packages / "utopia_bootstrap.pth"
     assert "Vagrantfile" in places
     assert [name for name, path in places.items() if content(path) != content(paths.CHECKOUT / name)] == []
 
@@ -126,12 +131,16 @@ def test_both_wheels_are_independent(wheel: Path, tmp_path: Path, first: str, se
         install(both, wheels[name], "--no-compile")
     with (both.packages / "utopia" / "__init__.py").open("a") as file:
         file.write('__version__ = "99"\n')  # another release
-    versions = {"bootstrap": __version__, "bootstrap-utopia": __version__, "utopia": "99"}
+    versions = {"bootstrap": __version__, "utopia": "99"}
 
     def version(program: str) -> str:
         return run(both.bin / program, "--version", cwd=tmp_path).split()[-1]
 
     assert {program: version(program) for program in versions} == versions
     both.pip("uninstall", "--yes", wheels[second].name.partition("-")[0])
-    assert not (both.bin / second).exists()
-    assert version(first) == versions[first]
+    assert run(both.bin / "python", "-m", f"{first}.cli", "--version", cwd=tmp_path).split()[-1] == versions[first]
+
+
+def test_the_wheel_alone_has_the_developers_program(installed: Installation, tmp_path: Path) -> None:
+    assert run(installed.bin / "utopia", "--version", cwd=tmp_path).split()[-1] == __version__
+    assert "_shipped" in run(installed.bin / "python", "-c", "import services; print(services.__file__)", cwd=tmp_path)
