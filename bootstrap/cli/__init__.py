@@ -15,7 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from bootstrap import __version__
-from bootstrap.base import temporary
+from bootstrap.base import paths, temporary
 from bootstrap.base.errors import ExitStatus, FileAccessError, OperatorError
 from bootstrap.base.report import Report
 from bootstrap.cli import _example
@@ -36,7 +36,7 @@ def parsers() -> tuple[Parser, dict[str, Parser]]:
     parser = Parser(
         prog="bootstrap",
         description="Turn your machines into a platform for containers, and check every node.",
-        epilog="Exit statuses are listed in docs/errors.md. Start with: bootstrap cluster --env local, "
+        epilog=f"Exit statuses are listed in {paths.doc('errors.md')}. Start with: bootstrap cluster --env local, "
         "or for your own hosts: bootstrap init NAME",
     )
     parser.add_argument("--version", action="version", version=f"bootstrap {__version__}")

@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.health import canary, log_index, logs
 from bootstrap.health.log_index import LogIndex
@@ -51,7 +52,7 @@ def test_nothing_lost(node: Node, seen: dict[str, Seen]) -> None:
     """Its shipper lost no line, and the index rejected none"""
     assert node.name in seen, "no line of it is in the index"
     lost, refused = seen[node.name].lost, seen[node.name].refused
-    assert (lost, refused) == (0, 0), f"{lost} lines lost, {refused} rejected; see docs/logs.md"
+    assert (lost, refused) == (0, 0), f"{lost} lines lost, {refused} rejected; see {paths.doc('logs.md')}"
 
 
 def test_canary(cluster: Cluster, canaries: dict[str, float]) -> None:

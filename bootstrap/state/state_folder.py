@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import shlex
 from pathlib import Path
 from typing import Any
 
@@ -103,5 +104,6 @@ def _taken(env: str, before: dict[str, str], asked: str) -> UsageError:
         where=str(paths.state_path(env)),
         lines=[f"it was made for {before['path']} ({before['driver']}, {before['network']})", f"asked for: {asked}"],
         cause="an environment is known by the name of the folder that its cluster.yaml lies in",
-        next_step="rename the folder of one of the two, or `bootstrap destroy` the other one first",
+        next_step="rename the folder of one of the two, or remove the other one first: "
+        f"bootstrap destroy --env {shlex.quote(before['path'])}",
     )
