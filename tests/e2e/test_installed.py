@@ -32,6 +32,7 @@ NAME, DOMAIN = f"installed-{NUMBER}", "installed.test"
 GATE, ADMIN, AGENT = (f"172.30.{NUMBER}.{last}" for last in (5, 10, 11))
 # In place of the company's DNS, commands get an /etc/hosts of their own.
 WITH_NAMES = ("unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"')
+MOTD = "/etc/company-motd:\n  file.managed:\n    - contents: {{ pillar.site.motd.text }}\n"
 GET = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1], timeout=60).read().decode())"
 
 
@@ -94,6 +95,9 @@ def mirror(home: Path, wheel: Path, access: list[str]) -> Path:
     topology = yaml.safe_load(file.read_text())
     topology["settings"]["base"] = {"apt_from_admin": True}
     topology["settings"]["elasticsearch"]["java_options"] = ["-XX:TieredStopAtLevel=1"]  # halves the CPU time to start
+    topology["states"] = {"motd": {"roles": ["ingress"], "settings": {"text": "ours"}}}
+    (site / "states" / "motd").mkdir(parents=True)
+    (site / "states" / "motd" / "init.sls").write_text(MOTD)
     file.write_text(yaml.safe_dump(topology, sort_keys=False))
     run(venv.bin / "bootstrap", "artifacts", "mirror", "--env", NAME, "--to", "../mirror", cwd=site, env=env)
     assert venv.snapshot() == installed
@@ -133,6 +137,10 @@ def test_a_deployment_gives_a_url_that_answers(closed: Closed) -> None:
     url = re.search(r"https?://shop\.\S+", shown)
     assert url, shown
     assert closed.run("python", "-c", GET, url[0]).startswith("installed ")
+
+
+def test_the_companys_state_is_applied(closed: Closed) -> None:
+    assert closed.run("bootstrap", "ssh", "--env", NAME, "agent-1", "--", "cat", "/etc/company-motd") == "ours\n"
 
 
 def test_verify_finds_a_relative_path(closed: Closed) -> None:
