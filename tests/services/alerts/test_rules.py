@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -207,6 +208,7 @@ def rules() -> str:
     pillar = next(own for own in made.node_pillar.values() if "alerts" in own)
     environment = jinja2.Environment(autoescape=False)
     environment.filters["json"] = json.dumps
+    environment.filters["regex_replace"] = lambda text, pattern, new: re.sub(pattern, new, text)  # one of Salt's
     return environment.from_string(RULES.read_text()).render(prometheus=defaults, pillar=pillar)
 
 
