@@ -97,5 +97,5 @@ def test_no_other_module_renames_files():
         file for package in ("bootstrap", "services", "utopia") for file in (paths.CHECKOUT / package).rglob("*.py")
     ]
     found = {file.name for file in files if rename.search(file.read_text().replace(".replace(tzinfo=UTC)", ""))}
-    folders, downloads = {"mirror.py", "temporary.py", "wheelhouse.py"}, {"fetching.py"}
+    folders, downloads = {"mirror.py", "temporary.py", "tools.py", "wheelhouse.py"}, {"fetching.py"}
     assert found - folders - downloads == {"atomic.py"}

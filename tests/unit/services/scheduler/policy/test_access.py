@@ -214,7 +214,7 @@ def test_events_of_an_application_without_variables() -> None:
             assert answer.status == 201, answer.text
             async for line in events.content:
                 if line.startswith(b"data:"):
-                    assert "env" not in json.loads(line[5:])["appDefinition"]
+                    assert json.loads(line[5:])["appDefinition"]["env"] == {}
                     return
         raise AssertionError("the stream ended")
 
