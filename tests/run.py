@@ -42,10 +42,9 @@ CHECK: tuple[Lane, ...] = (
 # Long lanes first, so that all workers end at about the same time. Tests of services mostly wait, so there are more
 # workers than processors.
 PLATFORMS: tuple[Lane, ...] = (
-    ("machines", "e2e-local"),
+    ("machines", "e2e-local", "e2e-installed"),  # two clusters at once are too slow for the limits of their services
     ("services-others",),
     ("services-scheduler",),
-    ("e2e-installed",),  # not earlier: it would only wait for the artifacts that `machines` builds
     ("services-console",),
     ("services-agents",),
     ("guest-disks",),
