@@ -25,14 +25,16 @@ class OlderRelease:
             subprocess.run(["tar", "-x"], input=files, cwd=self.folder, check=True)
             subprocess.run(["make", f"PYTHON={sys.executable}", ".venv/ready"], cwd=self.folder, check=True)
 
-    def run(self, program: str, *args: str, cwd: Path | None = None, env: dict[str, str] | None = None) -> Run:
+    def run(
+        self, program: str, *args: str, cwd: Path | None = None, env: dict[str, str] | None = None, typed: str = ""
+    ) -> Run:
         """Run its `bootstrap` or `utopia` to the end."""
         started = time.monotonic()
         done = subprocess.run(
             [self.folder / ".venv" / "bin" / program, *args],
             cwd=cwd or self.folder,
             env={**os.environ, "PYTHONPATH": "", **(env or {})},
-            stdin=subprocess.DEVNULL,
+            input=typed,
             capture_output=True,
             text=True,
             timeout=2400,

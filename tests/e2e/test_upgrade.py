@@ -16,6 +16,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
 from bootstrap.health.net import ask, get
 from bootstrap.phases import upgrade
+from bootstrap.state.secrets import Secrets
 from bootstrap.topology.release_record import Record
 
 pytestmark = [pytest.mark.e2e, pytest.mark.release]
@@ -92,6 +93,11 @@ def test_from_the_second_release_with_its_developers(lab, tmp_path):
         lists = (("admin", "people", "list"), ("admin", "tokens", "list"), ("releases",))
         return [json.loads(utopia(*words, "--json")) for words in lists], images(lab)
 
+    ca = paths.state_path(lab.name) / "ca" / "ca.crt"
+    url = lab.new("plan", "--json").document["pillar"]["console"]["url"]
+    login = ("login", url, "--ca", str(ca), "--user", "operator", "--password-stdin")
+    password = Secrets(lab.name).value("console-operator")
+    lab.old.run("utopia", *login, typed=f"{password}\n").expect()
     utopia("admin", "people", "add", "dev1", "--team", "shop")
     token = json.loads(utopia("admin", "tokens", "add", "ci", "--team", "shop", "--json"))["token"]
     utopia("init", "-a", "shop/notes")
