@@ -4,7 +4,7 @@
 `marathon(app, image)` returns the application for Marathon's API, and `host_names(app, domains)` its routes.
 """
 
-from utopia.definition.application import Application, Health, Place, Update
+from utopia.definition.application import Application, Build, BuildSecret, Health, Place, Update
 from utopia.definition.finding import DefinitionError, Finding
 from utopia.definition.marathon import host_names, internal_name, marathon, upgrade_strategy
 from utopia.definition.reading import check, identity, read
@@ -13,6 +13,8 @@ from utopia.definition.writing import text as file_text
 
 __all__ = [
     "Application",
+    "Build",
+    "BuildSecret",
     "DefinitionError",
     "Finding",
     "Health",

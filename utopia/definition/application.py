@@ -1,4 +1,8 @@
-"""Define what utopia.yaml describes, with all defaults."""
+"""Define what utopia.yaml describes, with all defaults.
+
+A stored release lacks the fields that came after it. So `cpu_capped`, `grow` and `watch` default to what such a release
+did, and `reading` has the defaults of a file.
+"""
 
 from __future__ import annotations
 
@@ -28,11 +32,36 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Update:
-    """`extra`: new instances that start before old ones stop. `patience` and `stop` are in seconds."""
+    """`extra`: new instances that start before old ones stop. Times are in seconds.
+
+    `grow`: several are replaced at once after the first has proved itself. `watch`: for how long after a deployment
+    crashes and failed requests roll it back; 0 turns this off.
+    """
 
     extra: int = 1
     patience: int = 120
     stop: int = 20
+    grow: bool = False
+    watch: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class BuildSecret:
+    """Where the building machine has the value of a secret: in the variable `env`, or in `file`."""
+
+    env: str = ""
+    file: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Build:
+    """How the image is built. Paths start at the folder of utopia.yaml. `dockerfile` is empty if none is named."""
+
+    context: str = "."
+    dockerfile: str = ""
+    target: str = ""
+    args: Mapping[str, str] = field(default_factory=dict)
+    secrets: Mapping[str, BuildSecret] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +72,7 @@ class Application:
     in a shell; a list does not. `data` is the folder in the container that stays on one host.
     `tcp` is the edges' port of an application that does not speak HTTP. The container
     finds the applications that it `uses` by name. `lines` has the line of each setting: health.every -> 12.
+    Without `cpu_capped`, `cpu` is only a share, and the application may use idle processors.
     """
 
     name: str
@@ -66,6 +96,8 @@ class Application:
     config: Mapping[str, str] = field(default_factory=dict)
     labels: Mapping[str, str] = field(default_factory=dict)
     lines: Mapping[str, int] = field(default_factory=dict, compare=False)
+    cpu_capped: bool = True
+    build: Build | None = None
 
     @property
     def id(self) -> str:

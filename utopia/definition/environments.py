@@ -5,7 +5,7 @@ from __future__ import annotations
 from utopia.definition.items import Item, long_form
 
 FIXED = ("environments", "name", "team")  # the same in all environments
-_SHORT_FORMS = {"health": "path"}  # health: /health means health: {path: /health}
+_SHORT_FORMS = {"health": "path", "build": "context"}  # health: /health means health: {path: /health}
 
 
 def merged(document: Item, environment: str) -> Item:

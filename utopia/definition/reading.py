@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from utopia.definition import values
-from utopia.definition.application import Application, Health, Place, Update
+from utopia.definition.application import Application, Build, Health, Place, Update
 from utopia.definition.environments import FIXED, merged
 from utopia.definition.finding import DefinitionError, Finding
 from utopia.definition.items import Item, parse
@@ -13,6 +13,7 @@ from utopia.definition.section import Section
 from utopia.definition.values import WrongError
 
 _DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
+WATCH = 30  # seconds of `update.watch` in a file without it
 _SAME = "to be removed: it is the same in all environments"
 
 
@@ -60,11 +61,13 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         team=top.take_required("team", values.name, "shop"),
         owner=top.take("owner", values.text, ""),
         image=top.take("image", values.image, ""),
+        build=_build(top),
         command=top.take("command", values.command, no_command),
         port=port,
         ports=top.take_map("ports", values.port),
         health=_health(top.section("health", short="path"), port),
         cpu=top.take("cpu", values.cores, _DEFAULTS.cpu),
+        cpu_capped=top.has("cpu"),
         memory=top.take("memory", values.whole(8, 10_000_000, "MiB"), _DEFAULTS.memory),
         disk=top.take("disk", values.whole(0, 100_000_000, "MiB"), _DEFAULTS.disk),
         instances=top.take("instances", values.whole(0, values.MOST_INSTANCES), _DEFAULTS.instances),
@@ -83,6 +86,19 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     top.close()
     _check_together(application, top)
     return application, findings
+
+
+def _build(top: Section) -> Build | None:
+    section = top.section("build", short="context")
+    build = Build(
+        context=section.take("context", values.text, "."),
+        dockerfile=section.take("dockerfile", values.text, ""),
+        target=section.take("target", values.word, ""),
+        args=section.take_map("args", values.build_argument),
+        secrets=section.take_map("secrets", values.build_secret),
+    )
+    section.close()
+    return build if top.has("build") else None
 
 
 def _health(section: Section, port: int | None) -> Health | None:
@@ -117,6 +133,8 @@ def _update(section: Section) -> Update:
         extra=section.take("extra", values.whole(0, 10_000), _UPDATE.extra),
         patience=section.take("patience", values.seconds, _UPDATE.patience),
         stop=section.take("stop", values.seconds, _UPDATE.stop),
+        grow=not section.has("extra"),
+        watch=section.take("watch", values.seconds_or_off, WATCH),
     )
     section.close()
     return update

@@ -44,6 +44,10 @@ class Section:
         self._findings, self._lines, self._prefix = findings, lines, prefix
         self._known: list[str] = []
 
+    def has(self, key: str) -> bool:
+        """Return whether a setting has a value, be it right or wrong."""
+        return key in self._items and self._items[key].content is not None
+
     def take(self, key: str, read: Callable[[Item], T], default: T) -> T:
         """Return the value of a setting. A missing, empty or wrong one has the default."""
         item = self._found(key)
@@ -94,7 +98,8 @@ class Section:
     def reject_item(self, path: str, item: Item, wrong: WrongError) -> None:
         """Report that an item is wrong. `path` is its full name."""
         fix = f"{path.rpartition('.')[2]}: {wrong.fix}" if wrong.fix else ""
-        self._findings.append(Finding(item.line, path, str(item), wrong.needs, wrong.why, fix))
+        value = "..." if wrong.private else str(item)
+        self._findings.append(Finding(item.line, path, value, wrong.needs, wrong.why, fix))
 
     def close(self) -> None:
         """Report the keys that no one took."""
@@ -107,7 +112,8 @@ class Section:
             self._findings.append(Finding(item.line, self._prefix + key, str(item), needs, fix=fix))
 
     def _found(self, key: str) -> Item | None:
-        self._known.append(key)
+        if key not in self._known:
+            self._known.append(key)
         item = self._items.get(key)
         if item is not None:
             self._lines[self._prefix + key] = item.line

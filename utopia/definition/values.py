@@ -7,6 +7,7 @@ import shlex
 from collections.abc import Callable, Mapping
 
 from utopia import names
+from utopia.definition.application import BuildSecret
 from utopia.definition.items import Item
 
 MAIN_PORT = "main"
@@ -22,11 +23,11 @@ _LOADING = re.compile(r"LD_.*|OPENSSL_.*|GLIBC_TUNABLES|GCONV_PATH|LOCPATH|PATH"
 
 
 class WrongError(Exception):
-    """The value does not fit. `fix` is a value that would, if there is an obvious one."""
+    """The value does not fit. `fix` is a value that would, if there is an obvious one. `private` hides it."""
 
-    def __init__(self, needs: str, *, why: str = "", fix: str = "") -> None:
+    def __init__(self, needs: str, *, why: str = "", fix: str = "", private: bool = False) -> None:
         super().__init__(needs)
-        self.needs, self.why, self.fix = needs, why, fix
+        self.needs, self.why, self.fix, self.private = needs, why, fix, private
 
 
 def text(item: Item) -> str:
@@ -127,6 +128,16 @@ def seconds(item: Item) -> int:
     raise WrongError("a time with its unit, up to 24h: 30s, 2m or 1h", fix=f"{given}s" if bare else "")
 
 
+def seconds_or_off(item: Item) -> int:
+    """Return a duration in seconds, which may be 0."""
+    if item.content in ("0", "0s", "0m", "0h"):
+        return 0
+    try:
+        return seconds(item)
+    except WrongError as wrong:
+        raise WrongError(f"0, or {wrong.needs}", fix=wrong.fix) from None
+
+
 def command(item: Item) -> str | tuple[str, ...]:
     """Return a text, which runs in a shell, or a list of words, which does not."""
     if isinstance(item.content, str) and item.content.strip() and "\0" not in item.content:
@@ -170,6 +181,27 @@ def variable(key: str, item: Item) -> str:
     if _LOADING.fullmatch(key):
         raise WrongError("`ENV` in the Dockerfile instead", why="programs outside the container would read it here")
     return _plain(item, "a text or a number")
+
+
+def build_argument(key: str, item: Item) -> str:
+    """Return the value for an ARG of the Dockerfile."""
+    if not _VARIABLE.fullmatch(key):
+        raise WrongError("a name of letters, digits and '_'", why="it names an ARG of the Dockerfile")
+    return _plain(item, "a text or a number")
+
+
+def build_secret(key: str, item: Item) -> BuildSecret:
+    """Return where the value of a secret is. Messages hide what was written, which may be the value itself."""
+    if not re.fullmatch(r"\w[\w.-]{0,199}", key, re.ASCII):
+        raise WrongError("a name of letters, digits, '_', '.' and '-'", private=True)
+    if isinstance(item.content, dict) and len(item.content) == 1:
+        ((source, given),) = item.content.items()
+        place = given.content if isinstance(given.content, str) else ""
+        if source == "env" and _VARIABLE.fullmatch(place):
+            return BuildSecret(env=place)
+        if source == "file" and place.strip() and place.isprintable():
+            return BuildSecret(file=place)
+    raise WrongError("{env: VARIABLE} or {file: PATH}", why="the value itself must stay out of this file", private=True)
 
 
 def label(key: str, item: Item) -> str:
