@@ -59,22 +59,22 @@ releases: .venv/ready
 services: services-agents services-scheduler services-console services-others  ## real programs on loopback
 
 services-agents: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 tests/services/mesos
+	@$(BIN)/python -m pytest -q --durations=25 -m "not release" tests/services/mesos
 
 services-scheduler: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 tests/services/scheduler
+	@$(BIN)/python -m pytest -q --durations=25 -m "not release" tests/services/scheduler
 
 services-console: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 tests/services/console
+	@$(BIN)/python -m pytest -q --durations=25 -m "not release" tests/services/console
 
 guest-disks: .venv/ready  ## what `make guest` boots
 	@$(BIN)/python tests/guest_disk.py
 
-guest: .venv/ready  ## hosts with Debian 12 and 13 and cgroup v2 join the cluster `local`, and leave it again
+guest: .venv/ready  ## a host with its own kernel and cgroup v2 joins the cluster `local`, and leaves it again
 	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_guests.py
 
 services-others: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 --ignore=tests/services/mesos --ignore=tests/services/scheduler --ignore=tests/services/console tests/services
+	@$(BIN)/python -m pytest -q --durations=25 -m "not release" --ignore=tests/services/mesos --ignore=tests/services/scheduler --ignore=tests/services/console tests/services
 
 machines: .venv/ready  ## the machines of ENV with everything that they need, but without services
 	@$(BIN)/bootstrap cluster --env $(ENV) --only machines,artifacts
@@ -91,7 +91,9 @@ e2e-others: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "not local and not release" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_installed.py tests/e2e
 
 test-release: .venv/ready  ## before a release: rare operations that take minutes each
+	@$(BIN)/python -m pytest -v --durations=25 -m release tests/services
 	@$(BIN)/python -m pytest -v --durations=25 -m release tests/e2e
+	@UTOPIA_E2E_GUESTS=all $(MAKE) --no-print-directory guest
 
 .venv-molecule/ready: .venv/ready molecule/requirements.lock
 	@echo "preparing .venv-molecule" >&2

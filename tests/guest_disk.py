@@ -1,11 +1,12 @@
 """Make the disks of guests (guest.py): the machine image of a Debian release, with a kernel and an SSH key.
 
-The image has the packages of an agent of `local`, because apt is slow in a guest. `make guest-disks` makes all disks.
+The image has the packages of an agent of `local`, because apt is slow in a guest. `make guest-disks` makes the disks.
 """
 
 from __future__ import annotations
 
 import hashlib
+import os
 import shutil
 import tempfile
 from dataclasses import dataclass, replace
@@ -50,6 +51,11 @@ class Disk:
     def kernel(self) -> Path:
         """The folder of the release's own kernel, a program, and of the C library that it needs."""
         return self.folder / "kernel"
+
+
+def releases() -> tuple[Release, ...]:
+    """Return the Debian releases to boot. Each other than that of `local` needs minutes for a machine image."""
+    return tuple(RELEASES) if os.environ.get("UTOPIA_E2E_GUESTS") == "all" else (apt_sources.release(),)
 
 
 def ensure(release: Release, progress: Progress) -> Disk:
@@ -125,5 +131,5 @@ def _tool(*words: str) -> None:
 
 
 if __name__ == "__main__":
-    for wanted in RELEASES:
+    for wanted in releases():
         ensure(wanted, lambda _node, text: print(text, flush=True))  # noqa: T201

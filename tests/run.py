@@ -40,19 +40,19 @@ CHECK: tuple[Lane, ...] = (
     ("unit-artifacts",),
 )
 # Long lanes first, so that all workers end at about the same time. Tests of services mostly wait, so there are more
-# workers than processors.
-PLATFORMS: tuple[Lane, ...] = (
-    ("machines", "e2e-local", "e2e-installed"),  # two clusters at once are too slow for the limits of their services
+# workers than processors. An idle cluster needs processor time too, so `local` starts after the parts that compute.
+# Two clusters at once are too slow for the limits of their services.
+BEFORE_LOCAL: tuple[Lane, ...] = (("e2e-installed",), ("machines", "guest-disks"), ("e2e-others",), *CHECK)
+WITH_LOCAL: tuple[Lane, ...] = (
+    ("e2e-local",),
     ("services-others",),
-    ("services-scheduler",),
     ("services-console",),
+    ("services-scheduler",),
     ("services-agents",),
-    ("guest-disks",),
-    ("e2e-others",),
 )
 # Hosts with a kernel of their own join the cluster `local` when no other test uses it. They need all processors.
 GUESTS: tuple[Lane, ...] = (("guest",),)
-STAGES = {"check": (Stage(CHECK, 4),), "test": (Stage((*PLATFORMS, *CHECK), 3), Stage(GUESTS, 1))}
+STAGES = {"check": (Stage(CHECK, 4),), "test": (Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3), Stage(GUESTS, 1))}
 
 _printing = Lock()
 

@@ -130,6 +130,7 @@ def test_the_engine_takes_the_arguments_for_cgroup_v2(local: Cluster) -> None:
     assert (found["Privileged"], found["CgroupnsMode"], found["Binds"]) == (True, "private", None)
 
 
+@pytest.mark.release
 def test_a_state_folder_that_was_lost(restored: Cluster, tmp_path: Path) -> None:
     lost = {"UTOPIA_STATE_DIR": str(tmp_path / "new")}
     refused(bootstrap("cluster", "--env", SPEC, env=lost), ExitStatus.MACHINES, "control-1", "UTOPIA_STATE_DIR")
@@ -156,6 +157,7 @@ def test_two_environments_of_one_name(local: Cluster, tmp_path: Path) -> None:
     refused(bootstrap("destroy", "--env", str(other)), ExitStatus.USAGE, "another environment", str(other))
 
 
+@pytest.mark.release
 def test_machines_whose_file_was_broken_can_be_removed(local: Cluster, fresh: Path) -> None:
     bootstrap("cluster", "--env", str(fresh), "--only", "machines").expect()
     made = config.load(str(fresh))
@@ -203,6 +205,7 @@ def test_a_host_that_answers_with_another_key(another_host_key: str) -> None:
     refused(run, ExitStatus.HOST_KEY, another_host_key, "SHA256:")
 
 
+@pytest.mark.release
 def test_a_silent_minion(silent: str) -> None:
     """The next run starts it again."""
     run = bootstrap("cluster", "--env", SPEC, "--only", "base")

@@ -1,4 +1,4 @@
-"""Hosts with cgroup v2 and a kernel of their own join the environment `local` over SSH: Debian 12 and Debian 13.
+"""Hosts with cgroup v2 and a kernel of their own join the environment `local` over SSH.
 
 This runs after all other tests of `local` (`make guest`). The guests are slow (tests/guest.py), so they get only the
 roles that depend on the kernel, and tasks are launched together. At the end they leave, and `local` is as before.
@@ -29,11 +29,10 @@ from bootstrap.health.net import Login, get
 from bootstrap.health.tls import ca_of
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config
-from bootstrap.topology.debian import RELEASES
 
 pytestmark = pytest.mark.e2e
 
-AGENTS = {f"guest-{release.version}": release for release in RELEASES}
+AGENTS = {f"guest-{release.version}": release for release in guest_disk.releases()}
 SECONDS = 300  # each wait ends as soon as the state is there
 MASTER_PORT = 5050
 APP = "/e2e/guests"
@@ -72,7 +71,7 @@ systemctl daemon-reload"""
 
 
 class Mixed:
-    """The environment with both guests. `phases`: name -> what `bootstrap cluster` reported. `env`: its file."""
+    """The environment with the guests. `phases`: name -> what `bootstrap cluster` reported. `env`: its file."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -94,7 +93,7 @@ class Mixed:
         self.phases = {phase["name"]: phase for phase in run.document["phases"]}
 
     def on_guests(self, command: str) -> list[str]:
-        """Run a command on both guests at the same time and return what it prints."""
+        """Run a command on all guests at the same time and return what it prints."""
         with ThreadPoolExecutor() as pool:
             return list(pool.map(lambda guest: guest.run(command), self.guests.values()))
 
@@ -127,7 +126,7 @@ def converge(env: str, *options: str) -> Run:
 
 @pytest.fixture(scope="module")
 def mixed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Mixed]:
-    """The environment with both agents, set up and verified."""
+    """The environment with the guests as agents, set up and verified."""
     mixed = Mixed(tmp_path_factory.mktemp("guests"))
     with ThreadPoolExecutor() as pool, ExitStack() as booted:
         disks = pool.map(lambda release: guest_disk.ensure(release, lambda _node, text: say(text)), AGENTS.values())
@@ -203,7 +202,7 @@ def test_a_daemon_does_not_outlive_its_task(
     eventually(lambda: "4321" not in mixed.guests[agent].run("ps -eo args"), SECONDS, "the daemon goes on")
 
 
-def test_an_application_runs_on_both(mixed: Mixed) -> None:
+def test_an_application_runs_on_each(mixed: Mixed) -> None:
     cluster = mixed.before
     hosts = [f"{node.address}:8080" for node in cluster.with_role("marathon")]
     password, ca = Secrets(NAME).value("marathon-operator"), ca_of(cluster, "marathon", "http")
@@ -211,7 +210,7 @@ def test_an_application_runs_on_both(mixed: Mixed) -> None:
     check = {"protocol": "MESOS_HTTP", "path": "/", "portIndex": 0, "gracePeriodSeconds": SECONDS, "timeoutSeconds": 60}
     only = [["hostname", "LIKE", "|".join(AGENTS)], ["hostname", "UNIQUE"]]
     try:
-        web = web_app(APP, "guests.localhost", constraints=only, healthChecks=[check])
+        web = web_app(APP, "guests.localhost", instances=len(AGENTS), constraints=only, healthChecks=[check])
         app = marathon.create(web, SECONDS)
         assert {task["host"] for task in app["tasks"]} == AGENTS.keys()
         for task in app["tasks"]:
@@ -223,7 +222,7 @@ def test_an_application_runs_on_both(mixed: Mixed) -> None:
 
 @pytest.fixture(scope="module")
 def killed(mixed: Mixed, framework: MesosFramework, lasting: list[str]) -> dict[str, float]:
-    """Kill both agents while tasks run. Return when they had registered. They need 15 s or more to come back."""
+    """Kill the agents while tasks run. Return when they had registered. They need 15 s or more to come back."""
     for task in lasting:
         framework.wait(task, "TASK_RUNNING", SECONDS)
     before = registered()

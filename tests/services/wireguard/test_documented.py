@@ -80,6 +80,7 @@ def hosts(tmp_path: Path) -> Iterator[Hosts]:
     made.remove()
 
 
+@pytest.mark.release
 def test_documented_commands(hosts: Hosts) -> None:
     section = SECTION.search((paths.CHECKOUT / "docs/security.md").read_text())
     assert section
