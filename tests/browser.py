@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from small_console import serving, token_of
 
-from services.console.context import Console
 from services.console.pages.session import COOKIE
+from services.console.platform.context import Console
 
 HTML = {"Accept": "text/html,*/*;q=0.8"}
 

@@ -11,12 +11,13 @@ import orjson
 from shop_console import CART, DAY, MARATHON, NOW, PROMETHEUS, SICK, TASK, V1, V2, Answers, console
 from small_console import Tree
 
-from services.console.context import Console
 from services.console.logs.audit_trail import PAGE
 from services.console.logs.lines import moment
+from services.console.platform.context import Console
 from services.console.platform.service import Answer
-from services.console.releases import ends, journals
-from services.console.releases.documents import Job, Journal
+from services.console.records import journals
+from services.console.records.documents import Job, Journal
+from services.console.releases import ends
 
 APP = "shop/cart"
 ILL = 20  # applications with an unhealthy instance

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from services.console.platform.marathon import App, parse
-from services.console.releases.documents import Release
-from services.console.releases.facts import Facts
+from services.console.records.documents import Release
+from services.console.records.facts import Facts
 from services.console.settings import Endpoints, Settings
 from utopia import definition
 

@@ -11,12 +11,12 @@ from typing import Any
 from simulated_log_index import SimulatedLogIndex
 from small_console import Tree, small_console
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.logs.lines import moment
+from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
-from services.console.releases import history
-from services.console.releases.documents import LIVE, Release
+from services.console.records import history
+from services.console.records.documents import LIVE, Release
 
 NOW = time.time()
 V1, V2 = moment(NOW - 9000), moment(NOW - 7300)

@@ -11,9 +11,9 @@ from aiohttp.test_utils import TestClient, TestServer
 
 from services.common.accounts.accounts import Accounts
 from services.common.zookeeper.connection import SessionLostError
-from services.console.api.server import application
-from services.console.context import Console
+from services.console.platform.context import Console
 from services.console.platform.service import Service
+from services.console.server import application
 from services.console.settings import Endpoints, Settings
 from services.console.state.store import Store
 

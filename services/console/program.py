@@ -13,10 +13,10 @@ from services.common.settings import address, secret
 from services.common.zookeeper.connection import Connection
 from services.common.zookeeper.election import Election
 from services.common.zookeeper.sessions import Sessions
-from services.console.api.server import application
-from services.console.context import Console
+from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.releases import conductor
+from services.console.server import application
 from services.console.settings import Endpoints, Settings
 from services.console.state.store import Store
 

@@ -49,11 +49,11 @@ from large_platform import deploy, index, metrics, router  # noqa: E402
 from small_console import small_console, token_of  # noqa: E402
 
 from services.common.zookeeper.connection import Connection  # noqa: E402
-from services.console.api.server import application  # noqa: E402
 from services.console.pages.session import COOKIE  # noqa: E402
 from services.console.platform.service import Service  # noqa: E402
-from services.console.releases import history  # noqa: E402
-from services.console.releases.documents import LIVE, Release  # noqa: E402
+from services.console.records import history  # noqa: E402
+from services.console.records.documents import LIVE, Release  # noqa: E402
+from services.console.server import application  # noqa: E402
 from services.console.state.store import Store  # noqa: E402
 
 AIM_MS = 200

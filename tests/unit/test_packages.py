@@ -1,10 +1,16 @@
-"""The packages of `bootstrap` are layers: each imports only those below it. docs/packages.py has their order."""
+"""The packages of `bootstrap` and of the console are layers: each imports only those below it.
+
+docs/packages.py has the order for `bootstrap`.
+"""
 
 from __future__ import annotations
 
+import ast
 import runpy
+from pathlib import Path
 
 from bootstrap.base import paths
+from services.console.moved import MOVED
 
 DRAWING = runpy.run_path(str(paths.CHECKOUT / "docs" / "packages.py"))
 LAYERS, ROOT = DRAWING["LAYERS"], DRAWING["ROOT"]
@@ -31,3 +37,36 @@ def test_every_package_states_its_purpose() -> None:
 
 def test_the_picture_shows_the_imports_of_today() -> None:
     assert DRAWING["PICTURE"].read_text() == DRAWING["draw"](), "run: python docs/packages.py"
+
+
+CONSOLE = paths.CHECKOUT / "services" / "console"
+# Packages and single modules, from the top to the bottom.
+CONSOLE_LAYERS = (
+    *("__init__", "__main__", "program", "server", "failed_requests", "login"),
+    *("pages", "api", "releases", "explain", "logs", "records", "platform", "state"),
+    *("audit", "defects", "errors", "phrases", "settings", "moved"),
+)
+
+
+def _console_imports(file: Path) -> list[str]:
+    """Return the full names of what a file imports from the console."""
+    names = []
+    for node in ast.walk(ast.parse(file.read_text(encoding="utf-8"))):
+        if isinstance(node, ast.ImportFrom):
+            names += [f"{node.module}.{name.name}" for name in node.names]
+        elif isinstance(node, ast.Import):
+            names += [name.name for name in node.names]
+    return [name for name in names if name.startswith("services.console.")]
+
+
+def test_the_console_imports_downwards_and_by_the_paths_of_today() -> None:
+    layers = {file: file.relative_to(CONSOLE).parts[0].removesuffix(".py") for file in CONSOLE.rglob("*.py")}
+    assert set(layers.values()) == set(CONSOLE_LAYERS)
+    wrong = [
+        f"{file.relative_to(CONSOLE)} imports {name}"
+        for file, layer in layers.items()
+        for name in _console_imports(file)
+        if {name, name.rpartition(".")[0]} & MOVED.keys()
+        or CONSOLE_LAYERS.index(name.split(".")[2]) < CONSOLE_LAYERS.index(layer)
+    ]
+    assert not wrong

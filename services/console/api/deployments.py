@@ -9,10 +9,10 @@ from services.console import audit
 from services.console.api import streams
 from services.console.api.requests import CONSOLE, app_of, body, permit, shown, source
 from services.console.errors import ConsoleError, Exit
+from services.console.records.running import Running
 from services.console.releases import plan as planning
 from services.console.releases import requests, stream
 from services.console.releases.request import Request
-from services.console.releases.running import Running
 
 _APP = "/v1/apps/{team}/{name}"
 

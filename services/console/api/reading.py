@@ -16,7 +16,7 @@ from services.console.explain import reports
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
-from services.console.releases import history
+from services.console.records import history
 
 _APP = "/v1/apps/{team}/{name}"
 _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most

@@ -12,9 +12,9 @@ from aiohttp import hdrs, web
 from services.common import settings
 from services.common.accounts.people import Person, belongs, may
 from services.common.rights import HIDDEN
-from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
-from services.console.releases.changes import without_values
+from services.console.platform.context import Console
+from services.console.records.changes import without_values
 
 CONSOLE = web.AppKey("console", Console)
 PERSON = web.RequestKey("person", Person)  # set by the login, on all paths that need one

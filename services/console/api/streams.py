@@ -10,7 +10,8 @@ from typing import Any
 import orjson
 from aiohttp import web
 
-from services.console.api import errors, limits
+from services.console import defects
+from services.console.api import limits
 from services.console.errors import ConsoleError
 
 HEARTBEAT = 5.0  # s
@@ -34,7 +35,7 @@ async def send(request: web.Request, documents: AsyncGenerator[Any, None]) -> we
         except Exception as error:
             if not response.prepared:
                 raise
-            known = error if isinstance(error, ConsoleError) else errors.defect(error, request.path)
+            known = error if isinstance(error, ConsoleError) else defects.defect(error, request.path)
             await _write(request, response, known.document())
     if not response.prepared:
         await response.prepare(request)

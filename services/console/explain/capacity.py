@@ -6,11 +6,11 @@ import asyncio
 from collections.abc import Sequence
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.explain import shortage
 from services.console.explain.placement import Need, Present, simulate
 from services.console.platform import mesos
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.platform.mesos import Agent
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from services.console.context import Console
 from services.console.platform import metrics
+from services.console.platform.context import Console
 
 QUERY = "max by (node) (max_over_time(timestamp(mesos_slave_registered == 1)[6h:1m]))"
 

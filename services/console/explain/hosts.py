@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from services.console.explain.phrases import short_duration
+from services.console.phrases import short_duration
 from services.console.platform import mesos
 from services.console.platform.marathon import short_id
 

@@ -7,16 +7,16 @@ import time
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import situation, status, trends, usage, why
 from services.console.explain.trends import Trend
 from services.console.logs.attribution import Attribution
 from services.console.platform import marathon, marathon_lists
-from services.console.releases import history, recent, running
-from services.console.releases.changes import changes
-from services.console.releases.documents import LIVE, Release
-from services.console.releases.requests import address
+from services.console.platform.context import Console
+from services.console.records import history, recent, running
+from services.console.records.addresses import address
+from services.console.records.changes import changes
+from services.console.records.documents import LIVE, Release
 
 Json = dict[str, Any]
 MOST = 50  # applications whose deployments in Marathon are explained

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.console.explain.phrases import age
+from services.console.phrases import age
 from services.console.platform.marathon import App
 
 SECONDS = 300.0  # the longest delay between two starts, unless the application sets another one

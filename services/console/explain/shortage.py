@@ -11,8 +11,8 @@ from typing import Any
 from services.common.constraints import OF_THE_AGENT, Constraint
 from services.common.upgrade import UpgradeStrategy
 from services.console.explain import places
-from services.console.explain.phrases import amount, count, either, joined, resource
 from services.console.explain.placement import Host, Need, Present, Result, matches, simulate
+from services.console.phrases import amount, count, either, joined, resource
 from services.console.platform.mesos import Agent
 
 Json = dict[str, Any]

@@ -7,16 +7,16 @@ import time
 from collections.abc import Awaitable
 from typing import TypeVar
 
-from services.console.context import Console
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import usage
 from services.console.explain.why import Situation
 from services.console.platform import marathon, marathon_lists, mesos
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.releases import recent, running
-from services.console.releases.changes import Change, changes
-from services.console.releases.documents import LIVE, Release
-from services.console.releases.facts import RELEASE
+from services.console.records import recent, running
+from services.console.records.changes import Change, changes
+from services.console.records.documents import LIVE, Release
+from services.console.records.facts import RELEASE
 
 T = TypeVar("T")
 

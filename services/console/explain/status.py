@@ -7,11 +7,11 @@ from typing import Any
 
 from services.common.numbers import whole
 from services.console.explain import restarts
-from services.console.explain.phrases import age, short_duration
+from services.console.phrases import age, short_duration
 from services.console.platform import marathon
 from services.console.platform.marathon import App, Instance, short_id
-from services.console.releases.facts import RELEASE
-from services.console.releases.progress import serves
+from services.console.records.facts import RELEASE
+from services.console.records.progress import serves
 
 Json = dict[str, Any]
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
-from services.console.explain.phrases import count
 from services.console.logs.lines import moment
+from services.console.phrases import count
 from services.console.platform import log_index
+from services.console.platform.context import Console
 
 MINUTES = 5
 _MOST_APPS = 10_000

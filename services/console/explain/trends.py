@@ -5,9 +5,9 @@ from __future__ import annotations
 import asyncio
 from dataclasses import dataclass
 
-from services.console.context import Console
 from services.console.explain.usage import cpu_limit
 from services.console.platform import metrics
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.platform.metrics import Point
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import asyncio
 
-from services.console.context import Console
 from services.console.explain import traffic
 from services.console.platform import metrics
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
 
 _CPU = 'sum(rate(utopia_app_cpu_seconds_total{{app="{app}"}}[5m]))'

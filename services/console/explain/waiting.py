@@ -8,9 +8,9 @@ from typing import Any
 
 from services.common.constraints import OF_THE_AGENT, Constraint, Tally
 from services.console.explain import places, shortage
-from services.console.explain.phrases import amount, count, either, joined, ordinal, resource
 from services.console.explain.placement import Host, Need, Present, simulate
 from services.console.explain.problem import Problem
+from services.console.phrases import amount, count, either, joined, ordinal, resource
 from services.console.platform.marathon import App
 from services.console.platform.mesos import Agent
 

@@ -8,14 +8,14 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from services.console.explain import restarts, waiting
-from services.console.explain.phrases import age, count, duration, either, joined
 from services.console.explain.problem import Problem
+from services.console.phrases import age, count, duration, either, joined
 from services.console.platform.marathon import App, Failure, Instance, short_id
 from services.console.platform.mesos import Agent
-from services.console.releases import failures
-from services.console.releases.changes import Change
-from services.console.releases.documents import Release
-from services.console.releases.progress import serves
+from services.console.records import failures
+from services.console.records.changes import Change
+from services.console.records.documents import Release
+from services.console.records.progress import serves
 
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from services.common.numbers import whole
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.platform import marathon
-from services.console.releases import recent
-from services.console.releases.documents import ROLLED_BACK, STOPPED, Release
-from services.console.releases.facts import RELEASE
+from services.console.platform.context import Console
+from services.console.records import recent
+from services.console.records.documents import ROLLED_BACK, STOPPED, Release
+from services.console.records.facts import RELEASE
 
 
 @dataclass(frozen=True, slots=True)

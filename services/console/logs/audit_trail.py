@@ -8,10 +8,10 @@ from typing import Any
 
 import orjson
 
-from services.console.context import Console
 from services.console.logs.lines import seconds
 from services.console.platform import log_index
-from services.console.releases.documents import RESULTS
+from services.console.platform.context import Console
+from services.console.records.documents import RESULTS
 
 Json = dict[str, Any]
 UNIT = "utopia-console.service"

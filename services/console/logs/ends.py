@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.logs.lines import Wanted
 from services.console.platform import marathon_lists
+from services.console.platform.context import Console
 from services.console.platform.marathon import App, short_id
 
 LATE = 3.0  # seconds until the last lines of an instance have arrived

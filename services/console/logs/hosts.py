@@ -6,10 +6,10 @@ import asyncio
 import re
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.logs.lines import Wanted
 from services.console.platform import marathon_lists, mesos
+from services.console.platform.context import Console
 from services.console.platform.marathon import Instance, short_id
 from services.console.platform.mesos import Sandbox
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from datetime import UTC, datetime
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.logs import lines
 from services.console.logs.lines import Wanted
 from services.console.platform import log_index
+from services.console.platform.context import Console
 
 SECONDS = 2.0
 _OLDEST = 30 * 86400  # s

@@ -7,12 +7,12 @@ import time
 from collections.abc import AsyncGenerator
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.logs import hosts
 from services.console.logs.ends import Ends
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import Viewer
+from services.console.platform.context import Console
 
 SECONDS = 1.0  # between two reads
 PATIENCE = 3.0  # s until people must know that there are no lines

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import AsyncGenerator, Iterable
 from typing import Any
 
-from services.console.context import Console
 from services.console.logs import lines
 from services.console.logs.attribution import Attribution, Mark
 from services.console.logs.lines import PAGE, Line, Wanted
 from services.console.platform import log_index
+from services.console.platform.context import Console
 
 Json = dict[str, Any]
 NEWEST = 100  # lines that are shown if no time is given

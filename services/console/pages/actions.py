@@ -12,8 +12,9 @@ from services.console.api.requests import CONSOLE, app_of, form_fields, permit
 from services.console.errors import ConsoleError, Exit
 from services.console.pages.application import APP
 from services.console.pages.rendering import page
+from services.console.records import running
 from services.console.releases import plan as planning
-from services.console.releases import requests, running
+from services.console.releases import requests
 from services.console.releases.request import Request
 
 VERBS = {"restart": "Restart", "scale": "Scale", "rollback": "Roll back", "remove": "Remove"}

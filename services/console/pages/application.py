@@ -10,7 +10,6 @@ from aiohttp import web
 
 from services.common.numbers import whole
 from services.console.api.requests import CONSOLE, app_of, shown
-from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
 from services.console.explain.situation import StartingError
@@ -19,8 +18,9 @@ from services.console.logs.lines import Wanted
 from services.console.pages.paging import cut
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
-from services.console.releases import history, recent
-from services.console.releases.documents import Release
+from services.console.platform.context import Console
+from services.console.records import history, recent
+from services.console.records.documents import Release
 
 APP = "/apps/{team}/{name}"
 LINES = 20

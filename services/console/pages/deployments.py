@@ -13,7 +13,8 @@ from services.console.logs.audit_trail import ENDED, PAGE, Wanted
 from services.console.pages.application import APP, visible
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS
-from services.console.releases import history, running, stream
+from services.console.records import history, running
+from services.console.releases import stream
 
 CHANGES_EVERY = 60.0  # s; they stay the same
 ENDED_EVERY = 5.0

@@ -9,13 +9,13 @@ from aiohttp import web
 from services.common.accounts.people import is_name
 from services.console import audit
 from services.console.api.requests import CONSOLE, PERSON, source
-from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS
+from services.console.platform.context import Console
 from utopia.names import is_label
 
 SPANS = {"": "newest 100 lines", "15m": "15 minutes", "1h": "1 hour", "1d": "1 day", "7d": "7 days"}

@@ -11,13 +11,13 @@ from aiohttp import web
 from services.common.accounts.people import Person
 from services.console.api import about
 from services.console.api.requests import CONSOLE, PERSON
-from services.console.context import Console
 from services.console.errors import ConsoleError
 from services.console.explain import reports, traffic
 from services.console.pages import paging, session
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Sections
-from services.console.releases import running
+from services.console.platform.context import Console
+from services.console.records import running
 
 PROBLEMS = 100  # that are listed
 EXPLAINED = 10  # of them with their reason

@@ -10,7 +10,6 @@ from typing import Any
 from aiohttp import web
 
 from services.console.api.requests import CONSOLE
-from services.console.context import Console
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import contacts
 from services.console.explain import hosts as explained
@@ -19,6 +18,7 @@ from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
 from services.console.platform import marathon_lists, mesos, router
 from services.console.platform.alerts import alerts as read_alerts
+from services.console.platform.context import Console
 
 Json = dict[str, Any]
 HOSTS_EVERY = 5.0  # s

@@ -11,8 +11,8 @@ import jinja2
 from aiohttp import web
 
 from services.common.accounts.people import may
+from services.console import phrases
 from services.console.api.requests import CONSOLE, PERSON
-from services.console.explain import phrases
 from services.console.pages import charts, session
 from utopia.screen import layout
 

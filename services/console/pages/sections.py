@@ -11,7 +11,7 @@ from typing import Any
 
 from aiohttp import web
 
-from services.console.api import errors
+from services.console import defects
 from services.console.errors import AwayError, ConsoleError
 from services.console.platform.shared import Shared
 
@@ -62,7 +62,7 @@ class Sections:
         except ConsoleError:  # for example: the application does not exist
             raise
         except Exception as error:
-            return self._old(key, errors.defect(error, f"the section {key}").what)
+            return self._old(key, defects.defect(error, f"the section {key}").what)
         if not keep:
             return found
         self._last[key] = found

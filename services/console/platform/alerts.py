@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
+from services.console.platform.context import Console
 
 Json = dict[str, Any]
 

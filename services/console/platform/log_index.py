@@ -6,8 +6,8 @@ import asyncio
 from collections.abc import Mapping
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
+from services.console.platform.context import Console
 
 Json = Mapping[str, Any]
 SECONDS = 2.8  # for a search that should be quick; people wait at most 3 s to learn that the index is away

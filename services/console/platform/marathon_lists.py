@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.platform import marathon
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
 
 Json = dict[str, Any]

@@ -9,8 +9,8 @@ from typing import Any
 
 from services.common.constraints import number_text
 from services.common.resources import UNRESERVED, role_of
-from services.console.context import Console
 from services.console.errors import AwayError
+from services.console.platform.context import Console
 
 Json = Mapping[str, Any]
 Spans = tuple[tuple[int, int], ...]  # first and last, both included

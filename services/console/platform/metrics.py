@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from typing import Any, NamedTuple
 
-from services.console.context import Console
 from services.console.errors import AwayError
+from services.console.platform.context import Console
 
 SECONDS = 2.0
 

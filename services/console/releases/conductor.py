@@ -6,11 +6,11 @@ import asyncio
 import contextlib
 import logging
 
-from services.console.context import Console
 from services.console.errors import AwayError
-from services.console.releases import running
+from services.console.platform.context import Console
+from services.console.records import running
+from services.console.records.journals import ReplacedError
 from services.console.releases.deployment import Deployment
-from services.console.releases.journals import ReplacedError
 from services.console.releases.recorder import Recorder
 
 log = logging.getLogger(__name__)

@@ -12,15 +12,16 @@ import time
 from collections.abc import Iterable
 from dataclasses import replace
 
-from services.console.context import Console
 from services.console.errors import AwayError, Exit
 from services.console.explain import traffic
-from services.console.explain.phrases import exact_duration
+from services.console.phrases import exact_duration
 from services.console.platform import edge, marathon, router
+from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
-from services.console.releases import documents, ends, history, progress, waits
-from services.console.releases.documents import Job
-from services.console.releases.progress import Event
+from services.console.records import documents, history, progress
+from services.console.records.documents import Job
+from services.console.records.progress import Event
+from services.console.releases import ends, waits
 from services.console.releases.recorder import BACK, ENDED, REVERTING, SENDING, WATCHING, Recorder
 
 log = logging.getLogger(__name__)

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.marathon import App
-from services.console.releases.changes import Change
-from services.console.releases.documents import Json
-from services.console.releases.facts import Facts
+from services.console.records.changes import Change
+from services.console.records.documents import Json
+from services.console.records.facts import Facts
 from services.console.releases.request import Request
 
 PATIENCE = 120.0  # seconds without progress, if no release defines it

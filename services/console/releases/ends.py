@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from services.console.errors import Exit
-from services.console.releases.documents import Job, Json
+from services.console.records.documents import Job, Json
 
 
 def live(job: Job, seconds: float, requests: str = "") -> Json:

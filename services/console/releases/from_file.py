@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from services.console.errors import ConsoleError, Exit
-from services.console.releases import changes, compare
-from services.console.releases.changes import Change
-from services.console.releases.documents import Json
+from services.console.records import changes, compare
+from services.console.records.changes import Change
+from services.console.records.documents import Json
+from services.console.records.facts import Facts
 from services.console.releases.draft import Draft, day, title
-from services.console.releases.facts import Facts
 from services.console.releases.request import Request
 from services.console.settings import Settings
 from utopia import definition as utopia

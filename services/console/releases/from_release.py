@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from services.console.errors import ConsoleError, Exit
-from services.console.explain.phrases import duration
-from services.console.releases import changes
-from services.console.releases.changes import Change
-from services.console.releases.documents import LIVE, Json, Release
+from services.console.phrases import duration
+from services.console.records import changes
+from services.console.records.changes import Change
+from services.console.records.documents import LIVE, Json, Release
+from services.console.records.facts import Facts
 from services.console.releases.draft import PATIENCE, Draft, existing, title
-from services.console.releases.facts import Facts
 from services.console.releases.request import Request
 
 

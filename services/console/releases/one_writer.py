@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from services.console.errors import ConsoleError, Exit
+from services.console.records.facts import Facts
 from services.console.releases.draft import Draft
-from services.console.releases.facts import Facts
 from utopia.names import data_folder
 
 

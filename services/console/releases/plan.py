@@ -5,14 +5,14 @@ from __future__ import annotations
 import asyncio
 from dataclasses import dataclass
 
-from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import capacity
 from services.console.platform import marathon, marathon_lists, router
+from services.console.platform.context import Console
+from services.console.records.documents import Json
+from services.console.records.facts import Facts, gather
 from services.console.releases import draft, from_file, from_release, one_writer
-from services.console.releases.documents import Json
 from services.console.releases.draft import Draft
-from services.console.releases.facts import Facts, gather
 from services.console.releases.request import Request
 
 

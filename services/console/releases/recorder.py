@@ -9,12 +9,12 @@ from dataclasses import replace
 from typing import Any
 
 from services.console import audit
-from services.console.context import Console
 from services.console.logs.last import last_lines
+from services.console.platform.context import Console
 from services.console.platform.marathon import short_id
-from services.console.releases import documents, history, journals, running
-from services.console.releases.documents import Job, Journal, Json
-from services.console.releases.progress import Event
+from services.console.records import documents, history, journals, running
+from services.console.records.documents import Job, Journal, Json
+from services.console.records.progress import Event
 
 log = logging.getLogger(__name__)
 

@@ -6,15 +6,16 @@ import time
 import uuid
 from typing import NamedTuple
 
-from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
-from services.console.releases import draft, history, running
+from services.console.platform.context import Console
+from services.console.records import history, running
+from services.console.records.addresses import address
+from services.console.records.documents import Job, Json, Release
+from services.console.records.running import Running
+from services.console.releases import draft
 from services.console.releases import plan as planning
-from services.console.releases.documents import Job, Json, Release
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
-from services.console.releases.running import Running
-from services.console.settings import Settings
 
 
 class Started(NamedTuple):
@@ -144,13 +145,3 @@ async def _with_release(console: Console, job: Job, plan: Plan, definition: Json
     number = (await history.create(console.store, job.app, record)).release
     labels = {"UTOPIA_RELEASE": str(number), "UTOPIA_BY": job.by, "UTOPIA_WHY": job.why}
     return job.as_release(number, draft.labelled(definition, **labels))
-
-
-def address(settings: Settings, app: str, routes: list[str]) -> str:
-    """Return the URL of an application, or an empty text without routes."""
-    name = app.rpartition("/")[2]
-    if not routes:
-        return ""
-    if routes[0] in [f"{name}.{domain}" for domain in settings.app_domains]:
-        return settings.apps_url.format(name=name)
-    return f"{settings.apps_url.partition('://')[0]}://{routes[0]}"

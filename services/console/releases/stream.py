@@ -6,10 +6,10 @@ import asyncio
 from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 
-from services.console.context import Console
 from services.console.errors import ConsoleError, Exit
-from services.console.releases import journals, running
-from services.console.releases.documents import Journal, Json
+from services.console.platform.context import Console
+from services.console.records import journals, running
+from services.console.records.documents import Journal, Json
 
 SECONDS = 0.4  # between two checks
 

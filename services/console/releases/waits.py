@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.explain import waiting
 from services.console.platform import marathon_lists, mesos
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.releases.progress import Event, Progress
+from services.console.records.progress import Event, Progress
 
 SECONDS = 5.0  # without progress, before the first check and between checks
 

@@ -12,7 +12,7 @@ from console_lab import HEALTHY, HOST, ConsoleLab, never_healthy, utopia_yaml
 from release_documents import SETTINGS
 
 from services.common.zookeeper.connection import Connection
-from services.console.context import Console
+from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
 from services.console.releases import conductor, requests, stream
 from services.console.releases.request import Request

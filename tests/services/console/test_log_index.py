@@ -13,12 +13,12 @@ import pytest
 from small_console import small_console
 from small_log_index import SmallLogIndex
 
-from services.console.context import Console
 from services.console.explain import traffic, usage
 from services.console.logs import audit_trail, stream
 from services.console.logs.audit_trail import Wanted as Records
 from services.console.logs.lines import Wanted, moment
 from services.console.logs.viewer import Viewer
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.platform.service import Service
 

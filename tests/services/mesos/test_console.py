@@ -11,8 +11,8 @@ from small_console import small_console
 from waiting import eventually
 
 from bootstrap.contracts.mesos_framework import MesosFramework
-from services.console.context import Console
 from services.console.platform import mesos
+from services.console.platform.context import Console
 from services.console.platform.mesos import Agent, Sandbox
 from services.console.platform.service import Service
 

@@ -21,7 +21,7 @@ from unit.services.scheduler.api import api_lab
 
 from services.common import daemon, http_server
 from services.common.accounts.people import Person
-from services.console.api import server as console
+from services.console import server as console
 from services.console.errors import AwayError
 from services.console.platform import marathon
 from services.console.platform.service import Service

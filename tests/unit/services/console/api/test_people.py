@@ -14,9 +14,10 @@ from aiohttp import FormData
 from aiohttp.test_utils import TestClient, TestServer
 from small_console import small_console, token_of
 
-from services.console.api import about, login, people
-from services.console.api.server import application
+from services.console import login
+from services.console.api import about, people
 from services.console.errors import Exit
+from services.console.server import application
 
 PASSWORD = "a long password"
 

@@ -11,9 +11,9 @@ import pytest
 from shop_console import console, with_variables
 from small_console import serving, token_of
 
-from services.console.context import Console
-from services.console.releases import history
-from services.console.releases.documents import FAILED, Release
+from services.console.platform.context import Console
+from services.console.records import history
+from services.console.records.documents import FAILED, Release
 
 
 def ask(path: str, made: Console | None = None) -> tuple[int, Any]:

@@ -15,7 +15,8 @@ from small_console import Tree, serving, small_console, token_of
 from yarl import URL
 
 from bootstrap.base import paths
-from services.console.api import limits, server, streams
+from services.console import server
+from services.console.api import limits, streams
 from services.console.api.requests import body, permit
 from services.console.errors import AwayError, ConsoleError, Exit
 

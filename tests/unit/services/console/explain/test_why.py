@@ -12,8 +12,8 @@ import yaml
 from services.console.explain.why import Situation, explain
 from services.console.platform import marathon
 from services.console.platform.mesos import Agent
-from services.console.releases.changes import Change
-from services.console.releases.documents import Release
+from services.console.records.changes import Change
+from services.console.records.documents import Release
 
 CASES: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("why.yaml").read_text())
 NOW = datetime.fromisoformat("2026-12-18T12:00:00Z").timestamp()

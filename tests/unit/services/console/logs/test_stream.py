@@ -12,13 +12,13 @@ import pytest
 from simulated_log_index import SimulatedLogIndex
 from small_console import small_console
 
-from services.console.context import Console
 from services.console.errors import AwayError
 from services.console.logs import ends, stream
 from services.console.logs.lines import Wanted
+from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
-from services.console.releases import history
-from services.console.releases.documents import ROLLED_BACK, Release
+from services.console.records import history
+from services.console.records.documents import ROLLED_BACK, Release
 
 CART = Wanted(app_id="/shop/cart")
 OLD = {"task": "shop_cart.instance-91ac0000-0000-0000-0000-000000000000._app.1", "version": "v44"}

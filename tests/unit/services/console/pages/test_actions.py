@@ -9,7 +9,7 @@ import pytest
 from browser import ask, login, proof
 from shop_console import console
 
-from services.console.context import Console
+from services.console.platform.context import Console
 
 PATHS = [f"/apps/shop/cart/{action}" for action in ("restart", "scale?instances=3", "rollback", "remove")]
 

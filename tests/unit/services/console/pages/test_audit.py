@@ -9,7 +9,7 @@ import pytest
 from browser import ask, login
 from shop_console import NOW, console
 
-from services.console.context import Console
+from services.console.platform.context import Console
 
 RECORDS: list[dict[str, Any]] = [
     {"audit": "invite", "who": "operator", "from": "10.0.0.7", "result": "ok", "person": "dev1", "teams": ["shop"]},

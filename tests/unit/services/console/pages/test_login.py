@@ -11,8 +11,8 @@ from small_console import serving, small_console
 from yarl import URL
 
 from services.common.accounts.accounts import Accounts
-from services.console.context import Console
 from services.console.pages.session import COOKIE
+from services.console.platform.context import Console
 
 PASSWORD = "correct horse battery"
 

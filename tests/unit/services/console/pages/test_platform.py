@@ -12,7 +12,7 @@ from browser import ask, login
 from shop_console import Answers, console
 from small_console import Tree
 
-from services.console.context import Console
+from services.console.platform.context import Console
 
 TASK = {"id": "shop_cart.instance-5d3e0000-0000-0000-0000-000000000000._app.1", "appId": "/shop/cart"}
 SERVICES = {"/shop/cart": {"Acl": "hdr(host) -i cart.localhost"}, "/old": {"Acl": "path_beg /old"}}

@@ -11,12 +11,13 @@ from browser import ask, login
 from shop_console import MAIL, NOW, TASK, V2, console, with_variables
 from small_console import serving, token_of
 
-from services.console.context import Console
 from services.console.pages import overview
 from services.console.pages.rendering import POLICY
 from services.console.pages.session import COOKIE
-from services.console.releases import ends, history, journals, running
-from services.console.releases.documents import LIVE, Job, Journal, Release
+from services.console.platform.context import Console
+from services.console.records import history, journals, running
+from services.console.records.documents import LIVE, Job, Journal, Release
+from services.console.releases import ends
 
 
 @pytest.fixture

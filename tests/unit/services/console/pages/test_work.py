@@ -19,7 +19,7 @@ from dashboard_pages import OTHERS, ROUTES, paths
 from large_platform import APP, host, platform
 from small_console import Tree, serving, small_console, token_of
 
-from services.console.api import server
+from services.console import server
 from services.console.pages.session import COOKIE
 from services.console.platform.shared import Shared
 

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
+from services.console.records.documents import Job
 from services.console.releases import ends
-from services.console.releases.documents import Job
 
 FIRST: dict[str, Any] = {"do": "deploy", "release": 1, "definition": {}, "url": "https://cart.example.com"}
 NEXT = {**FIRST, "release": 42, "previous": 41, "base": "v41", "instances_before": 6}

@@ -9,7 +9,8 @@ from shop_console import Answers
 from small_console import small_console
 
 from services.console.errors import ConsoleError, Exit
-from services.console.releases import history, plan
+from services.console.records import history
+from services.console.releases import plan
 from services.console.releases.request import Request
 
 PLAIN = FILE.replace("instances: 3", "instances: 1")

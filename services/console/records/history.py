@@ -6,7 +6,7 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 
-from services.console.releases.documents import Release, key, load
+from services.console.records.documents import Release, key, load
 from services.console.state.store import Store
 
 KEPT = 100

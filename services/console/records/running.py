@@ -7,8 +7,8 @@ import time
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from services.console.releases import journals
-from services.console.releases.documents import Job, Json, key, load
+from services.console.records import journals
+from services.console.records.documents import Job, Json, key, load
 from services.console.state.store import Store
 
 FOLDER = "deployments"

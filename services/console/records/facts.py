@@ -5,12 +5,12 @@ from __future__ import annotations
 import asyncio
 from dataclasses import dataclass
 
-from services.console.context import Console
 from services.console.platform import marathon
+from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.releases import history, running
-from services.console.releases.documents import Json, Release
-from services.console.releases.running import Running
+from services.console.records import history, running
+from services.console.records.documents import Json, Release
+from services.console.records.running import Running
 
 RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
 

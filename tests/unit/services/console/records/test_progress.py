@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from release_documents import V1, V2, live, sent
 
-from services.console.releases.progress import Look, look, start
+from services.console.records.progress import Look, look, start
 
 NEW = sent() | {"instances": 2}
 

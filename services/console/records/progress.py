@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
-from services.console.explain.phrases import count, exact_duration
+from services.console.phrases import count, exact_duration
 from services.console.platform.marathon import App, Instance, short_id
-from services.console.releases import failures
-from services.console.releases.documents import load
+from services.console.records import failures
+from services.console.records.documents import load
 
 MOST_EXITS = 3  # of new instances, before the deployment has failed
 STEADY_SECONDS = 5.0  # that instances without a health check must run

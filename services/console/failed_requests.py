@@ -1,9 +1,6 @@
-"""Answer errors as JSON."""
+"""Answer errors: as JSON for programs, as a page for browsers."""
 
 from __future__ import annotations
-
-import logging
-import secrets
 
 import orjson
 from aiohttp import hdrs, web
@@ -11,10 +8,9 @@ from aiohttp.typedefs import Handler
 
 from services.console.api import pages
 from services.console.api.requests import PERSON
+from services.console.defects import defect
 from services.console.errors import ConsoleError, Exit
 from services.console.pages import rendering
-
-log = logging.getLogger(__name__)
 
 
 @web.middleware
@@ -36,19 +32,6 @@ async def answered(request: web.Request, handler: Handler) -> web.StreamResponse
         raise
     except Exception as error:
         return response(request, defect(error, f"{request.method} {request.path}"))
-
-
-def defect(error: Exception, where: str) -> ConsoleError:
-    """Log an unexpected error. Return the error that people see, which names the log line."""
-    name = secrets.token_hex(3)
-    log.error("defect %s in %s", name, where, exc_info=error)
-    return ConsoleError(
-        f"the console has a defect ({name})",
-        status=Exit.DEFECT,
-        http=500,
-        cause=type(error).__name__,
-        next_steps=(f"give the number {name} to an operator: it is in the log of utopia-console",),
-    )
 
 
 def response(request: web.Request, error: ConsoleError) -> web.Response:

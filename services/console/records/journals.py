@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from services.console.releases.documents import Job, Journal, key, load
+from services.console.records.documents import Job, Journal, key, load
 from services.console.state.store import Store
 
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import takewhile
 from typing import Any, NamedTuple
 
-from services.console.releases.compare import INSTANCES, STRATEGY, Path, flat
+from services.console.records.compare import INSTANCES, STRATEGY, Path, flat
 
 _NAMES: Mapping[Path, tuple[str, str]] = {  # setting -> its name in utopia.yaml, unit
     ("container", "docker", "image"): ("image", ""),

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from services.console.platform.marathon import Failure
-from services.console.releases.failures import explain
+from services.console.records.failures import explain
 
 COMMAND = "docker -H unix:///var/run/docker.sock pull r.example.com/shop/cart:2"
 PULL = f"Failed to run '{COMMAND}': exited with status 1; stderr='{{}}'"

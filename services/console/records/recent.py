@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from services.console.context import Console
-from services.console.releases import history
-from services.console.releases.documents import Release
+from services.console.platform.context import Console
+from services.console.records import history
+from services.console.records.documents import Release
 
 NUMBER = 20
 

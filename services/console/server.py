@@ -8,27 +8,16 @@ from aiohttp import web
 
 from services.common.accounts.accounts import Accounts
 from services.common.accounts.attempts import Attempts
-from services.console.api import (
-    about,
-    deployments,
-    errors,
-    limits,
-    login,
-    paths,
-    people,
-    reading,
-    robots,
-    streams,
-    welcome,
-)
+from services.console import failed_requests, login
+from services.console.api import about, deployments, limits, paths, people, reading, robots, streams, welcome
 from services.console.api.requests import CONSOLE
-from services.console.context import Console
 from services.console.pages import actions, audit, files, logs, overview
 from services.console.pages import application as application_page
 from services.console.pages import deployments as deployment_page
 from services.console.pages import login as login_page
 from services.console.pages import platform as platform_pages
 from services.console.pages.sections import SECTIONS, Sections
+from services.console.platform.context import Console
 
 MODULES = (about, deployments, people, reading, welcome, robots)
 PAGES = (files, login_page, overview, application_page, deployment_page, actions, logs, platform_pages, audit)
@@ -38,7 +27,7 @@ MOST_BYTES = 1024 * 1024  # of a request's body
 def application(console: Console, operator_password: str = "") -> web.Application:
     """Return the HTTP application. Without its password, the first operator cannot log in."""
     app = web.Application(
-        middlewares=[errors.answered, limits.limited, paths.checked, login.check], client_max_size=MOST_BYTES
+        middlewares=[failed_requests.answered, limits.limited, paths.checked, login.check], client_max_size=MOST_BYTES
     )
     app[CONSOLE] = console
     app[people.ACCOUNTS] = Accounts(console.store, operator_password)

@@ -1,0 +1,1 @@
+"""Store and read what is known about releases and their deployments."""

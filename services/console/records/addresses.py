@@ -1,0 +1,15 @@
+"""Find the address of an application from its routes."""
+
+from __future__ import annotations
+
+from services.console.settings import Settings
+
+
+def address(settings: Settings, app: str, routes: list[str]) -> str:
+    """Return the URL of an application, or an empty text without routes."""
+    name = app.rpartition("/")[2]
+    if not routes:
+        return ""
+    if routes[0] in [f"{name}.{domain}" for domain in settings.app_domains]:
+        return settings.apps_url.format(name=name)
+    return f"{settings.apps_url.partition('://')[0]}://{routes[0]}"
