@@ -40,6 +40,7 @@ from services.common.zookeeper.documents import Documents
 HOST = "127.0.0.1"
 ROOT = Path(__file__).parents[1]
 HEALTHY = runs(healthy_after=0.2)
+HEALTH = "{path: /health, start: 5s}"  # a longer start would extend the `patience` of a test
 MISSING_IMAGE = (
     "Failed to launch container: Failed to run 'docker -H unix:///var/run/docker.sock pull example/cart:2': "
     "exited with status 1; stderr='Error response from daemon: manifest for example/cart:2 not found: manifest unknown'"
@@ -53,7 +54,8 @@ T = TypeVar("T")
 def utopia_yaml(app: str, version: int = 1, **more: Any) -> str:
     """Return a file for TEAM/NAME with two instances."""
     team, name = app.split("/")
-    settings = {"name": name, "team": team, "image": f"example/cart:{version}", "port": 8080, "health": "/health"}
+    settings = {"name": name, "team": team, "image": f"example/cart:{version}", "port": 8080, "health": HEALTH}
+    settings["update"] = "{watch: 0}"
     return "\n".join(f"{key}: {value}" for key, value in {**settings, "instances": 2, **more}.items())
 
 

@@ -133,7 +133,7 @@ def test_a_deployment_gives_a_url_that_answers(closed: Closed) -> None:
     settings = {"health": "/", "instances": 1, "cpu": 0.1, "memory": 32, "config": {"VERSION": "installed"}}
     (closed.home / "shop").mkdir()
     (closed.home / "shop" / "utopia.yaml").write_text(yaml.safe_dump(application | settings))
-    shown = closed.run("utopia", "deploy", folder="shop")
+    shown = closed.run("utopia", "deploy", "--no-verdict", folder="shop")
     url = re.search(r"https?://shop\.\S+", shown)
     assert url, shown
     assert closed.run("python", "-c", GET, url[0]).startswith("installed ")

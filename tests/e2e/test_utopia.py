@@ -93,6 +93,7 @@ def test_releases_rollbacks_and_failures_lose_no_request(terminal: Callable[[str
         "cpu": 0.1,
         "memory": 32,
         "config": {"VERSION": "one"},
+        "update": {"watch": 0},
     }
 
     def deploy(**changes: object) -> str:
@@ -106,7 +107,7 @@ def test_releases_rollbacks_and_failures_lose_no_request(terminal: Callable[[str
         shows("steady.localhost", "two ")
 
         with ThreadPoolExecutor(1) as pool:
-            failing = pool.submit(deploy, health="/missing", update={"patience": "30s"})
+            failing = pool.submit(deploy, health={"path": "/missing", "start": "20s"}, update={"patience": "30s"})
             tour(other, tmp_path / "tour")
             failed = failing.result()
         assert failed.endswith("[status 21]"), failed

@@ -18,7 +18,10 @@ Json = dict[str, Any]
 
 @dataclass(slots=True, kw_only=True)
 class Deployment:
-    """A change of one application. `timeout` and `wait` are in seconds; 0 means no limit, and no waiting."""
+    """A change of one application. `timeout` and `wait` are in seconds; 0 means no limit, and no waiting.
+
+    `verdict`: wait for the end of the watch after the deployment. None: only without a terminal.
+    """
 
     screen: Screen
     console: Console
@@ -26,6 +29,7 @@ class Deployment:
     timeout: float = 0.0
     wait: float = 0.0
     detach: bool = False
+    verdict: bool | None = False
 
     def plan(self, request: Mapping[str, Any]) -> Json:
         """Return what the request would change, and show it."""
@@ -145,9 +149,14 @@ class _Follower:
         self._release, self._timeout = release, deployment.timeout
         self._stops, self._after = stops, 0
         self._clock = self._progress = ""
+        self._verdict_path = app_path(deployment.app, "releases", release, "verdict")
+        self._waits = not self._screen.asks if deployment.verdict is None else deployment.verdict
 
     def run(self) -> int:
         deadline = time.monotonic() + self._timeout if self._timeout else float("inf")
+        return self._follow(deadline)
+
+    def _follow(self, deadline: float) -> int:
         try:
             for document in follow(self._console, self._path, lambda: {"after": self._after}, patient=True):
                 if document is LOST:
@@ -157,7 +166,8 @@ class _Follower:
                 elif document is BACK:
                     self._screen.line(f"connected{self._progress and ', '}{self._progress}")
                 elif "end" in document:
-                    return self._end(document)
+                    status, watch = self._end(document), document["end"].get("watch")
+                    return self._watched(watch, deadline) if watch else status
                 elif document:
                     self._event(document)
                 if time.monotonic() > deadline:
@@ -166,6 +176,16 @@ class _Follower:
             self._screen.gap()
             return self._continues("", Exit.INTERRUPTED)
         raise AssertionError("a stream ends with an event or an error")
+
+    def _watched(self, watch: Json, deadline: float) -> int:
+        """Say that the platform watches the release, and wait for its verdict if that is wanted."""
+        self._screen.gap()
+        self._screen.line(watch["text"])
+        if not self._waits:
+            return Exit.OK
+        self._screen.line("Waiting for the verdict. `--no-verdict` does not wait.")
+        self._path, self._after, self._progress = self._verdict_path, 0, ""
+        return self._follow(deadline)
 
     def _event(self, document: Json) -> None:
         self._screen.json(document)
@@ -195,6 +215,10 @@ class _Follower:
         return int(end["status"])
 
     def _continues(self, reason: str, status: Exit) -> int:
+        if self._path == self._verdict_path:
+            self._screen.line(f"{reason}The platform keeps watching release {self._release}.")
+            self._screen.lines(layout.steps("next: ", ["utopia releases    shows the result"]))
+            return status
         progress = f" ({self._progress})" if self._progress else ""
         text = f"The deployment of release {self._release} continues{progress}. If it fails, it is rolled back."
         self._screen.line(reason + text)

@@ -106,7 +106,8 @@ async def act(lab: ConsoleLab, app: str, request: Request, fuse: Fuse) -> tuple[
 
 
 def deploy(version: int, patience: str) -> Request:
-    return Request(do="deploy", file=utopia_yaml("shop/crashes", version, update=f"{{patience: {patience}}}"))
+    times = {"update": f"{{patience: {patience}, watch: 0}}", "health": f"{{path: /health, start: {patience}}}"}
+    return Request(do="deploy", file=utopia_yaml("shop/crashes", version, **times))
 
 
 def test_every_step_is_done_once(lab: ConsoleLab) -> None:
