@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from dataclasses import asdict
 
 from aiohttp import web
 
@@ -49,7 +48,7 @@ async def releases(request: web.Request) -> web.Response:
         changes = await reports.differences(console, name, before, after)
         return web.json_response({"changes": shown(request, changes)})
     found = await history.latest(console.store, name)
-    return web.json_response({"releases": [asdict(release) for release in found]})
+    return web.json_response({"releases": [release.document() for release in found]})
 
 
 async def logs(request: web.Request) -> web.StreamResponse:

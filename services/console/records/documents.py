@@ -32,11 +32,17 @@ class Release:
     instances: int = 1  # that the shares of the update strategy are made for
     file_instances: int | None = None  # the number in utopia.yaml
     scaled: Json | None = None  # who chose another number, and when: instances, by, at
-    host: str = ""  # that keeps the data
+    host: str = ""  # that keeps the data, also if this release does not use it
     copy_of: int | None = None  # a rollback: the release that it repeats
     left: str = ""  # Marathon's deployment that goes on after a failure
     result: str = ""
     seconds: float = 0.0
+    # What it runs: see spec.py. None: 0.2.0 stored this release. Empty: Marathon had dropped it before the migration.
+    spec: Json | None = field(default=None, repr=False)
+
+    def document(self) -> Json:
+        """Return it for the API. All teams read this, so it lacks `spec`, which has the values of `config`."""
+        return {item.name: getattr(self, item.name) for item in fields(self) if item.name != "spec"}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,6 +72,8 @@ class Job:
     url: str = ""
     stopped_by: str = ""
     clears: str = ""  # Marathon's deployment that an earlier failure has left
+    watch: float = 0  # seconds after the deployment in which crashes and failed requests roll it back
+    undoable: bool = True  # False: the checks would refuse the way back, so it is not suggested
 
     @property
     def app_id(self) -> str:
