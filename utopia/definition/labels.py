@@ -1,0 +1,9 @@
+"""Name the labels that request more from our scheduler than Marathon's API can express. Marathon ignores them."""
+
+ON = "true"
+HEALTH_HOST = "UTOPIA_HEALTH_HOST"  # a host name: HTTP and TCP checks follow `health_request`
+AWAIT_EDGES = "UTOPIA_AWAIT_EDGES"  # a new instance replaces an old one only when the edges reach its first port
+OWN_VARIABLES = "UTOPIA_OWN_VARIABLES"  # the scheduler sets neither HOST nor variables for ports
+SPREAD = "UTOPIA_SPREAD"  # prefer the racks and hosts with the fewest instances
+GROW = "UTOPIA_GROW"  # when one new instance serves, all others may start
+ALONE = "UTOPIA_ALONE"  # a replacement starts only when the instance before it has stopped
