@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from utopia.definition import command, labels
 from utopia.definition.application import Application, Health
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -19,23 +20,31 @@ _PARTS = 1_000_000  # precision of shares
 
 
 def marathon(
-    app: Application, image: str, *, instances: int | None = None, host: str = "", edges: Sequence[str] = ()
+    app: Application,
+    image: str,
+    *,
+    instances: int | None = None,
+    host: str = "",
+    edges: Sequence[str] = (),
+    domains: Sequence[str] = (),
 ) -> Json:
     """Return the application for Marathon's API.
 
     `instances` replaces the number in the file. An application with `data` also needs the `host` that keeps it.
-    One that `uses` others needs the addresses of the `edges`.
+    One that `uses` others needs the addresses of the `edges`. Health checks need the `domains` of `host_names`.
     """
     count = app.instances if instances is None else instances
+    start = command.start(app.command, None if "PORT" in app.config else app.port)
     return {
         "id": f"/{app.id}",
-        **_command(app),
+        **({"args": list(start.arguments)} if start.arguments else {}),
         "instances": count,
         "cpus": app.cpu,
+        **({} if app.cpu_capped else {"resourceLimits": {"cpus": "unlimited"}}),
         "mem": app.memory,
         "disk": app.disk,
-        "env": _variables(app),
-        "labels": dict(app.labels) | ({"UTOPIA_OWNER": app.owner} if app.owner else {}),
+        "env": {**start.variables, **_variables(app)},
+        "labels": _labels(app, domains),
         "constraints": _constraints(app, host),
         "networks": [{"mode": "container/bridge"}],
         "container": {
@@ -57,6 +66,11 @@ def host_names(app: Application, domains: Sequence[str]) -> tuple[str, ...]:
     return app.routes or tuple(f"{app.name}.{domain}" for domain in domains)
 
 
+def health_host(app: Application, domains: Sequence[str] = ()) -> str:
+    """Return the header Host of health checks: the first host name, or else the name for other applications."""
+    return next(iter(host_names(app, domains or ("localhost",))), internal_name(app.id))
+
+
 def internal_name(app_id: str) -> str:
     """Return the host name of TEAM/NAME for other applications: NAME.TEAM."""
     team, name = app_id.split("/")
@@ -71,10 +85,18 @@ def upgrade_strategy(extra: int, instances: int) -> dict[str, float]:
     return {"minimumHealthCapacity": (count - 1) * _PARTS // count / _PARTS, "maximumOverCapacity": 0.0}
 
 
-def _command(app: Application) -> Json:
-    if isinstance(app.command, str):
-        return {"cmd": app.command}
-    return {"args": list(app.command)} if app.command else {}
+def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
+    switches = {
+        labels.OWN_VARIABLES: True,
+        labels.SPREAD: not app.data,
+        labels.AWAIT_EDGES: app.port is not None,
+        labels.GROW: app.update.grow and app.update.extra > 0 and not app.data,
+        labels.ALONE: bool(app.data),
+    }
+    found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on}
+    if app.health and app.health.kind != "command":
+        found[labels.HEALTH_HOST] = health_host(app, domains)
+    return found | ({"UTOPIA_OWNER": app.owner} if app.owner else {})
 
 
 def _variables(app: Application) -> dict[str, str]:
@@ -108,16 +130,15 @@ def _volumes(app: Application) -> list[Json]:
 
 
 def _check(health: Health) -> Json:
-    """Return a check that the agent runs."""
+    """Return a check. The scheduler runs those for HTTP and TCP: the agent would send them inside the container."""
     timing = {
-        "delaySeconds": _FIRST_CHECK,
         "gracePeriodSeconds": health.start,
         "intervalSeconds": health.every,
         "timeoutSeconds": _CHECK_SECONDS,
         "maxConsecutiveFailures": health.failures,
     }
     if health.kind == "command":
-        return {"protocol": "COMMAND", "command": {"value": health.command}, **timing}
+        return {"protocol": "COMMAND", "command": {"value": health.command}, "delaySeconds": _FIRST_CHECK, **timing}
     if health.kind == "http":
-        return {"protocol": "MESOS_HTTP", "path": health.path, "portIndex": 0, **timing}
-    return {"protocol": "MESOS_TCP", "portIndex": 0, **timing}
+        return {"protocol": "HTTP", "path": health.path, "portIndex": 0, **timing}
+    return {"protocol": "TCP", "portIndex": 0, **timing}

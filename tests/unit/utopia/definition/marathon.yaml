@@ -8,11 +8,19 @@
     health: /health
     config: {CURRENCY: EUR}
     owner: owner@example.com
+  with: {domains: [example.com, localhost]}
   marathon:
     id: /shop/cart
     instances: 1
     env: {PORT: "8080", CURRENCY: EUR}
-    labels: {UTOPIA_OWNER: owner@example.com}
+    resourceLimits: {cpus: unlimited}
+    labels:
+      UTOPIA_OWNER: owner@example.com
+      UTOPIA_HEALTH_HOST: cart.example.com
+      UTOPIA_AWAIT_EDGES: "true"
+      UTOPIA_GROW: "true"
+      UTOPIA_OWN_VARIABLES: "true"
+      UTOPIA_SPREAD: "true"
     networks: [{mode: container/bridge}]
     container:
       type: DOCKER
@@ -22,10 +30,9 @@
         - {containerPort: 9000, hostPort: 0, protocol: tcp, name: metrics}
       volumes: []
     healthChecks:
-      - protocol: MESOS_HTTP
+      - protocol: HTTP
         path: /health
         portIndex: 0
-        delaySeconds: 1
         gracePeriodSeconds: 60
         intervalSeconds: 5
         timeoutSeconds: 10
@@ -41,6 +48,7 @@
   marathon:
     args: [send, --all]
     env: {}
+    labels: {UTOPIA_GROW: "true", UTOPIA_OWN_VARIABLES: "true", UTOPIA_SPREAD: "true"}
     container:
       type: DOCKER
       docker: {image: "registry/shop/cart:1", parameters: [{key: init, value: "true"}]}
@@ -55,7 +63,8 @@
     command: send | log
     health: {command: [check, "a b"]}
   marathon:
-    cmd: send | log
+    args: [/bin/sh, -c, "trap 'wait; exit' HUP INT QUIT TERM USR1 USR2 WINCH\nsend | log"]
+    env: {TINI_KILL_PROCESS_GROUP: "1"}
     healthChecks:
       - protocol: COMMAND
         command: {value: check 'a b'}
@@ -89,6 +98,7 @@
   with: {host: agent-1}
   marathon:
     constraints: [[hostname, IS, agent-1]]
+    labels: {UTOPIA_ALONE: "true", UTOPIA_AWAIT_EDGES: "true", UTOPIA_HEALTH_HOST: db.shop, UTOPIA_OWN_VARIABLES: "true"}
     env: {PORT: "5432", BAMBOO_TCP_PORT: "15432"}
     container:
       type: DOCKER

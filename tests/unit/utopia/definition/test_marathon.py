@@ -24,8 +24,9 @@ def test_definition(case):
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case["title"])
 def test_a_running_application_becomes_a_file_again(case):
     more = case.get("with", {})
-    document = definition.marathon(definition.read(case["file"], "utopia.yaml", ""), "registry/shop/cart:1", **more)
-    copy = definition.read(definition.file_text(definition.from_marathon(document)), "utopia.yaml", "")
+    app = definition.read(case["file"], "utopia.yaml", "")
+    document = definition.marathon(app, "registry/shop/cart:1", **more)
+    copy = definition.read(definition.file_text(definition.from_marathon(document, app.routes)), "utopia.yaml", "")
     assert definition.marathon(copy, copy.image, **more) == document
 
 
