@@ -40,7 +40,8 @@ from services.common.zookeeper.documents import Documents
 HOST = "127.0.0.1"
 ROOT = Path(__file__).parents[1]
 HEALTHY = runs(healthy_after=0.2)
-HEALTH = "{path: /health, start: 5s}"  # a longer start would extend the `patience` of a test
+# Simulated tasks do not listen, so their agent does the check. A longer start would extend a test's `patience`.
+HEALTH = "{command: [check], start: 5s}"
 MISSING_IMAGE = (
     "Failed to launch container: Failed to run 'docker -H unix:///var/run/docker.sock pull example/cart:2': "
     "exited with status 1; stderr='Error response from daemon: manifest for example/cart:2 not found: manifest unknown'"

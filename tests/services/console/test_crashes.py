@@ -106,8 +106,8 @@ async def act(lab: ConsoleLab, app: str, request: Request, fuse: Fuse) -> tuple[
 
 
 def deploy(version: int, patience: str) -> Request:
-    times = {"update": f"{{patience: {patience}, watch: 0}}", "health": f"{{path: /health, start: {patience}}}"}
-    return Request(do="deploy", file=utopia_yaml("shop/crashes", version, **times))
+    update = f"{{patience: {patience}, watch: 0}}"
+    return Request(do="deploy", file=utopia_yaml("shop/crashes", version, update=update))
 
 
 def test_every_step_is_done_once(lab: ConsoleLab) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from console_lab import AnswerError, Client, ConsoleLab
+from console_lab import HEALTH, AnswerError, Client, ConsoleLab
 from mesos_simulator import MesosSimulator
 from simulated_agent import SimulatedTask
 from waiting import eventually
@@ -15,7 +15,7 @@ REASON = 'GET /health returned 500\n{"database": "password authentication failed
 def file(app: str, **more: Any) -> str:
     """Return a utopia.yaml."""
     team, name = app.split("/")
-    settings = {"name": name, "team": team, "image": "example/cart:1", "port": 8080, "health": "/health", **more}
+    settings = {"name": name, "team": team, "image": "example/cart:1", "port": 8080, "health": HEALTH, **more}
     return "\n".join(f"{key}: {value}" for key, value in settings.items())
 
 
