@@ -105,12 +105,13 @@ roles:
     components: [mesos, mesos-agent]
     needs: [mesos-master]
     beside: [docker]
-    ports: {http: 5051/tcp}
-    callers: {http: [mesos-master, console, operator]}
+    ports: {http: 5051/tcp, data: 5052/tcp}
+    callers: {http: [mesos-master, console, operator], data: [console, operator]}
     connections: {http: 1000}
     probe: mesos-agent
     restart: {mesos-agent: "10%"}
     secrets: [mesos-agent, mesos-reader, mesos-executor-key, registry-pull]
+    certificate: ["agent.{domain}"]
     requires:
       memory: 512
       disk: {mesos-agent.flags.work_dir: 10}
@@ -216,6 +217,7 @@ roles:
       - router-api
       - elasticsearch-reader
       - prometheus-operator
+      - registry-pull
     artifacts: [service-wheels, services]
     site: {name: utopia, port: https, health: /health}
     certificate: ["console.{domain}"]
@@ -229,7 +231,7 @@ roles:
     needs: [admin, zookeeper]
     counts: [1]
     ports: {https: 5000/tcp}
-    callers: {https: [ingress, mesos-agent, operator]}
+    callers: {https: [ingress, mesos-agent, console, operator]}
     probe: registry
     restart: {utopia-registry: "1"}
     secrets: [zookeeper-console, registry-pull]

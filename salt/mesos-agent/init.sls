@@ -1,3 +1,4 @@
 include:
   - mesos-agent.config
+  - mesos-agent.data
   - mesos-agent.service

@@ -44,6 +44,13 @@ give utopia-console the password of the first operator:
     - mode: '0600'
     - show_changes: False
 
+# The console reads this file for each request, so a new agent restarts no console.
+list the agents for utopia-console:
+  file.managed:
+    - name: /etc/utopia-console/agents.json
+    - source: salt://utopia-console/files/agents.json
+    - template: jinja
+
 configure utopia-console:
   file.managed:
     - name: /etc/utopia-console/config.json

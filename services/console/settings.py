@@ -26,6 +26,14 @@ class Registry:
 
 
 @dataclass(frozen=True, slots=True)
+class Agents:
+    """The hosts with `data` folders. `file` has a JSON object of names and URLs; `ca` verifies TLS."""
+
+    file: str
+    ca: str
+
+
+@dataclass(frozen=True, slots=True)
 class Settings:
     """The names are those of the JSON file."""
 
@@ -51,6 +59,9 @@ class Settings:
     registry: Registry | None = None
     scheduler: str = "utopia-scheduler"  # the provider of role marathon
     edges: tuple[str, ...] = ()  # addresses of the edges, which add the client's address to their requests
+    agents: Agents | None = None
+    images: Endpoints | None = None  # the platform's registry, to resolve tags
+    other_registries: bool = False  # also resolve tags at other registries, without a login
 
 
 def load(path: str | Path) -> Settings:

@@ -125,6 +125,8 @@ REREAD = {"/etc/elasticsearch/users", "/etc/elasticsearch/users_roles", "/etc/el
 REREAD |= {"/etc/prometheus/web.yml", "/etc/alertmanager/web.yml"}
 REREAD |= {"/etc/apt/sources.list.d/newrelic-infra.sources"}  # apt is asked, not the agent
 REREAD |= {"/usr/lib/utopia/restart/docker", "/usr/lib/utopia/restart/haproxy"}  # only a restart runs them
+REREAD |= {"/etc/utopia-console/agents.json", "/etc/utopia-data/config.json"}  # for each request
+REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", "@.service")}  # not of the agent itself
 
 
 def test_the_mark_looks_at_every_file_the_service_reads(rendered):
@@ -146,6 +148,7 @@ def test_a_unit_that_changes_is_read_again(rendered):
         marked = {path for c in chunks if c["fun"] == "marked" for path in c["files"]}
         known = {f"/etc/systemd/system/{unit}" for c in chunks if c["fun"] == "reread" for unit in c["units"]}
         known |= {"/etc/systemd/system/utopia-hosts.service"}  # once per boot
+        known |= {"/etc/systemd/system/utopia-data@.service"}  # for each connection
         written = {c["name"] for c in chunks if c["fun"] == "managed" and c["name"].startswith("/etc/systemd/system/")}
         assert {path for path in written if path not in marked | known} == set(), node
 

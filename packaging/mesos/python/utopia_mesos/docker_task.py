@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from . import docker_log, probes
+from . import docker_data, docker_log, probes
 from .docker_client import CLIENT_FAILED, DockerClient, State
 from .docker_disk import folders, quota
 from .docker_run import RunSettings, compose, network_of
@@ -40,6 +40,7 @@ class DockerTask(Task):
         self._settings = settings
         limit = disk_limit(info)
         self._line = compose(info, replace(settings, disk_quota=quota(limit, docker.engine())) if limit else settings)
+        docker_data.prepare(info["container"], docker)
         self._ended = threading.Event()
         self.default_grace = stop_timeout or DEFAULT_GRACE
 

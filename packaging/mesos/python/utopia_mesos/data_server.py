@@ -1,0 +1,160 @@
+"""Answer one request of a console about `data` folders. systemd starts this program for each connection.
+
+    GET /v1/data?of=TEAM&of=TEAM/NAME    {"folders": [{"app", "bytes", "in_use"}]}; without `of`, all of them
+    DELETE /v1/data/TEAM/NAME            {"finished"}; 404 without such a folder, 409 while a container uses it
+
+A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
+"""
+
+from __future__ import annotations
+
+import argparse
+import http.client
+import json
+import socket
+import ssl
+import sys
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+from typing import Any
+from urllib.parse import parse_qs
+
+from . import data_folders
+from .data_folders import Folder
+from .docker_client import Daemon
+from .values import Json
+
+PATH = "/v1/data"
+SILENT_SECONDS = 20.0
+WORK_SECONDS = 3.0  # until the answer. Then sizes are unknown, and a removal continues
+MEASURED_AT_ONCE = 8
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The names are those of the JSON file. A client's certificate must have one of the addresses in `consoles`."""
+
+    certificate: str
+    key: str
+    ca: str
+    consoles: list[str]
+    docker_socket: str
+    root: str = str(data_folders.ROOT)
+
+
+def main() -> int:
+    """Serve the connection on standard input. Return the exit status."""
+    parser = argparse.ArgumentParser(description="answer one request about data folders, on standard input")
+    parser.add_argument("config", type=Path, help="settings, a JSON file")
+    try:
+        settings = Settings(**json.loads(parser.parse_args().config.read_text()))
+        serve(socket.socket(fileno=sys.stdin.fileno()), settings)
+    except OSError as error:
+        print(error, file=sys.stderr)
+        return 1
+    return 0
+
+
+def serve(connection: socket.socket, settings: Settings) -> None:
+    """Answer one request, and close the connection. Raise OSError."""
+    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=settings.ca)
+    tls.load_cert_chain(settings.certificate, settings.key)
+    tls.verify_mode = ssl.CERT_OPTIONAL  # a client without one gets an answer that says so
+    connection.settimeout(SILENT_SECONDS)
+    with tls.wrap_socket(connection, server_side=True) as secure:
+        _Handler(secure, settings)
+
+
+class _Handler(BaseHTTPRequestHandler):
+    def __init__(self, connection: ssl.SSLSocket, settings: Settings) -> None:
+        self._settings = settings
+        self._answered = False
+        no_server: Any = None
+        super().__init__(connection, connection.getpeername(), no_server)
+
+    def do_GET(self) -> None:
+        self._for_consoles(self._list)
+
+    def do_DELETE(self) -> None:
+        self._for_consoles(self._remove)
+
+    def _for_consoles(self, work: Callable[[], None]) -> None:
+        names = (self.connection.getpeercert() or {}).get("subjectAltName", ())
+        if not any(("IP Address", address) in names for address in self._settings.consoles):
+            self._answer(403, {"error": "this needs the certificate of a console"})
+            return
+        try:
+            work()
+        except OSError as error:
+            if not self._answered:
+                self._answer(500, {"error": str(error)})
+            raise
+
+    def _list(self) -> None:
+        path, _, query = self.path.partition("?")
+        if path != PATH:
+            self._answer(400, {"error": f"expected {PATH}"})
+            return
+        end = time.monotonic() + WORK_SECONDS
+        wanted = tuple(f"{name}/" for name in parse_qs(query).get("of", ())) or ("",)
+        found = [each for each in data_folders.existing(Path(self._settings.root)) if f"{each.app}/".startswith(wanted)]
+        mounted = _mounted(self._settings.docker_socket) if found else []
+
+        def describe(folder: Folder) -> Json:
+            return {"app": folder.app, "bytes": folder.size(end - time.monotonic()), "in_use": _used(folder, mounted)}
+
+        with ThreadPoolExecutor(MEASURED_AT_ONCE) as pool:
+            self._answer(200, {"folders": list(pool.map(describe, found))})
+
+    def _remove(self) -> None:
+        folder = data_folders.named(Path(self._settings.root), self.path.removeprefix(f"{PATH}/"))
+        if folder is None:
+            self._answer(400, {"error": f"expected {PATH}/TEAM/NAME"})
+        elif not folder.parts():
+            self._answer(404, {"error": "there is no such folder"})
+        elif _used(folder, _mounted(self._settings.docker_socket)):
+            self._answer(409, {"error": "a container uses the folder"})
+        else:
+            with ThreadPoolExecutor(1) as pool:
+                erasing = pool.submit(folder.erase, folder.withdraw())
+                try:
+                    erasing.result(WORK_SECONDS)
+                except TimeoutError:
+                    self._answer(200, {"finished": False})
+                    erasing.result()
+                else:
+                    self._answer(200, {"finished": True})
+
+    def _answer(self, status: int, document: Json) -> None:
+        self._answered = True
+        body = json.dumps(document).encode()
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+
+def _used(folder: Folder, mounted: list[Path]) -> bool:
+    return any(path.is_relative_to(folder.path.resolve()) for path in mounted)
+
+
+def _mounted(docker_socket: str) -> list[Path]:
+    """Return the host's paths in running and paused containers. Raise OSError: containers outlive their daemon."""
+    daemon = Daemon(docker_socket)
+    try:
+        daemon.request("GET", "/containers/json")
+        response = daemon.getresponse()
+        body = response.read()
+    except (OSError, http.client.HTTPException) as error:
+        raise OSError(f"Docker does not answer: {error}") from error
+    finally:
+        daemon.close()
+    if response.status != http.HTTPStatus.OK:
+        raise OSError(f"Docker answered with status {response.status}")
+    mounts = (mount for container in json.loads(body) for mount in container.get("Mounts") or ())
+    return [Path(mount["Source"]).resolve() for mount in mounts if mount.get("Source")]
