@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import logging
+import socket
 import time
 from collections.abc import Awaitable, Callable
 from typing import Any
@@ -15,6 +16,7 @@ from services.router.haproxy.reload import ReloadError
 from services.router.haproxy.render import Renderer
 from services.router.marathon.client import MarathonClient
 from services.router.marathon.watcher import Watcher
+from services.router.reporter import Reporter
 from services.router.rules import inherited
 from services.router.rules.acl import RuleError
 from services.router.rules.claims import Problem
@@ -79,6 +81,14 @@ class Router:
         )
         self.verdicts = Verdicts(settings.haproxy_binary)
         self.routes: Routes | None = None
+        self._routed: object = None  # the view from which the routes were computed
+        self.reporter = Reporter(
+            f"{socket.gethostname()} ({settings.bind})",
+            self.client,
+            self.watcher,
+            self.controller,
+            lambda: self.routes if self._routed is self.watcher.apps else None,
+        )
         self.owners: dict[str, str] = known.owners  # of host names, paths, ports and rules
         self._contested: dict[str, str] = {}  # the owners of those that several applications ask for
         self._shared: dict[str, str] = {}  # the same from ZooKeeper, as this edge followed it last
@@ -95,7 +105,7 @@ class Router:
         try:
             async with self.client, asyncio.TaskGroup() as tasks:
                 parts = (self.watcher.run, self.store.run, self.controller.run, self._route, self._share, self._save)
-                for work in parts:
+                for work in (*parts, self.reporter.run):
                     tasks.create_task(_forever(work))
         finally:
             await self.targets.close()
@@ -184,6 +194,7 @@ class Router:
             kept=kept,
         )
         self.targets.end()
+        self._routed = self.watcher.apps
         self._shared, self._contested = shared, self.routes.contested
         if self.owners != self.routes.owners:
             self.owners = self.routes.owners

@@ -156,7 +156,9 @@ def assemble(settings: Settings, store: Store, metrics: Metrics, snapshot: Snaps
     readiness = ReadinessChecker(ready)
     deployments = DeploymentManager(
         root,
-        Parts(engine.registry, engine.queue, engine.killer, readiness, bus, engine.reconciler.informed.wait),
+        Parts(
+            engine.registry, engine.queue, engine.killer, readiness, bus, engine.reconciler.informed.wait, engine.edges
+        ),
         store,
         maximum=settings.max_running_deployments,
         unlocked=engine.supervisor.look_at,

@@ -135,6 +135,8 @@ class Settings:
     # Our own settings.
     logins: dict[str, Rights] = field(default_factory=dict)  # of http_credentials_file; none: each has all rights
     kill_drain_seconds: float = 3.0  # between the state Killing, which routers see, and the signal
+    edge_patience_seconds: float = 45.0  # the longest wait for an edge that is silent, or does not remove a task
+    edge_login: str = "router"  # may send the reports of edges
     # What applications may do on their hosts, by group. Without it: the same as with Marathon.
     policy: dict[str, Permissions] = field(default_factory=lambda: dict(AS_MARATHON))
     allow_privileged: bool = False  # the older name of policy./.privileged
@@ -188,6 +190,7 @@ _RANGES: Mapping[str, tuple[float, float]] = {
     "max_running_deployments": (1, 100_000),
     "max_instances_per_offer": (1, 10_000),
     "kill_drain_seconds": (0, 3_600),
+    "edge_patience_seconds": (0, 3_600),
     "max_concurrent_marathon_health_checks": (4, 50_000),
     "http_max_concurrent_requests": (1, 1_000_000),
     "leader_proxy_max_open_connections": (1, 100_000),

@@ -2,7 +2,7 @@
 
 ON = "true"
 HEALTH_HOST = "UTOPIA_HEALTH_HOST"  # a host name: HTTP and TCP checks follow `health_request`
-AWAIT_EDGES = "UTOPIA_AWAIT_EDGES"  # a new instance replaces an old one only when the edges reach its first port
+AWAIT_EDGES = "UTOPIA_AWAIT_EDGES"  # a new instance replaces an old one only when the edges reach it
 OWN_VARIABLES = "UTOPIA_OWN_VARIABLES"  # the scheduler sets neither HOST nor variables for ports
 SPREAD = "UTOPIA_SPREAD"  # prefer the racks and hosts with the fewest instances
 GROW = "UTOPIA_GROW"  # when one new instance serves, all others may start

@@ -11,6 +11,7 @@ from aiohttp.typedefs import Handler
 
 from services.common.rights import Denied
 from services.router.api import auth, documents, metrics
+from services.router.haproxy.runtime import RuntimeSocketError
 from services.router.router import Router
 from services.router.rules.acl import RuleError
 from services.router.rules.codec import Rule, app_id
@@ -42,6 +43,7 @@ def application(router: Router) -> web.Application:
             web.post("/api/marathon/event_callback", callback),
             web.get("/api/problems", problems),
             web.get("/api/routes", routes),
+            web.get("/api/unreached", unreached),
             web.get("/healthz", healthz),
             web.get("/metrics", measured),
         ]
@@ -117,6 +119,19 @@ async def routes(request: web.Request) -> web.Response:
         answer[backend.app]["backends"][backend.name] = [
             {"task": server.task, "address": f"{server.address}:{server.port}"} for server in backend.servers
         ]
+    return _json(answer)
+
+
+async def unreached(request: web.Request) -> web.Response:
+    """Return the tasks that should serve but fail HAProxy's check, by application."""
+    try:
+        found = await request.app[ROUTER].controller.unreached()
+    except RuntimeSocketError as error:
+        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
+    answer: dict[str, list[dict[str, str]]] = {}
+    for app, server, reason in dict.fromkeys(found):  # a task can be in several backends
+        entry = {"task": server.task, "address": f"{server.address}:{server.port}", "reason": reason}
+        answer.setdefault(app, []).append(entry)
     return _json(answer)
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from services.router.haproxy import certificates, commands, layout, repair, runtime
 from services.router.haproxy.left_out import LeftOut
-from services.router.haproxy.model import Layout, Wanted
+from services.router.haproxy.model import Layout, Section, Server, Wanted
 from services.router.haproxy.reload import Loader, ReloadError, check_descriptors, taken_ports
 from services.router.haproxy.render import Renderer, map_texts
 from services.router.settings import Settings, SettingsError
@@ -61,6 +61,7 @@ class Controller:
         self._all: Wanted | None = None
         self._left_out = LeftOut()
         self._started = False
+        self._compared = False  # before that, adopted slots may lack the ids of their tasks
         self._due = True  # something is wanted that was not compared with the layout
         self.changing = True  # HAProxy does not have all that is wanted yet
         self._unsure = False  # HAProxy may have taken steps that the layout does not know
@@ -79,6 +80,24 @@ class Controller:
         """Return the number of servers that finish their requests."""
         sections = self.layout.sections.values() if self.layout else ()
         return sum(slot.state == "draining" for section in sections for slot in section.slots)
+
+    @property
+    def is_sure(self) -> bool:
+        """Return whether the layout is known to be what HAProxy runs."""
+        return self._started and self._compared and not self._unsure
+
+    def serving(self) -> list[tuple[Section, str, Server]]:
+        """Return the servers that get new requests, each after its section and the name of its slot."""
+        sections = self.layout.sections.values() if self.layout else ()
+        slots = ((section, slot) for section in sections for slot in section.slots if slot.state == "ready")
+        return [(section, slot.name, slot.server) for section, slot in slots if slot.server]
+
+    async def unreached(self) -> list[tuple[str, Server, str]]:
+        """Return application, server and reason for servers that fail HAProxy's check. Raises RuntimeSocketError."""
+        down = await runtime.down(self._worker)
+        return [
+            (one.app, server, down[one.name, slot]) for one, slot, server in self.serving() if (one.name, slot) in down
+        ]
 
     @property
     def _told(self) -> Layout:
@@ -132,7 +151,7 @@ class Controller:
                 return
             todo = layout.change(self._told, wanted, self._certificates.fingerprint)
             await self._take(todo, wanted)
-            self.status.pending = todo.reload
+            self.status.pending, self._compared = todo.reload, True
         if self.status.pending and time.monotonic() - self._reloaded >= self._settings.reload_seconds:
             await self._reload(self._without_left_out(self._all))
         await self._drain()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import csv
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -184,6 +185,17 @@ async def sessions(runtime: Runtime, section: str) -> dict[str, int]:
         if len(columns) > max(name, current, queued):
             found[columns[name]] = int(columns[current] or 0) + int(columns[queued] or 0)
     return found
+
+
+async def down(runtime: Runtime) -> dict[tuple[str, str], str]:
+    """Return why servers fail their check, by section and name. Raises RuntimeSocketError."""
+    names, *lines = (await runtime.ask("show stat -1 4 -1 no-maint")).lstrip("# ").split("\n")
+    rows = csv.DictReader([names, *(line for line in lines if ",DOWN" in line)])
+    return {
+        (row["pxname"], row["svname"]): (row["last_chk"] or row["check_desc"]).partition(" at ")[0].lower()
+        for row in rows
+        if row["status"].startswith("DOWN")
+    }
 
 
 async def frontends(runtime: Runtime) -> set[str]:

@@ -14,12 +14,14 @@ from urllib.parse import quote
 import aiohttp
 import orjson
 
+from services.common import edge_report
 from services.common.streams import next_bytes
 from services.router.marathon.sse import Event, EventTooLongError, Parser
 
 EMBED = "embed=app.tasks&embed=app.deployments&embed=app.readiness"
 REQUEST_SECONDS = 20.0
 CONNECT_SECONDS = 3.0
+NO_LEADER = (502, 503, 504)
 SILENCE_SECONDS = 60.0  # Marathon sends an empty line now and then; a stream that says nothing is dead
 
 
@@ -92,6 +94,20 @@ class MarathonClient:
                 problems.append(f"{endpoint}: {_words(error)}")
         raise MarathonError("; ".join(problems))
 
+    async def report(self, report: edge_report.Report) -> int:
+        """Send a report, and return the status of the answer. Raises MarathonError."""
+        problems = []
+        for endpoint in list(self._endpoints):
+            try:
+                async with self._request(endpoint, edge_report.PATH, post=report.document()) as response:
+                    if response.status not in NO_LEADER:
+                        self._prefer(endpoint)
+                        return response.status
+                    problems.append(f"{endpoint}: HTTP {response.status}")
+            except (aiohttp.ClientError, OSError, TimeoutError) as error:
+                problems.append(f"{endpoint}: {_words(error)}")
+        raise MarathonError("; ".join(problems))
+
     async def _get(self, path: str) -> Any:
         """Return the decoded answer, None for 404."""
         problems = []
@@ -115,7 +131,7 @@ class MarathonClient:
 
     @asynccontextmanager
     async def _request(
-        self, endpoint: str, path: str, *, stream: bool = False
+        self, endpoint: str, path: str, *, stream: bool = False, post: Any = None
     ) -> AsyncIterator[aiohttp.ClientResponse]:
         if self._session is None:
             raise MarathonError("the client is not open")
@@ -128,7 +144,14 @@ class MarathonClient:
         if self._user:
             login = f"{self._user}:{self._password() or ''}".encode()
             headers["Authorization"] = f"Basic {base64.b64encode(login).decode()}"
-        async with self._session.get(endpoint + path, timeout=timeout, headers=headers, ssl=self._tls) as response:
+        async with self._session.request(
+            "GET" if post is None else "POST",
+            endpoint + path,
+            json=post,
+            timeout=timeout,
+            headers=headers,
+            ssl=self._tls,
+        ) as response:
             yield response
 
     def _prefer(self, endpoint: str) -> None:

@@ -83,6 +83,7 @@ class Context:
             deployments=core.deployments.for_app,
             readiness=lambda app_id: [result.document() for result in core.readiness.results(app_id)],
             failure=core.failures.of,
+            unreached=core.engine.edges.why_unreached,
         )
         core.registry.listen(self._fragments.forget)
         self._core = core

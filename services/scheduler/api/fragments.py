@@ -113,7 +113,7 @@ def _stats(instances: Collection[Instance]) -> dict[str, Any]:
 
 class Fragments:
     """The cache. `deployments` returns the ids of an application's deployments, `readiness` the results of its
-    checks, `failure` its last failure, all as documents or None.
+    checks, `failure` its last failure, all as documents or None. `unreached` returns why an edge cannot reach a task.
     """
 
     def __init__(
@@ -123,7 +123,9 @@ class Fragments:
         deployments: Callable[[str], Iterable[str]],
         readiness: Callable[[str], list[dict[str, Any]]],
         failure: Callable[[str], Mapping[str, Any] | None],
+        unreached: Callable[[str], str] = lambda _: "",
     ) -> None:
+        self._unreached = unreached
         self._instances = instances
         self._deployments = deployments
         self._readiness = readiness
@@ -140,6 +142,8 @@ class Fragments:
         kept = self._tasks.get(instance.id)
         if kept is None:
             kept = self._tasks[instance.id] = orjson.dumps(task(instance))[:-1]
+        if reason := self._unreached(instance.task_id):
+            kept += b',"unreached":' + orjson.dumps(reason)
         return b'%s,"servicePorts":%s}' % (kept, orjson.dumps(service_ports) if service_ports else b"[]")
 
     def tasks(self, app: App) -> Iterator[bytes]:

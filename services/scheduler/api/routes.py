@@ -7,12 +7,14 @@ from collections.abc import Awaitable, Callable, Mapping
 
 from aiohttp import web
 
+from services.common import edge_report
 from services.scheduler.api import (
     app,
     app_tasks,
     app_versions,
     apps,
     deployments,
+    edges,
     events,
     groups,
     info,
@@ -63,6 +65,7 @@ _PATHS: tuple[tuple[str, Mapping[str, Handler]], ...] = (
     (r"/v2/info", {"GET": info.get}),
     (r"/v2/leader", {"GET": leader.get, "DELETE": leader.delete}),
     (r"/v2/events", {"GET": events.get}),
+    (edge_report.PATH, {"POST": edges.post}),
     (r"/v2/plugins", {"GET": system.plugins}),
     (r"/v2/pods(?:/::status)?", {"GET": unsupported.no_pods, "POST": unsupported.refusal("pods")}),
     *((rf"/v2/{name}(?:/.*)?", dict.fromkeys(_ANY, unsupported.refusal(name))) for name in unsupported.WHY),

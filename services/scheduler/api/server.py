@@ -9,7 +9,7 @@ from typing import Any
 from aiohttp import hdrs, web
 from aiohttp.web import RequestPayloadError
 
-from services.common import change_log, daemon, http_server
+from services.common import change_log, daemon, edge_report, http_server
 from services.common.rights import Denied
 from services.common.zookeeper.connection import SessionLostError
 from services.scheduler.api import answers, auth, formats, measuring, routes, unsupported
@@ -86,7 +86,7 @@ class Server:
             for name, value in headers.items():
                 response.headers.setdefault(name, value)
             self._compress(request, response)
-        if change_log.changes(request) and VIA not in response.headers:  # the leader logs what it answers
+        if _changes(request) and VIA not in response.headers:  # the leader logs what it answers
             deployment = response.headers.get(answers.DEPLOYMENT_HEADER)
             user = request[auth.LOGIN].name if auth.LOGIN in request else "nobody"
             change_log.record(request, user, response.status, *([f"deployment {deployment}"] if deployment else []))
@@ -102,7 +102,7 @@ class Server:
         login = auth.check(request, context.logins, context.settings.logins, context.settings.http_realm)
         request[auth.LOGIN] = login
         access.act_as(login)
-        if change_log.changes(request) and not unsupported.is_missing(request.path):
+        if _changes(request) and not unsupported.is_missing(request.path):
             access.require_change(request.path)
         formats.check(request)
         if context.leader is not None:
@@ -161,6 +161,11 @@ class Server:
         is_long = isinstance(body, bytes) and len(body) >= COMPRESS_FROM
         if request[COMPRESS] and is_long and request.method != hdrs.METH_HEAD:  # aiohttp would send an empty archive
             response.enable_compression()
+
+
+def _changes(request: web.Request) -> bool:
+    """Return whether the request is a change. Reports of edges come all the time, and check the login themselves."""
+    return change_log.changes(request) and request.path != edge_report.PATH
 
 
 def _options(request: web.Request) -> web.Response:

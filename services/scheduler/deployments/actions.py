@@ -16,6 +16,7 @@ from services.scheduler.deployments.parts import Parts
 from services.scheduler.deployments.plan import Action, ActionType, DeploymentPlan
 from services.scheduler.instances import kill_selection
 from services.scheduler.instances.instance import Condition, Instance
+from utopia.definition import labels
 
 _KILLS_OF_A_LOOK = 200  # the next check kills more, because each kill is published at once
 _OUT_OF_REACH = (Condition.UNREACHABLE, Condition.UNREACHABLE_INACTIVE)
@@ -129,7 +130,7 @@ def _restart(app: App, parts: Parts) -> bool:
     queued = parts.queue.count(app.id)
     view = View(
         old=[Member(i.id, _old_serves(app, i)) for i in kill_selection.select(app, old, len(old))],
-        new=[Member(i.id, serves(app, i)) for i in kill_selection.select(app, new, len(new))],
+        new=[Member(i.id, _replaces(app, i, parts)) for i in kill_selection.select(app, new, len(new))],
         leaving=sum(map(_is_leaving, live)),
         queued=queued,
     )
@@ -140,6 +141,12 @@ def _restart(app: App, parts: Parts) -> bool:
     chosen = set(move.kill)
     _kill([instance for instance in live if instance.id in chosen], parts)
     return False
+
+
+def _replaces(app: App, instance: Instance, parts: Parts) -> bool:
+    """Return whether a new instance can take the requests of an old one."""
+    awaits = app.labels.get(labels.AWAIT_EDGES) == labels.ON
+    return serves(app, instance) and (not awaits or parts.edges.reach(instance.task_id))
 
 
 def _old_serves(app: App, instance: Instance) -> bool:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from services.scheduler.definitions.app import App
 from services.scheduler.deployments.readiness import ReadinessChecker
 from services.scheduler.events import EventBus
+from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.instance import Instance
 
 
@@ -72,3 +73,4 @@ class Parts:
     readiness: ReadinessChecker
     bus: EventBus
     informed: Callable[[], Awaitable[object]] = _at_once
+    edges: Edges = field(default_factory=Edges)

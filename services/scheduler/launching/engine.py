@@ -11,12 +11,13 @@ from typing import Any, Protocol
 from services.scheduler.definitions.app import App
 from services.scheduler.events import EventBus
 from services.scheduler.instances import failures, registry
+from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.failures import Failures
 from services.scheduler.instances.instance import Instance
 from services.scheduler.instances.registry import Registry
 from services.scheduler.instances.timers import Timers
 from services.scheduler.launching.health_checker import HealthChecker
-from services.scheduler.launching.killer import Killer
+from services.scheduler.launching.killer import TAKEOVER_DRAINS, Killer
 from services.scheduler.launching.launcher import Launcher
 from services.scheduler.launching.queue import LaunchQueue
 from services.scheduler.launching.reconcile import Reconciler
@@ -92,13 +93,19 @@ class Engine:
         def app_of(app_id: str) -> App | None:
             return apps().get(app_id)
 
+        takeover = len(self.registry.all()) > 0
+        self.edges = Edges(
+            settings.edge_patience_seconds,
+            unknown_for=TAKEOVER_DRAINS * settings.kill_drain_seconds if takeover else 0.0,
+        )
         self.killer = Killer(
             self.mesos,
             self.registry,
             bus,
             app_of,
             drain_seconds=settings.kill_drain_seconds,
-            takeover=len(self.registry.all()) > 0,
+            takeover=takeover,
+            edges=self.edges,
         )
         self.statuses = Statuses(
             self.mesos,

@@ -1,4 +1,4 @@
-"""Stop instances: inform routers, wait, then ask Mesos repeatedly until the task has ended."""
+"""Stop instances: wait until the edges have removed them, then ask Mesos repeatedly until the task has ended."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from services.scheduler import clock
 from services.scheduler.definitions.app import App
 from services.scheduler.events import EventBus
+from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.instance import Condition, Instance
 from services.scheduler.instances.registry import Change, Registry
 from services.scheduler.launching.statuses import publish_status
@@ -24,6 +25,7 @@ log = logging.getLogger(__name__)
 DRAIN_LABEL = "UTOPIA_DRAIN_SECONDS"
 _MAX_DRAIN = 3600.0  # seconds
 TAKEOVER_DRAINS = 3.0  # a new leader waits for this many drain times before it kills an instance that serves
+_EDGES_AGAIN = 0.1  # seconds between checks whether the edges have removed an instance
 _OUT_OF_REACH = (Condition.UNREACHABLE, Condition.UNREACHABLE_INACTIVE)
 
 
@@ -32,6 +34,8 @@ class _Kill:
     due: float  # on the monotonic clock
     wipe: bool
     sent: int = 0
+    drain: float = 0.0  # seconds between its removal from the last edge and the signal
+    latest: float = 0.0  # no edge delays the signal beyond this
 
 
 class Killer:
@@ -49,6 +53,7 @@ class Killer:
         *,
         drain_seconds: float = 3.0,
         takeover: bool = False,
+        edges: Edges | None = None,
         retry_seconds: float = 10.0,
         now: Callable[[], float] = clock.monotonic,
     ) -> None:
@@ -58,6 +63,7 @@ class Killer:
         self._bus = bus
         self._app_of = app_of
         self._drain_seconds = drain_seconds
+        self._edges = edges or Edges()
         self._retry = retry_seconds
         self._now = now
         self._kills: dict[str, _Kill] = {}
@@ -70,7 +76,7 @@ class Killer:
         for instance in registry.all():
             if instance.condition is Condition.KILLING:
                 drained = max(clock.since(instance.since), 0.0)
-                self._schedule(instance, max(self._drain_of(instance) - drained, 0.0), wipe=False)
+                self._schedule(instance, self._drain_of(instance), wipe=False, drained=drained)
 
     def kill(self, instances: Iterable[Instance], *, wipe: bool = False, drain: bool = True) -> None:
         """Kill instances. Unreachable ones are forgotten; if they return, they are unknown and killed.
@@ -86,8 +92,6 @@ class Killer:
                 self._registry.forget(instance)
                 continue
             seconds = self._drain_of(instance) if drain else 0.0
-            if seconds:
-                seconds = max(seconds, self._heard_from - self._now())
             if instance.condition is not Condition.KILLING:
                 self._registry.update(instance, condition=Condition.KILLING, mesos_state="TASK_KILLING")
                 publish_status(self._bus, instance)
@@ -147,6 +151,12 @@ class Killer:
             self._registry.forget(instance)
             return
         app = self._app_of(instance.app_id)
+        # Edges report no tasks of a removed application.
+        if app and kill.drain and not kill.sent and (using := self._edges.using(instance.task_id, kill.drain)):
+            if self._now() < kill.latest:
+                self._push(instance.id, kill, self._now() + _EDGES_AGAIN)
+                return
+            log.warning("%s is stopped, although these edges may still use it: %s", instance.id, ", ".join(using))
         grace = app.task_kill_grace_period_seconds if app else None
         wait = self._retry
         try:
@@ -161,11 +171,14 @@ class Killer:
         if instance.id in self._kills:
             self._push(instance.id, kill, self._now() + wait)
 
-    def _schedule(self, instance: Instance, seconds: float, *, wipe: bool) -> None:
-        due = self._now() + seconds
+    def _schedule(self, instance: Instance, drain: float, *, wipe: bool, drained: float = 0.0) -> None:
+        due = self._now() + max(drain - drained, 0.0)
+        if drain:
+            due = max(due, self._heard_from)
         kill = self._kills.get(instance.id)
         if kill is None:
-            kill = self._kills[instance.id] = _Kill(due, wipe)
+            kill = self._kills[instance.id] = _Kill(due, wipe, drain=drain, latest=due + self._edges.patience)
+        kill.drain = min(kill.drain, drain)
         kill.wipe |= wipe
         if kill.sent or kill.due < due:
             return

@@ -174,6 +174,7 @@ class Marathon:
         self.apps: dict[str, dict[str, Any]] = {}
         self.login = login
         self.requests: list[str] = []
+        self.reported: dict[str, Any] = {}  # the last report of an edge
         self._streams: list[queue.Queue[bytes | None]] = []
         self._server: ThreadingHTTPServer | None = None
 
@@ -189,6 +190,12 @@ class Marathon:
 
             def do_GET(self) -> None:
                 marathon.answer(self)
+
+            def do_POST(self) -> None:
+                marathon.reported = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                self.send_response(204)
+                self.send_header("Connection", "close")
+                self.end_headers()
 
             def log_message(self, *args: object) -> None:
                 """Log nothing."""

@@ -1,0 +1,41 @@
+"""Define what an edge reports to the scheduler about tasks that start or stop."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+PATH = "/v2/edges"
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """The present state of one edge, by task ids. It replaces the report before it.
+
+    `out`: these are being killed, and get no new requests. `reached`: these can replace an old task, because the edge
+    reaches them or has no route to their application. `unreached`: these cannot, each with the reason.
+    """
+
+    edge: str
+    out: frozenset[str] = frozenset()
+    reached: frozenset[str] = frozenset()
+    unreached: Mapping[str, str] = field(default_factory=dict)
+
+    def document(self) -> dict[str, Any]:
+        """Return the body of the request."""
+        return {
+            "edge": self.edge,
+            "out": sorted(self.out),
+            "reached": sorted(self.reached),
+            "unreached": self.unreached,
+        }
+
+
+def parse(document: Any) -> Report:
+    """Return the report in a body. Ignore keys of later releases. Raise ValueError."""
+    match document:
+        case {"edge": str(edge), "out": list(out), "reached": list(reached), "unreached": dict(unreached)}:
+            if edge and all(isinstance(text, str) for text in (*out, *reached, *unreached.values())):
+                return Report(edge, frozenset(out), frozenset(reached), unreached)
+    raise ValueError("A report needs edge (a name), out and reached (lists of task ids), and unreached (id: reason).")

@@ -1,0 +1,103 @@
+"""Report to the scheduler which tasks are out of HAProxy, and which ones this edge reaches."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import time
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from services.common.edge_report import Report
+from services.router.haproxy.controller import Controller
+from services.router.marathon.client import MarathonClient, MarathonError
+from services.router.marathon.watcher import Watcher
+from services.router.reach import Reach
+from services.router.rules.routes import Routes
+from services.router.settings import SettingsError
+from utopia.definition import labels
+
+log = logging.getLogger(__name__)
+
+LOOK_SECONDS = 0.1
+REPEAT_SECONDS = 2.0  # an unchanged report shows that the edge exists, also to a new leader
+UNWANTED_SECONDS = 30.0  # until the next attempt, if the scheduler takes no reports: it may be upgraded
+
+
+class Reporter:
+    """`routes` returns the routes of the watcher's present view, or None while they are not computed."""
+
+    def __init__(
+        self,
+        name: str,
+        client: MarathonClient,
+        watcher: Watcher,
+        controller: Controller,
+        routes: Callable[[], Routes | None],
+    ) -> None:
+        self._name = name
+        self._client = client
+        self._watcher = watcher
+        self._controller = controller
+        self._routes = routes
+        self._reach = Reach()
+        self._problem = ""
+        self._read: Mapping[str, Any] | None = None
+        self._killing: frozenset[str] = frozenset()
+        self._awaited: dict[str, str] = {}  # task id -> application
+
+    async def run(self) -> None:
+        """Send each change at once, until cancelled."""
+        sent, due = None, 0.0
+        try:
+            while True:
+                report = self._report()
+                if report is not None and (report != sent or time.monotonic() >= due):
+                    await self._send(report)
+                    sent, due = report, time.monotonic() + REPEAT_SECONDS
+                await asyncio.sleep(LOOK_SECONDS)
+        finally:
+            self._reach.keep(())
+
+    async def _send(self, report: Report) -> None:
+        try:
+            status = await self._client.report(report)
+        except (MarathonError, SettingsError) as error:
+            problem, pause = str(error), REPEAT_SECONDS
+        else:
+            problem, pause = ("", 0.0) if status == 204 else (f"it takes none (HTTP {status})", UNWANTED_SECONDS)
+        if problem and problem != self._problem:
+            log.info("the scheduler gets no reports from this edge: %s", problem)
+        self._problem = problem
+        await asyncio.sleep(pause)
+
+    def _report(self) -> Report | None:
+        """Return None while the state of Marathon or HAProxy is not known."""
+        routes = self._routes()
+        if routes is None or not self._watcher.fresh or self._watcher.last_error or not self._controller.is_sure:
+            return None
+        self._find_tasks()
+        serving = self._controller.serving() if self._killing or self._awaited else []
+        servers = {server for _, _, server in serving if server.task in self._awaited}
+        self._reach.keep(servers)
+        reached = {task for task, app in self._awaited.items() if app not in routes.names}
+        unreached = {}
+        for server in servers:
+            if failure := self._reach.results.get(server):
+                unreached[server.task] = f"cannot reach {server.address}:{server.port}: {failure}"
+            elif failure is not None:
+                reached.add(server.task)
+        out = self._killing - {server.task for _, _, server in serving}
+        return Report(self._name, out, frozenset(reached - unreached.keys()), unreached)
+
+    def _find_tasks(self) -> None:
+        """Find the tasks about which the scheduler needs to know."""
+        documents = self._watcher.documents
+        if documents is self._read:
+            return
+        self._read, self._awaited = documents, {}
+        apps = self._watcher.apps.values()
+        self._killing = frozenset(task.id for app in apps for task in app.tasks if task.state == "TASK_KILLING")
+        for app in apps:
+            if app.labels.get(labels.AWAIT_EDGES) == labels.ON and documents[app.id].get("deployments"):
+                self._awaited |= {task.id: app.id for task in app.tasks if task.served}

@@ -1,0 +1,28 @@
+"""/v2/edges: accept the reports of routers. Not in Marathon."""
+
+from __future__ import annotations
+
+from aiohttp import web
+
+from services.common import edge_report
+from services.scheduler.api import auth, queries
+from services.scheduler.api.answers import Refusal
+from services.scheduler.api.context import Context
+from services.scheduler.instances.instance import instance_of_task
+from services.scheduler.policy import access
+
+
+async def post(context: Context, request: web.Request) -> web.StreamResponse:
+    """Record a report (204). It can hold up any deployment, so only routers and operators may send one."""
+    if request[auth.LOGIN].name != context.settings.edge_login:
+        access.require_change(request.path)
+    try:
+        report = edge_report.parse(await queries.body(request))
+    except ValueError as error:
+        raise Refusal(422, str(error)) from error
+    core = context.core
+    core.engine.edges.take(report)
+    for task_id in report.reached:
+        if instance := core.registry.get(instance_of_task(task_id)):
+            core.deployments.wake(instance.app_id)
+    return web.Response(status=204)

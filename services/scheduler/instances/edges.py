@@ -1,0 +1,66 @@
+"""Keep the last report of each edge. No I/O.
+
+Only edges that report are known. So nothing waits for Bamboo, for marathon-lb, or for an edge that is gone.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+
+from services.common.edge_report import Report
+from services.scheduler import clock
+
+log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class _Edge:
+    report: Report
+    heard_at: float
+    out_at: dict[str, float]  # task id -> when the edge first reported it as out
+
+
+class Edges:
+    """`patience`: seconds for which a silent edge counts, because its HAProxy serves while its router restarts.
+
+    `unknown_for`: seconds that the edges of a former leader need to find this one.
+    """
+
+    def __init__(
+        self, patience: float = 0.0, *, unknown_for: float = 0.0, now: Callable[[], float] = clock.monotonic
+    ) -> None:
+        self.patience = patience
+        self._now = now
+        self._known_from = now() + unknown_for
+        self._edges: dict[str, _Edge] = {}
+
+    def take(self, report: Report) -> None:
+        """Record a report."""
+        now = self._now()
+        before = self._edges[report.edge].out_at if report.edge in self._edges else {}
+        self._edges[report.edge] = _Edge(report, now, {task: before.get(task, now) for task in report.out})
+
+    def reach(self, task_id: str) -> bool:
+        """Return whether all edges reach the task."""
+        return self._now() >= self._known_from and all(task_id in edge.report.reached for edge in self._present())
+
+    def why_unreached(self, task_id: str) -> str:
+        """Return why an edge cannot reach the task, or "" if none has reported that."""
+        for edge in self._present():
+            if reason := edge.report.unreached.get(task_id):
+                return f"edge {edge.report.edge} {reason}"
+        return ""
+
+    def using(self, task_id: str, within: float) -> list[str]:
+        """Return the edges that may have sent a request to a task that is being killed, in the last `within` s."""
+        now = self._now()
+        return [edge.report.edge for edge in self._present() if now - edge.out_at.get(task_id, now) < within]
+
+    def _present(self) -> Collection[_Edge]:
+        for name in [name for name, edge in self._edges.items() if self._now() - edge.heard_at >= self.patience]:
+            if self.patience:
+                log.warning("edge %s has not reported for %g s: nothing waits for it any more", name, self.patience)
+            del self._edges[name]
+        return self._edges.values()

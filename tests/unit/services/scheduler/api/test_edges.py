@@ -1,0 +1,36 @@
+"""The router's client sends reports to the scheduler's API."""
+
+import pytest
+from unit.services.scheduler.api.api_lab import run
+
+from services.common.edge_report import Report
+from services.common.rights import Rights
+from services.router.marathon.client import MarathonClient
+
+RIGHTS = {
+    "router": Rights(groups=(), may="read"),
+    "reader": Rights(groups=(), may="read"),
+    "shop": Rights(groups=("/shop",), may="write"),
+}
+
+
+@pytest.mark.parametrize(("user", "status"), [("router", 204), ("reader", 403), ("shop", 403), ("unknown", 401)])
+def test_only_routers_report(user, status):
+    async def body(api):
+        async with MarathonClient((api.url,), user=user, password=lambda: "word") as client:
+            assert await client.report(Report("edge")) == status
+        assert api.core.engine.edges.reach("task") == (status != 204)
+
+    run(body, logins=dict.fromkeys(RIGHTS, "word"), rights=RIGHTS)
+
+
+def test_a_task_shows_why_it_is_not_reached_and_wrong_reports_change_nothing():
+    async def body(api):
+        await api.app()
+        good = Report("one", unreached={api.running().task_id: "cannot reach it"}).document()
+        assert (await api.ask("POST", "/v2/edges", good)).status == 204
+        for wrong in ([], {}, good | {"out": [[]]}, good | {"edge": ""}, good | {"unreached": {"task": 1}}):
+            assert (await api.ask("POST", "/v2/edges", wrong)).status == 422
+        assert (await api.ask("GET", "/v2/tasks")).json()["tasks"][0]["unreached"] == "edge one cannot reach it"
+
+    run(body)
