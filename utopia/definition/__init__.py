@@ -7,8 +7,8 @@
 from utopia.definition.application import Application, Build, BuildSecret, Health, Place, Update
 from utopia.definition.finding import DefinitionError, Finding
 from utopia.definition.marathon import host_names, internal_name, marathon, upgrade_strategy
-from utopia.definition.reading import check, identity, read
-from utopia.definition.writing import from_marathon
+from utopia.definition.reading import check, environment_names, identity, read, warnings
+from utopia.definition.writing import from_marathon, settings_of
 from utopia.definition.writing import text as file_text
 
 __all__ = [
@@ -21,6 +21,7 @@ __all__ = [
     "Place",
     "Update",
     "check",
+    "environment_names",
     "file_text",
     "from_marathon",
     "host_names",
@@ -28,5 +29,7 @@ __all__ = [
     "internal_name",
     "marathon",
     "read",
+    "settings_of",
     "upgrade_strategy",
+    "warnings",
 ]

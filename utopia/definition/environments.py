@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
+from utopia.definition.finding import Finding
 from utopia.definition.items import Item, long_form
 
 FIXED = ("environments", "name", "team")  # the same in all environments
@@ -20,13 +23,32 @@ def merged(document: Item, environment: str) -> Item:
     return _merge(document, Item(differences.line, own))
 
 
-def _merge(base: Item, difference: Item) -> Item:
-    if not (isinstance(base.content, dict) and isinstance(difference.content, dict)):
+def idle_removals(document: Item, environment: str) -> Iterator[Finding]:
+    """Yield a warning for each empty value of the environment that removes nothing, such as a misspelled setting."""
+    every = _entries(_entries(document).get("environments"))
+    yield from _idle(document, every.get(environment), "")
+
+
+def _idle(base: Item | None, difference: Item | None, path: str) -> Iterator[Finding]:
+    for key, item in _entries(difference).items():
+        if before := _entries(base).get(key):
+            yield from _idle(long_form(before, _SHORT_FORMS.get(path + key, "")), item, f"{path}{key}.")
+        elif item.content is None:
+            yield Finding(item.line, path + key, "", "a value", "there is no such setting to remove", level="warn")
+
+
+def _entries(item: Item | None) -> dict[str, Item]:
+    return item.content if item and isinstance(item.content, dict) else {}
+
+
+def _merge(base: Item, difference: Item, path: str = "") -> Item:
+    is_secret = path.startswith("build.secrets.") and path != "build.secrets."  # it has one source
+    if is_secret or not (isinstance(base.content, dict) and isinstance(difference.content, dict)):
         return difference
     result = dict(base.content)
     for key, item in difference.content.items():
-        short = _SHORT_FORMS.get(key, "")
+        short = _SHORT_FORMS.get(path + key, "")
         before = result.pop(key, None)
         if item.content is not None:  # an empty value removes the setting
-            result[key] = _merge(long_form(before, short), long_form(item, short)) if before else item
+            result[key] = _merge(long_form(before, short), long_form(item, short), f"{path}{key}.") if before else item
     return Item(base.line, result)

@@ -51,6 +51,8 @@ def parse(text: str, path: str) -> Item:
         reason = getattr(error, "problem", None) or "the file has characters that YAML does not allow"
         if has_odd_space(near):
             reason = "one of its spaces is another character, such as a no-break space"
+        elif "\t" in near[: len(near) - len(near.lstrip())]:
+            reason = "the line is indented with a tab; YAML needs spaces"
         raise _error(path, line, near.strip(), "valid YAML", why=str(reason)) from None
 
 

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
-from utopia.definition import values
+from utopia.definition import conflicts, values
 from utopia.definition.application import Application, Build, Health, Place, Update
-from utopia.definition.environments import FIXED, merged
+from utopia.definition.environments import FIXED, idle_removals, merged
 from utopia.definition.finding import DefinitionError, Finding
 from utopia.definition.items import Item, parse
 from utopia.definition.section import Section
@@ -14,6 +15,7 @@ from utopia.definition.values import WrongError
 
 _DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
 WATCH = 30  # seconds of `update.watch` in a file without it
+_ATTRIBUTES = {"hostname": "host"}  # Marathon's word -> ours
 _SAME = "to be removed: it is the same in all environments"
 
 
@@ -38,13 +40,31 @@ def identity(text: str, path: str) -> str:
 def check(text: str, path: str) -> list[str]:
     """Check the file for every environment that it names, and return their names. Raise DefinitionError."""
     document = parse(text, path)
-    names = [""]
-    if isinstance(document.content, dict) and (every := document.content.get("environments")):
-        names += every.content if isinstance(every.content, dict) else []
+    names = ["", *_names(document)]
     found = dict.fromkeys(finding for name in names for finding in _read(document, name)[1])
     if found:
         raise DefinitionError(path, list(found))
     return names[1:]
+
+
+def warnings(text: str, path: str, environment: str) -> list[Finding]:
+    """Return the settings that have no effect in this environment, or contradict others. Raise DefinitionError."""
+    document = parse(text, path)
+    application, errors = _read(document, environment)
+    found = list(idle_removals(document, environment))
+    if not any(error.key in ("port", "routes", "health.path", "health.command") for error in errors):
+        found += conflicts.find(application, merged(document, environment))  # these would only repeat such errors
+    return sorted(found, key=lambda finding: finding.line)
+
+
+def environment_names(text: str, path: str) -> list[str]:
+    """Return the environments that the file has settings for. Raise DefinitionError."""
+    return _names(parse(text, path))
+
+
+def _names(document: Item) -> list[str]:
+    every = document.content.get("environments") if isinstance(document.content, dict) else None
+    return list(every.content) if every and isinstance(every.content, dict) else []
 
 
 def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]:
@@ -65,7 +85,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         command=top.take("command", values.command, no_command),
         port=port,
         ports=top.take_map("ports", values.port),
-        health=_health(top.section("health", short="path"), port),
+        health=_health(top.section("health", short="path"), has_port=top.has("port")),
         cpu=top.take("cpu", values.cores, _DEFAULTS.cpu),
         cpu_capped=top.has("cpu"),
         memory=top.take("memory", values.whole(8, 10_000_000, "MiB"), _DEFAULTS.memory),
@@ -85,7 +105,8 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     top.take("secrets", _no_secrets, None)
     top.close()
     _check_together(application, top)
-    return application, findings
+    uses = dict.fromkeys(name.removeprefix(f"{application.team}/") for name in application.uses)
+    return replace(application, uses=tuple(uses)), findings
 
 
 def _build(top: Section) -> Build | None:
@@ -95,20 +116,20 @@ def _build(top: Section) -> Build | None:
         dockerfile=section.take("dockerfile", values.text, ""),
         target=section.take("target", values.word, ""),
         args=section.take_map("args", values.build_argument),
-        secrets=section.take_map("secrets", values.build_secret),
+        secrets=section.take_map("secrets", values.build_secret, private=True),
     )
     section.close()
     return build if top.has("build") else None
 
 
-def _health(section: Section, port: int | None) -> Health | None:
+def _health(section: Section, *, has_port: bool) -> Health | None:
     """Return None for a worker that names no check."""
     path = section.take("path", values.path, "")
     tcp = section.take("tcp", values.yes, False)
     command = section.take("command", values.shell_command, "")
     if (bool(path), tcp, bool(command)).count(True) > 1:
         section.reject("path" if path else "tcp", WrongError("one check: path, tcp or command"))
-    if path and port is None:
+    if path and not has_port:
         section.reject("path", WrongError("`port`, too", why="the health check sends a request to it", fix=""))
     health = Health(
         kind="http" if path else "command" if command else "tcp",
@@ -119,13 +140,13 @@ def _health(section: Section, port: int | None) -> Health | None:
         start=section.take("start", values.seconds, _HEALTH.start),
     )
     section.close()
-    return None if health.kind == "tcp" and port is None else health
+    return None if health.kind == "tcp" and not has_port else health
 
 
 def _place(section: Section) -> Place:
-    place = Place(section.take("apart", values.word, ""), section.take_map("only", values.attribute))
+    apart, only = section.take("apart", values.word, ""), section.take_map("only", values.attribute)
     section.close()
-    return place
+    return Place(_ATTRIBUTES.get(apart, apart), {_ATTRIBUTES.get(name, name): value for name, value in only.items()})
 
 
 def _update(section: Section) -> Update:
@@ -142,11 +163,13 @@ def _update(section: Section) -> Update:
 
 def _check_together(application: Application, top: Section) -> None:
     """Check settings that depend on each other."""
+    if top.has("image") and top.has("build"):
+        top.reject("image", WrongError("no `build`", why="a release has one image: this one, or the one that is built"))
     if application.data and application.instances > 1:
         why = "`data` stays on one host, and two instances would write to it"
         top.reject("instances", WrongError("1 or 0", why=why, fix="1"))
     for key, value in (("routes", application.routes), ("tcp", application.tcp)):
-        if value and application.port is None:
+        if value and not top.has("port"):
             top.reject(key, WrongError("`port`, too", why="requests go to this port of the application"))
     if application.routes and application.tcp:
         top.reject("tcp", WrongError("no `routes`", why="host names are for HTTP; other protocols need a port"))

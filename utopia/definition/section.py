@@ -16,12 +16,14 @@ _MOST_UNKNOWN = 50  # that are reported: the search for similar names takes time
 # What other tools call a setting of ours.
 _OTHER_NAMES = {
     "args": "command",
+    "arguments": "args",
     "cmd": "command",
     "cpus": "cpu",
     "domain": "routes",
     "domains": "routes",
     "env": "config",
     "environment": "config",
+    "file": "dockerfile",
     "healthcheck": "health",
     "host": "routes",
     "hosts": "routes",
@@ -30,7 +32,6 @@ _OTHER_NAMES = {
     "replicas": "instances",
     "retries": "failures",
     "scale": "instances",
-    "timeout": "start",
     "volume": "data",
     "volumes": "data",
 }
@@ -67,13 +68,13 @@ class Section:
             return ""
         return self.take(key, read, "")
 
-    def take_map(self, key: str, read: Callable[[str, Item], T]) -> dict[str, T]:
-        """Return a mapping whose names are free. An empty value removes the name."""
+    def take_map(self, key: str, read: Callable[[str, Item], T], *, private: bool = False) -> dict[str, T]:
+        """Return a mapping whose names are free. An empty value removes the name. `private` hides wrong values."""
         item = self._found(key)
         if item is None or item.content is None:
             return {}
         if not isinstance(item.content, dict):
-            self.reject(key, WrongError("names with values, for example {NAME: value}"))
+            self.reject(key, WrongError("names with values, for example {NAME: value}", private=private))
             return {}
         found: dict[str, T] = {}
         for name, value in item.content.items():

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
 from typing import Any
 
 import yaml
 
-from utopia.definition.application import Application, Health, Update
+from utopia.definition.application import Application, Build, Health, Update
+from utopia.definition.reading import WATCH
 from utopia.definition.values import MAIN_PORT
 
 Json = Mapping[str, Any]
@@ -18,8 +20,7 @@ _OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT")  # variables that follow from other s
 
 def text(settings: Json) -> str:
     """Return the text of a file with these settings, without empty ones."""
-    chosen = {name: value for name, value in settings.items() if value not in (None, "", (), [], {})}
-    return "".join(_entry(name, value) for name, value in chosen.items())
+    return "".join(_entry(name, value) for name, value in _given(settings).items())
 
 
 def _entry(name: str, value: Any) -> str:
@@ -29,6 +30,59 @@ def _entry(name: str, value: Any) -> str:
         value, sort_keys=False, default_flow_style=not block, allow_unicode=True, width=10_000
     ).removesuffix("...\n")
     return f"{name}:\n" + "".join(f"  {line}\n" for line in written.splitlines()) if block else f"{name}: {written}"
+
+
+def _given(settings: Json) -> dict[str, Any]:
+    return {name: value for name, value in settings.items() if value not in (None, "", (), [], {})}
+
+
+def settings_of(app: Application) -> dict[str, Any]:
+    """Return the settings of a file that describes the application. Those with their default are left out."""
+    update = {
+        "extra": None if app.update.grow else app.update.extra,
+        "patience": _seconds(_UPDATE.patience, app.update.patience),
+        "stop": _seconds(_UPDATE.stop, app.update.stop),
+        "watch": _seconds(WATCH, app.update.watch),
+    }
+    settings = {
+        "name": app.name,
+        "team": app.team,
+        "owner": app.owner,
+        "image": app.image,
+        "build": _of_build(app.build) if app.build and not app.image else None,
+        "command": app.command if isinstance(app.command, str) else list(app.command),
+        "port": app.port,
+        "ports": dict(app.ports),
+        "health": _of_health(app.health) if app.health else None,
+        "cpu": app.cpu if app.cpu_capped else None,
+        "memory": _unless(_DEFAULTS.memory, app.memory),
+        "disk": _unless(_DEFAULTS.disk, app.disk),
+        "instances": _unless(_DEFAULTS.instances, app.instances),
+        "place": _given(asdict(app.place)),
+        "update": _given(update),
+        "data": app.data,
+        "routes": list(app.routes),
+        "tcp": app.tcp,
+        "uses": list(app.uses),
+        "config": dict(app.config),
+        "labels": dict(app.labels),
+    }
+    return _given(settings)
+
+
+def _of_build(build: Build) -> dict[str, Any]:
+    return _given(asdict(build) | {"secrets": {name: _given(asdict(each)) for name, each in build.secrets.items()}})
+
+
+def _of_health(health: Health) -> Any:
+    """Return the short form if it says everything."""
+    timing = {
+        "every": _seconds(_HEALTH.every, health.every),
+        "failures": _unless(_HEALTH.failures, health.failures),
+        "start": _seconds(_HEALTH.start, health.start),
+    }
+    settings = _given({"path": health.path, "command": health.command, **timing})
+    return health.path if list(settings) == ["path"] else settings
 
 
 def from_marathon(document: Json, routes: Sequence[str] = ()) -> dict[str, Any]:

@@ -32,7 +32,7 @@ def test_a_name_that_marathon_understands_as_something_else():
 
 
 def test_defaults():
-    assert read("") == Application(name="cart", team="shop")
+    assert read("") == Application(name="cart", team="shop", cpu_capped=False, update=Update(grow=True, watch=30))
     assert read("port: 80").health == Health("tcp")
 
 
@@ -68,7 +68,7 @@ labels: {cost-centre: "4711"}
         disk=1024,
         instances=3,
         place=Place("host", {"zone": "a"}),
-        update=Update(2, 300, 60),
+        update=Update(2, 300, 60, watch=30),
         routes=("cart.example.com",),
         config={"CURRENCY": "NO", "VERSION": "1.10"},  # as written, not as YAML would read them
         labels={"cost-centre": "4711"},

@@ -1,0 +1,54 @@
+"""Find settings that have no effect or contradict others. These are warnings, because such files are valid."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from utopia.definition.application import Application
+from utopia.definition.finding import Finding
+from utopia.definition.items import Item
+
+Conflict = tuple[str, str, str]  # the setting, what it needs, and why
+
+
+def find(app: Application, document: Item) -> list[Finding]:
+    """Return the warnings for the application that was read from the document."""
+    return [
+        Finding(item.line, key, str(item), needs, why, level="warn")
+        for key, needs, why in (*_of_health(app, document), *_of_requests(app), *_of_instances(app, document))
+        if (item := _written(document, key))
+    ]
+
+
+def _of_health(app: Application, document: Item) -> Iterator[Conflict]:
+    tcp = _written(document, "health.tcp")
+    if app.health is None:
+        yield "health", "`port` or `health.command`, too", "there is nothing to check, so it has no effect"
+    elif app.health.kind == "tcp" and tcp and tcp.content == "false":
+        yield "health.tcp", "`path` or `command` instead", "without another check, the port is checked"
+
+
+def _of_requests(app: Application) -> Iterator[Conflict]:
+    if app.port and app.config.get("PORT", str(app.port)) != str(app.port):
+        yield "config.PORT", "the number of `port`", f"requests and health checks go to port {app.port}"
+    if app.port and not app.tcp and not app.routes:
+        yield "routes", "a host name", f"with an empty list, the application is still at {app.name}.DOMAIN"
+
+
+def _of_instances(app: Application, document: Item) -> Iterator[Conflict]:
+    if _written(document, "place.only.host"):
+        yield "place.only.hostname", "to be removed", "it is another name for `host`, and only the later one counts"
+    if app.data and app.update.extra:
+        yield "update.extra", "to be removed", "with `data`, the old instance always stops first"
+    if app.instances > 1 and app.place.apart and {app.place.apart, "host"} & set(app.place.only):
+        why = f"`place.only` leaves one {app.place.apart}, so only 1 of {app.instances} instances can start"
+        yield "place.apart", "to be removed, or more hosts", why
+
+
+def _written(item: Item, key: str) -> Item | None:
+    """Return a setting if the file gives it a value."""
+    for part in key.split("."):
+        if not isinstance(item.content, dict) or part not in item.content:
+            return None
+        item = item.content[part]
+    return None if item.content is None else item
