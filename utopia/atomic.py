@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -48,14 +49,18 @@ def _draft(path: Path, content: bytes | str, mode: int) -> Iterator[Path]:
     try:
         with os.fdopen(descriptor, "wb") as file:
             file.write(content.encode() if isinstance(content, str) else content)
-            os.fchmod(file.fileno(), mode)
+            if sys.platform != "win32":  # there, a file has the access rules of its folder
+                os.fchmod(file.fileno(), mode)
         yield draft
     finally:
         draft.unlink(missing_ok=True)
 
 
 def _sync(path: Path) -> None:
-    descriptor = os.open(path, os.O_RDONLY)
+    is_windows = sys.platform == "win32"  # it opens no folder, and syncs only what is open for writing
+    if is_windows and path.is_dir():
+        return
+    descriptor = os.open(path, os.O_RDWR if is_windows else os.O_RDONLY)
     try:
         os.fsync(descriptor)
     finally:

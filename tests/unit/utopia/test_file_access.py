@@ -19,7 +19,7 @@ from utopia.console import environments
     [
         (
             "/home/a b/.local/state/utopia/local/run.log",
-            f"sudo chown --recursive {getpass.getuser()} '/home/a b/.local/state/utopia'",
+            f"sudo chown -R {getpass.getuser()} '/home/a b/.local/state/utopia'",
         ),
         ("/root", "ls -ld /root"),
     ],
@@ -41,4 +41,4 @@ def test_no_traceback(monkeypatch, capsys, tmp_path: Path, main, status: int) ->
     assert main(["status"]) == status
     shown = capsys.readouterr()
     assert "no permission to use /home/a/.config/utopia/file" in shown.err
-    assert f"sudo chown --recursive {getpass.getuser()} /home/a/.config/utopia\n" in shown.err
+    assert f"sudo chown -R {getpass.getuser()} /home/a/.config/utopia\n" in shown.err
