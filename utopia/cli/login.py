@@ -29,7 +29,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from dataclasses import replace
 
     from utopia.console import environments
-    from utopia.console.client import Console
+    from utopia.console.client import Console, UntrustedError
     from utopia.console.environments import Environment
 
     if args.list:
@@ -37,7 +37,14 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     url, _, code = _address(args).partition("/welcome/")
     known = next((each for each in environments.saved().values() if each.url == url), None)
     ca = _certificates(args.ca) if args.ca else known.ca if known else ""
-    about = Console(Environment("", url, ca=ca)).get("/v1/about")
+    try:
+        about = Console(Environment("", url, ca=ca)).get("/v1/about")
+    except UntrustedError as error:
+        raise UntrustedError(url, error.cause, _address(args)) from error
+    if code and args.token_stdin:
+        screen.warn("the invitation in the link has no effect with --token-stdin")
+    elif code and args.user:
+        screen.warn("--user has no effect with an invitation, which has your name")
     environment = Environment(about["environment"], url, ca=ca, registry=(about["registry"] or {}).get("push", ""))
     console = Console(environment)
     if args.token_stdin:
@@ -86,10 +93,14 @@ def _address(args: argparse.Namespace) -> str:
 
 
 def _certificates(path: str) -> str:
+    import ssl
+
     try:
-        return Path(path).read_text(encoding="ascii")
-    except (OSError, UnicodeDecodeError) as error:
+        text = Path(path).read_text(encoding="ascii")
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
+    except (OSError, ValueError) as error:
         raise UsageError(f"cannot read {path}", "choose a file with certificates in PEM format") from error
+    return text
 
 
 def _password(args: argparse.Namespace) -> str:

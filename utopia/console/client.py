@@ -36,6 +36,18 @@ class AwayError(UtopiaError):
         )
 
 
+class UntrustedError(UtopiaError):
+    """The console's certificate cannot be verified. `link` is what the user logs in with."""
+
+    def __init__(self, url: str, cause: str, link: str = "") -> None:
+        super().__init__(
+            f"the certificate of {url} is not trusted",
+            Exit.UNREACHABLE,
+            cause=cause,
+            next_steps=[f"ask an operator for the CA file, then: utopia login {link or url} --ca FILE"],
+        )
+
+
 class LostError(Exception):
     """A stream ended early. Connect again."""
 
@@ -90,12 +102,7 @@ class Console:
         try:
             connection.connect()
         except ssl.SSLCertVerificationError as error:
-            raise UtopiaError(
-                f"the certificate of {self.environment.url} is not trusted",
-                Exit.UNREACHABLE,
-                cause=error.verify_message,
-                next_steps=[f"ask an operator for the CA file, then: utopia login {self.environment.url} --ca FILE"],
-            ) from error
+            raise UntrustedError(self.environment.url, error.verify_message) from error
         except OSError as error:
             raise AwayError(self.environment, _reason(error)) from error
         return connection

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from html import escape
+from urllib.parse import urlsplit
 
 from aiohttp import web
 
@@ -36,15 +37,41 @@ def page(title: str, body: str, status: int = 200) -> web.Response:
 
 def start(environment: str, url: str, wheel: str) -> str:
     """Return the text of the start page."""
-    install = f"<p>Install the command line:</p>{_commands(f'pip install {wheel}')}" if wheel else ""
+    install = _install(environment, url, wheel) if wheel else ""
     return (
         f"<p>This is the console of the platform <b>{escape(environment)}</b>. "
         "With <code>utopia</code> you deploy, watch and roll back applications.</p>"
         f"{install}<p>Log in, and deploy from a folder with a Dockerfile:</p>"
-        f"{_commands(f'utopia login {url}', 'utopia init', 'utopia deploy')}"
+        f"{_commands(_login(url), 'utopia init', 'utopia deploy')}"
         '<p>Or <a href="/login">log in here</a> and look at your applications.</p>'
         "<p>No account yet? An operator can send you a link.</p>"
     )
+
+
+def _install(environment: str, url: str, wheel: str) -> str:
+    """Return the steps for a machine that has only Python and curl.
+
+    `pip --cert` would replace the CAs that pip needs for PyPI. And unlike curl, pip may not know names below localhost.
+    """
+    prepare = _commands("python3 -m venv ~/.venvs/utopia", ". ~/.venvs/utopia/bin/activate")
+    download = _commands(f"curl --fail --cacert ca.crt -O {wheel}", f"pip install ./{wheel.rpartition('/')[2]}")
+    ca = (
+        "the file <code>ca.crt</code> of this platform, also for <code>utopia login --ca ca.crt</code>. "
+        f"Operators have it in <code>~/.local/state/utopia/{escape(environment)}/ca/</code>."
+    )
+    first = f"<p>Install the command line in a virtual environment (Debian needs python3-venv for it):</p>{prepare}"
+    if _is_lab(url):
+        return f"{first}<p>You need {ca}</p>{download}"
+    direct = _commands(f"pip install {wheel}")
+    return f"{first}{direct}<p>If pip does not trust the certificate, you need {ca}</p>{download}"
+
+
+def _login(url: str) -> str:
+    return f"utopia login {url}" + (" --ca ca.crt" if _is_lab(url) else "")
+
+
+def _is_lab(url: str) -> bool:
+    return (urlsplit(url).hostname or "").endswith(".localhost")
 
 
 def password_form(name: str, least: int) -> str:
@@ -62,7 +89,7 @@ def password_form(name: str, least: int) -> str:
 def first_steps(url: str, name: str) -> str:
     """Return what to do after the choice of a password."""
     return (
-        f"<p>Your password is saved. Log in as <b>{escape(name)}</b>:</p>{_commands(f'utopia login {url}')}"
+        f"<p>Your password is saved. Log in as <b>{escape(name)}</b>:</p>{_commands(_login(url))}"
         '<p><a href="/install">How to install <code>utopia</code></a></p>'
         '<p><a href="/login">Log in here</a></p>'
     )

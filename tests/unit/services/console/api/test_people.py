@@ -218,7 +218,8 @@ def test_what_everyone_sees(run: Run, tmp_path: Path, monkeypatch: pytest.Monkey
         assert (status, answer["environment"], answer["registry"]) == (200, "local", None)
         assert answer["wheel"] == "https://utopia.localhost:10443/utopia-2.0-py3-none-any.whl"
         status, page = await api.page("GET", "/")
-        assert (status, f"pip install {answer['wheel']}" in page) == (200, True)
+        download = f"--cacert ca.crt -O {answer['wheel']}\npip install ./utopia-2.0-py3-none-any.whl"
+        assert (status, download in page, "10443 --ca ca.crt" in page) == (200, True, True)
         assert await api.page("GET", "/health") == (200, "OK\n")
         assert await api.page("GET", "/utopia.whl") == (302, "/utopia-2.0-py3-none-any.whl")
         assert await api.page("GET", "/utopia-1.0-py3-none-any.whl") == (302, "/utopia-2.0-py3-none-any.whl")
