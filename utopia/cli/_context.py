@@ -3,18 +3,26 @@
 from __future__ import annotations
 
 import argparse
+from collections.abc import Sequence
 from pathlib import Path
 
 from utopia import definition, yaml_file
 from utopia.console import environments
 from utopia.console.client import Console
-from utopia.definition import Application, DefinitionError
+from utopia.console.environments import Environment
+from utopia.definition import Application, DefinitionError, Finding
 from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.screen.output import Screen
 
 
 def console(args: argparse.Namespace) -> Console:
     """Return the console of the chosen environment."""
     return Console(environments.chosen(args.env))
+
+
+def environment(args: argparse.Namespace) -> Environment:
+    """Return the environment for a command that also works without one. Then its name is empty."""
+    return environments.chosen(args.env) if args.env or len(environments.saved()) == 1 else Environment("", "")
 
 
 def app(args: argparse.Namespace) -> str:
@@ -54,6 +62,39 @@ def application(text: str, path: str, environment: str) -> Application:
         return definition.read(text, path, environment)
     except DefinitionError as error:
         raise invalid(error) from error
+
+
+def checked(args: argparse.Namespace, screen: Screen, text: str, environment: str) -> Application:
+    """Return the application that the command is about, and show the warnings for its file."""
+    try:
+        warn(screen, text, args.file, [environment])
+    except DefinitionError as error:
+        raise invalid(error) from error
+    found = application(text, args.file, environment)
+    check_app(args, args.file, found.id)
+    explain_environment(screen, args.file, definition.environment_names(text, args.file), environment)
+    return found
+
+
+def warn(screen: Screen, text: str, path: str, names: Sequence[str]) -> list[Finding]:
+    """Show and return the warnings for these environments. Raise DefinitionError."""
+    found = list(dict.fromkeys(each for name in names for each in definition.warnings(text, path, name)))
+    if found:
+        screen.warn(f"{path} has settings that do not work as written", [each.document() for each in found])
+    return found
+
+
+def explain_environment(screen: Screen, path: str, names: Sequence[str], environment: str) -> None:
+    """Say so if no part of `environments` applies: a name may be misspelled."""
+    if names and environment not in names:
+        reason = f"this is {environment}" if environment else "choose an environment with -e"
+        screen.remark(f"The settings for {', '.join(names)} in {path} do not apply: {reason}.")
+
+
+def check_app(args: argparse.Namespace, path: str, described: str) -> None:
+    """Raise UsageError if `-a` names another application than the file."""
+    if args.app not in ("", described):
+        raise UsageError(f"{path} describes {described}, not {args.app}", "leave out `-a`, or choose another file")
 
 
 def invalid(error: DefinitionError) -> UtopiaError:

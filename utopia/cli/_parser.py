@@ -7,7 +7,9 @@ import re
 from collections.abc import Sequence
 from typing import NoReturn
 
+from utopia.cli import _unused
 from utopia.errors import UsageError
+from utopia.screen.output import Screen
 from utopia.suggestions import unexpected
 
 _UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
@@ -30,12 +32,32 @@ def common(parser: argparse.ArgumentParser, *, below: bool = False) -> None:
     parser.add_argument("--json", action="store_true", default=no or False, help="print JSON documents, one per line")
 
 
-def parse(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
-    """Return the arguments. Raise UsageError with the nearest option for one that does not exist."""
+def image_options(parser: argparse.ArgumentParser) -> None:
+    """Add the options with which `plan` and `deploy` choose the image."""
+    parser.add_argument("--tag", type=tag, default="", help="the image's tag; it is built if the registry lacks it")
+    parser.add_argument("--build", action=argparse.BooleanOptionalAction, help="always build the image, or never")
+
+
+def tag(text: str) -> str:
+    """Return the tag of an image, which may have a digest after it."""
+    if not re.fullmatch(r"(\w[\w.-]{0,127}(@sha256:[0-9a-f]{64})?)?", text, re.ASCII):
+        raise argparse.ArgumentTypeError(f"expected up to 128 letters, digits, '_', '.' and '-', found {text}")
+    return text
+
+
+def parse(parser: Parser, words: Sequence[str], screen: Screen | None = None) -> argparse.Namespace:
+    """Return the arguments. Raise UsageError with the nearest option for one that does not exist.
+
+    The screen learns the name of the file, and shows the options that have no effect.
+    """
     args, rest = parser.parse_known_args(words)
-    if not rest:
-        return args
-    raise UsageError(*unexpected(parser, rest))
+    if rest:
+        raise UsageError(*unexpected(parser, rest))
+    if screen:
+        screen.file = args.file
+        for text in _unused.options(parser, args):
+            screen.warn(text)
+    return args
 
 
 def duration(text: str) -> int:

@@ -1,4 +1,4 @@
-"""Write the request for a deployment. Build and push the image first, if the folder has a Dockerfile."""
+"""Write the request for a deployment. Build and push the image first, if it comes from a Dockerfile."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ import argparse
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from utopia.cli import _context
-from utopia.console.client import Console
+from utopia.cli import _context, _image
+from utopia.console.client import Console, app_path
 from utopia.console.environments import Environment
 from utopia.definition import Application
 from utopia.errors import Exit, UsageError, UtopiaError
@@ -21,24 +21,43 @@ def deploy(args: argparse.Namespace, screen: Screen, console: Console) -> tuple[
     """Return the request and the application of the file."""
     text = _context.text(args)
     about = console.get("/v1/about")
-    app = _context.application(text, args.file, about["environment"])
-    if args.app not in ("", app.id):
-        raise UsageError(f"{args.file} describes {app.id}, not {args.app}", "leave out `-a`, or choose a file: -f FILE")
+    app = _context.checked(args, screen, text, about["environment"])
     request = {"do": "deploy", "file": text, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
-    folder = Path(args.file).absolute().parent
-    if not args.tag and is_built_here(app, folder):
-        request["image"] = _pushed(screen, console, about, app, folder)
+    if _must_build(args, screen, console, app, request):
+        request["image"] = _pushed(args, screen, console, about, app)
     return request, app
 
 
 def is_built_here(app: Application, folder: Path) -> bool:
-    """Return whether the image comes from the folder's Dockerfile: the file names no registry."""
-    first, slash, _ = app.image.partition("/")
-    has_registry = bool(slash) and ("." in first or ":" in first or first == "localhost")
-    return not has_registry and (folder / "Dockerfile").is_file()
+    """Return whether the image comes from a Dockerfile."""
+    return _image.is_built_here(app, folder)
 
 
-def _pushed(screen: Screen, console: Console, about: dict[str, Any], app: Application, folder: Path) -> str:
+def _must_build(
+    args: argparse.Namespace, screen: Screen, console: Console, app: Application, request: dict[str, Any]
+) -> bool:
+    folder, wanted = _image.folder_of(args), getattr(args, "build", None)
+    if wanted and app.image and not is_built_here(app, folder):
+        raise UsageError(f"--build contradicts `image: {app.image}` in {args.file}", "leave out one of them")
+    if wanted is not None:
+        return bool(wanted)
+    if not args.tag:
+        _image.explain(screen, app, folder)
+        return is_built_here(app, folder)
+    if app.image or "@" in args.tag or not is_built_here(app, folder):
+        return False
+    try:  # the console looks for the tag: a script that only deploys needs neither Docker nor a way to the registry
+        console.post(app_path(app.id, "plan"), request)
+    except UtopiaError as error:
+        if not str(error.more.get("missing_image")).endswith(f"/{app.id}:{args.tag}"):
+            raise
+        screen.remark(f"The registry has no tag {args.tag} of {app.id}, so it is built from this folder.")
+        return True
+    screen.remark(f"Using the image that was pushed as {args.tag}. `--build` builds this folder instead.")
+    return False
+
+
+def _pushed(args: argparse.Namespace, screen: Screen, console: Console, about: dict[str, Any], app: Application) -> str:
     """Build and push the image. Return its name with the digest, as the platform pulls it."""
     from utopia.machine import images
 
@@ -47,14 +66,15 @@ def _pushed(screen: Screen, console: Console, about: dict[str, Any], app: Applic
         raise UtopiaError(
             f"{about['environment']} has no registry for your image; nothing was changed",
             Exit.INVALID,
-            next_steps=["push the image to your own registry, and name it in utopia.yaml: `image: ...`"],
+            next_steps=[f"push the image to your own registry, and name it in {args.file}: `image: ...`"],
         )
     login = registry_of(console.environment, registry["push"])
-    with screen.work("Building the image..."):
-        image = images.build(folder, login)
-    with screen.work("Pushing the image..."):
-        digest = images.push(image, login, app.id)
-    return f"{registry['pull']}/{app.id}@{digest}"
+    image = _image.built(screen, app, _image.folder_of(args), login)
+    _image.check_volumes(screen, app, image)
+    is_preview = "out" in args and not args.out  # of `plan`; with the tag, a later `deploy` would not build again
+    with screen.progress("Pushing the image...") as show:
+        digest = images.push(image, login, app.id, "" if is_preview else args.tag, show)
+    return f"{registry['pull']}/{images.tagged(app.id, args.tag)}@{digest}"
 
 
 def registry_of(environment: Environment, address: str) -> Registry:

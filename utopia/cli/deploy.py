@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import duration
+from utopia.cli._parser import duration, image_options
 from utopia.screen.output import Screen
 
 HELP = "Deploy, show the progress, and roll back on failure"
@@ -12,12 +12,17 @@ HELP = "Deploy, show the progress, and roll back on failure"
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
-    parser.add_argument("--tag", default="", help="the image's tag; default: the one in the file, or the live one")
+    image_options(parser)
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--plan", metavar="PLAN", help="deploy what `utopia plan --out PLAN` has shown, or nothing")
     parser.add_argument("--wait", type=duration, default=0, metavar="10m", help="wait for another deployment to end")
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
     parser.add_argument("--detach", action="store_true", help="do not watch the deployment")
+    parser.add_argument(
+        "--verdict",
+        action=argparse.BooleanOptionalAction,
+        help="wait until the watch after the deployment is over; default: only without a terminal",
+    )
     parser.add_argument("--no-rollback", action="store_true", help="keep failing instances, to inspect them")
     parser.add_argument("--overwrite", action="store_true", help="undo changes that were made outside `utopia`")
 
@@ -30,11 +35,19 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     console = _context.console(args)
     if args.plan:
         app, request = _plan_file.read(args.plan)
+        _context.check_app(args, args.plan, app)
+        screen.file = request.get("path", args.file)
     else:
         request, application = _request.deploy(args, screen, console)
         app = application.id
     request = {**request, "why": args.why, "rollback": not args.no_rollback}
     deployment = Deployment(
-        screen=screen, console=console, app=app, timeout=args.timeout, wait=args.wait, detach=args.detach
+        screen=screen,
+        console=console,
+        app=app,
+        timeout=args.timeout,
+        wait=args.wait,
+        detach=args.detach,
+        verdict=args.verdict,
     )
     return deployment.run(request)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -11,6 +12,7 @@ from utopia.screen.output import Screen
 
 if TYPE_CHECKING:
     from utopia.console.environments import Environment
+    from utopia.machine.detection import Detected
 
 HELP = "Create utopia.yaml: start the container, and detect its settings"
 
@@ -19,23 +21,40 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--yes", action="store_true", help="ask nothing")
     parser.add_argument("--from", dest="source", metavar="TEAM/NAME", help="copy from a running application")
+    parser.add_argument("--context", default="", metavar="FOLDER", help="the build context, from the file's folder")
+    parser.add_argument(
+        "--config",
+        type=_variable,
+        action="append",
+        default=[],
+        metavar="NAME[=VALUE]",
+        help="a variable that the application needs; without a value, that of your shell. Can be repeated",
+    )
+
+
+def _variable(text: str) -> tuple[str, str]:
+    name, equals, value = text.partition("=")
+    if not equals and name not in os.environ:
+        raise argparse.ArgumentTypeError(f"your shell has no variable {name}; write {name}=VALUE")
+    return name, value if equals else os.environ[name]
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Create the file. In an empty folder, create a small application, too."""
-    from utopia.console import environments
-    from utopia.console.environments import Environment
+    from utopia.cli import _context
     from utopia.machine import starter
 
     path = Path(args.file)
     if path.exists():
         raise UsageError(f"{path} exists already", "utopia deploy", f"or delete {path} first")
     folder = path.absolute().parent
-    saved = environments.chosen(args.env) if args.env or len(environments.saved()) == 1 else Environment("", "")
+    if not folder.is_dir():
+        raise UsageError(f"there is no folder {folder}", "create it, or choose another file: -f FILE")
+    saved = _context.environment(args)
     if args.source:
         text = _copied(args)
     else:
-        if starter.is_empty(folder):
+        if starter.is_empty(folder) and not args.context:
             starter.write(folder, saved.registry)
             screen.line("The folder was empty. Created a small web server: app.py, Dockerfile.")
         text = _detected(args, screen, folder, saved)
@@ -60,42 +79,74 @@ def _copied(args: argparse.Namespace) -> str:
     from utopia import definition
     from utopia.cli import _context
     from utopia.console.client import app_path
+    from utopia.definition import storing
 
     document = _context.console(args).get(app_path(args.source))
-    return definition.file_text(definition.from_marathon(document["definition"]))
+    if stored := document.get("application"):
+        settings = definition.settings_of(storing.load(stored))
+        settings.pop("routes", None)  # a host name leads to one application
+    else:  # a console of 0.2.0
+        settings = definition.from_marathon(document["definition"])
+    if args.app:
+        settings["team"], settings["name"] = _context.app(args).split("/")
+        team = args.source.partition("/")[0]
+        settings["uses"] = [name if "/" in name else f"{team}/{name}" for name in settings.get("uses", ())]
+    return definition.file_text({**settings, "config": settings.get("config", {}) | dict(args.config)})
 
 
 def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment) -> str:
     """Return the file for the folder's Dockerfile."""
+    from dataclasses import replace
+
     from utopia import definition
     from utopia.cli._request import registry_of
-    from utopia.machine import detection, images
+    from utopia.definition.marathon import health_host
+    from utopia.machine import detection, images, starter
     from utopia.screen import layout
 
-    if not (folder / "Dockerfile").is_file():
+    if not (args.context or (folder / "Dockerfile").is_file()):
+        proposal = starter.proposal(folder)
         steps = ["add a Dockerfile", "or copy from a running application: utopia init --from TEAM/NAME"]
-        raise UtopiaError(f"there is no Dockerfile in {folder}", Exit.INVALID, next_steps=steps)
-    with screen.work("Building and starting the container to detect its settings..."):
-        found = detection.detect(images.build(folder, registry_of(saved, saved.registry)))
+        raise UtopiaError(f"there is no Dockerfile in {folder}", Exit.INVALID, lines=proposal, next_steps=steps)
     team, name, reason = _identity(args, screen, folder, saved)
+    given = {"name": name, "team": team, "build": args.context, "config": dict(args.config)}
+    try:
+        app = definition.read(definition.file_text(given), args.file, "")
+    except definition.DefinitionError as error:
+        lines = [f"{finding.key} needs {finding.needs}" for finding in error.findings]
+        raise UsageError(f"{args.file} would not be valid", "correct -a TEAM/NAME or --config", lines=lines) from error
+    with screen.progress("Building and starting the container to detect its settings...") as show:
+        image = images.build(folder, registry_of(saved, saved.registry), app.build or definition.Build(), show)
+        show("waiting for its port")
+        found = detection.detect(image, health_host(replace(app, port=detection.PORT), saved.domains), app.config)
+    facts = [*_facts(found, f"{name}.{team}"), ("team", f"{team} ({reason})")]
+    screen.lines(layout.fact(key, text, indent=2, width=12) for key, text in facts)
+    for note in found.notes:
+        screen.warn(note)
+    settings = {"port": found.port, "tcp": found.tcp, "health": found.path, "data": found.data, "memory": found.memory}
+    return definition.file_text({**given, **settings})
+
+
+def _facts(found: Detected, internal_name: str) -> list[tuple[str, str]]:
     facts = [("port", str(found.port) if found.port else "none: a worker, without a route")]
+    if found.tcp:
+        facts.append(("tcp", f"{found.tcp} (not HTTP; other applications reach it at {internal_name}:{found.tcp})"))
     if found.path:
         facts.append(("health", f"{found.path} (returned {found.status})"))
-    facts.append(("memory", f"{found.memory} MiB (used {found.used} MiB after {found.seconds:.0f} s)"))
-    facts.append(("team", f"{team} ({reason})"))
-    screen.lines(layout.fact(name, text, indent=2, width=12) for name, text in facts)
-    settings = {"name": name, "team": team, "port": found.port, "health": found.path, "memory": found.memory}
-    return definition.file_text(settings)
+    if found.data:
+        facts.append(("data", f"{found.data} (the image's VOLUME; one instance, which stays on its host)"))
+    return [*facts, ("memory", f"{found.memory} MiB (used {found.used} MiB after {found.seconds:.0f} s)")]
 
 
 def _identity(args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment) -> tuple[str, str, str]:
     """Return team and name, and where the team comes from."""
     import re
 
+    from utopia.cli import _context
     from utopia.console.client import Console
 
     if args.app:
-        team, _, name = args.app.partition("/")
+        team, _, name = _context.app(args).partition("/")
         return team, name, "as you chose"
     name = re.sub(r"[^a-z0-9]+", "-", folder.name.lower()).strip("-") or "app"
     if not saved.url:

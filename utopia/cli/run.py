@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 import time
-from pathlib import Path
 from typing import TYPE_CHECKING
 
+from utopia.cli._parser import tag
 from utopia.errors import Exit, UtopiaError
 from utopia.screen.output import Screen
 
@@ -19,28 +19,37 @@ HELP = "Run the application on this machine, as on the platform"
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
-    parser.add_argument("--tag", default="", help="run this version of the image, instead of building one")
-    parser.add_argument("--build", action="store_true", help="build the Dockerfile, also if the file names a registry")
+    parser.add_argument("--tag", type=tag, default="", help="run this version of the image, instead of building one")
+    parser.add_argument("--build", action="store_true", help="build the Dockerfile, also if the file names an image")
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Show the log until Ctrl-C."""
-    from utopia.cli import _context
-    from utopia.console import environments
-    from utopia.console.environments import Environment
+    from utopia.cli import _context, _image
     from utopia.machine import container, local
     from utopia.screen import layout
 
-    saved = environments.chosen(args.env) if args.env or len(environments.saved()) == 1 else Environment("", "")
-    app = _context.application(_context.text(args), args.file, saved.name)
-    image = _image(args, screen, app, saved)
+    saved = _context.environment(args)
+    app = _context.checked(args, screen, _context.text(args), saved.name)
+    image = _chosen(args, screen, app, saved)
+    _image.check_volumes(screen, app, image)
     screen.line(local.summary(app, saved.name))
+    if app.data:
+        screen.line(f"  {app.data} is kept between runs; to empty it: docker volume rm {local.volume(app)}")
+    if app.disk:
+        screen.line("  `disk` is a limit only on the platform")
     with container.started(image, local.options(app)) as running:
         try:
-            screen.line(f"  {local.wait_until_healthy(running, app)}")
-            if app.port and not app.tcp:
-                screen.lines(["", f"http://localhost:{running.port(app.port)}"])
+            health = local.wait_until_healthy(running, app, saved.domains, screen.warn)
+            screen.line(f"  {health}")
+            port = running.port(app.port) if app.port else None
+            ports = {name: running.port(inside) for name, inside in app.ports.items()}
+            screen.json({"app": app.id, "health": health, "port": port, "ports": ports})
+            if port:
+                screen.lines(["", f"{'' if app.tcp else 'http://'}localhost:{port}"])
+            screen.lines(f"{name}: localhost:{outside}" for name, outside in ports.items())
             for at, text in running.follow():
+                screen.json({"at": at, "text": text})
                 screen.line(f"{layout.time_of_day(at)}  {text}")
         except KeyboardInterrupt:
             started = time.monotonic()
@@ -48,19 +57,28 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             screen.gap()
             screen.line(f"Stopped after {time.monotonic() - started:.0f} s.")
             return Exit.OK
-        raise UtopiaError(f"{app.id} ended with exit status {running.exit_status}", Exit.PROBLEM)
+        raise local.ended(running, app)
 
 
-def _image(args: argparse.Namespace, screen: Screen, app: Application, saved: Environment) -> str:
-    from utopia.cli._request import is_built_here, registry_of
+def _chosen(args: argparse.Namespace, screen: Screen, app: Application, saved: Environment) -> str:
+    """Build or pull the image that `deploy` would use."""
+    from utopia.cli import _image
+    from utopia.cli._request import registry_of
     from utopia.machine import images
 
-    folder = Path(args.file).absolute().parent
-    if args.build or (not args.tag and is_built_here(app, folder)):
-        with screen.work("Building the image..."):
-            return images.build(folder, registry_of(saved, saved.registry))
-    if not app.image:
+    folder, registry = _image.folder_of(args), registry_of(saved, saved.registry)
+    if not (args.build or args.tag):
+        _image.explain(screen, app, folder)
+    if args.build or (not args.tag and _image.is_built_here(app, folder)):
+        return _image.built(screen, app, folder, registry)
+    if not (app.image or (args.tag and saved.registry)):
+        step = "choose an environment with a registry: -e NAME" if args.tag else "add a Dockerfile"
         raise UtopiaError(
-            "there is no image to run", Exit.INVALID, next_steps=["add a Dockerfile, or `image: ...` to utopia.yaml"]
+            "there is no image to run", Exit.INVALID, next_steps=[f"{step}, or add `image: ...` to {args.file}"]
         )
-    return images.tagged(app.image, args.tag)
+    image = images.tagged(app.image or f"{saved.registry}/{app.id}", args.tag)
+    with screen.progress("Pulling the image...") as show:
+        is_current = images.pull(image, registry, show)
+    if not is_current:
+        screen.warn(f"{image} cannot be pulled, so this machine's copy runs; the platform may have another, or none")
+    return image

@@ -22,10 +22,14 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     text = _context.text(args)
     try:
+        warnings = _context.warn(screen, text, args.file, ["", *definition.environment_names(text, args.file)])
         names = definition.check(text, args.file)
     except DefinitionError as error:
         raise _context.invalid(error) from error
     app = definition.identity(text, args.file)
-    screen.json({"app": app, "environments": names})
+    _context.check_app(args, args.file, app)
+    if args.env and "://" not in args.env:
+        _context.explain_environment(screen, args.file, names, args.env)
+    screen.json({"app": app, "environments": names, "warnings": [each.document() for each in warnings]})
     screen.line(f"{args.file} is valid: {app}" + (f", with settings for {', '.join(names)}" if names else ""))
     return Exit.OK

@@ -26,6 +26,12 @@ class Environment:
     ca: str = ""
     registry: str = ""
 
+    @property
+    def domains(self) -> tuple[str, ...]:
+        """Return the domain of its applications, if it is known: the console is at utopia.DOMAIN."""
+        host = self.url.removeprefix("https://").partition("/")[0].partition(":")[0]
+        return (host.removeprefix("utopia."),) if host.startswith("utopia.") else ()
+
 
 def folder() -> Path:
     """Return the folder of all files that `utopia` keeps for this user."""

@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-import calendar
-import http.client
 import ipaddress
 import re
 import socket
-import subprocess
+import sys
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from datetime import datetime
+from pathlib import Path
+from typing import Any
 
-from utopia.machine import docker
+from utopia.machine import docker, probes
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
-_LOOPBACK = ("0100007F", "00000000000000000000000001000000")
+_LOOPBACK = re.compile(r"(0{16}FFFF0000)?.{6}7F|0{24}01000000")  # 127.0.0.0/8, also as IPv6, and ::1
+_STAMPED = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)[.\d]*(Z|[+-]\d\d:\d\d) ?(.*)")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -40,8 +42,13 @@ class Container:
     @property
     def exit_status(self) -> int | None:
         """Return the exit status, or None while it runs."""
-        state = docker.inspect("container", self.id, what="the container is gone")["State"]
+        state = self._state()
         return None if state["Running"] else int(state["ExitCode"])
+
+    @property
+    def is_out_of_memory(self) -> bool:
+        """Return whether it was killed at its memory limit."""
+        return bool(self._state().get("OOMKilled"))
 
     def port(self, inside: int) -> int:
         """Return the port on this machine that leads to a port of the container."""
@@ -51,20 +58,25 @@ class Container:
     def listening(self) -> tuple[list[int], list[int]] | None:
         """Return the TCP ports that others can reach, and those only open inside the container.
 
-        Return None if the image has no program to read them.
+        Return None if they cannot be read: the engine is on another machine, and the image has no `cat`.
         """
-        result = docker.attempt(["exec", self.id, "cat", "/proc/net/tcp", "/proc/net/tcp6"])
-        if not result.stdout:
-            return None
-        rows = [line.split() for line in result.stdout.splitlines() if re.match(r"\s*\d+:", line)]
-        sockets = [row[1].partition(":") for row in rows if row[3] == _LISTENS]
-        reachable = {int(port, 16) for address, _, port in sockets if address not in _LOOPBACK}
-        return sorted(reachable), sorted({int(port, 16) for _, _, port in sockets} - reachable)
+        return ports_in(self._sockets())
+
+    def _sockets(self) -> str:
+        process = Path(f"/proc/{self._state()['Pid']}")
+        with suppress(OSError):  # not Linux, or the engine runs in a virtual machine
+            if self.id.encode() in (process / "cgroup").read_bytes():
+                return "".join(table.read_text(encoding="ascii") for table in (process / "net").glob("tcp*"))
+        return docker.attempt(["exec", self.id, "cat", "/proc/net/tcp", "/proc/net/tcp6"]).stdout
+
+    def _state(self) -> dict[str, Any]:
+        return dict(docker.inspect("container", self.id, what="the container is gone")["State"])
 
     def memory(self) -> int:
         """Return the memory of its processes in MiB, rounded up."""
-        output = docker.run(["top", self.id, "-eo", "pid,rss"], what="the memory of the container cannot be measured")
-        return sum(int(line.split()[1]) for line in output.splitlines()[1:]) // 1024 + 1
+        columns = ["pid", "rss"] if docker.is_podman() else ["-eo", "pid,rss"]
+        output = docker.run(["top", self.id, *columns], what="the memory of the container cannot be measured")
+        return sum(map(int, re.findall(r"^ *\d+[ \t]+(\d+)", output, re.MULTILINE))) // 1024 + 1
 
     def last_lines(self, number: int = 10) -> list[str]:
         """Return the end of its log."""
@@ -73,24 +85,25 @@ class Container:
 
     def follow(self) -> Iterator[tuple[float, str]]:
         """Yield the lines of its log with their Unix times, until it ends."""
-        words = ["docker", "logs", "--follow", "--timestamps", self.id]
-        with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        with docker.start(["logs", "--follow", "--timestamps", self.id]) as process:
             try:
                 for line in process.stdout or ():
-                    at, _, text = line.rstrip("\n").partition(" ")
-                    yield calendar.timegm(time.strptime(at[:19], "%Y-%m-%dT%H:%M:%S")), text
+                    if found := _STAMPED.match(line):
+                        yield datetime.strptime(found[1] + found[2], "%Y-%m-%dT%H:%M:%S%z").timestamp(), found[3]
+                    else:  # after a carriage return, or a message of the engine
+                        yield time.time(), line.rstrip("\n")
             finally:
                 process.terminate()
 
     def stop(self, seconds: int) -> None:
         """Stop it, and kill it if it does not end in time."""
-        docker.attempt(["stop", "--time", str(seconds), self.id])
+        docker.attempt(["stop", "-t", str(seconds), self.id])
 
 
 @contextmanager
 def started(image: str, options: Options) -> Iterator[Container]:
     """Run a container for the time of the block."""
-    words = ["run", "--detach"]
+    words = ["create"]  # a failed `run` would leave a container behind
     words += [f"--publish=127.0.0.1:{outside or ''}:{inside}" for inside, outside in options.ports.items()]
     words += [f"--env={name}={value}" for name, value in options.variables.items()]
     if options.memory:  # without swap, as on the platform
@@ -100,38 +113,60 @@ def started(image: str, options: Options) -> Iterator[Container]:
     command = [*words, *options.more, image, *options.command]
     container = Container(docker.run(command, what="the container cannot be started").strip())
     try:
+        docker.run(["start", container.id], what="the container cannot be started")
         yield container
     finally:
-        docker.attempt(["rm", "--force", "--volumes", container.id])
+        docker.attempt(["rm", "--force", "--volumes", *(["--time=0"] if docker.is_podman() else []), container.id])
+
+
+def ports_in(table: str) -> tuple[list[int], list[int]] | None:
+    """Return the reachable and the hidden ports in /proc/net/tcp. Return None for other text, such as an error."""
+    if "local_address" not in table:
+        return None
+    rows = [line.split() for line in table.splitlines() if re.match(r"\s*\d+:", line)]
+    sockets = [row[1].partition(":") for row in rows if row[3] == _LISTENS]
+    reachable = {int(port, 16) for address, _, port in sockets if not _LOOPBACK.fullmatch(address)}
+    return sorted(reachable), sorted({int(port, 16) for _, _, port in sockets} - reachable)
+
+
+def volumes(image: str) -> list[str]:
+    """Return the folders that the image names with VOLUME."""
+    return sorted({f"/{folder.strip('/')}" for folder in _config(image).get("Volumes") or {}})
+
+
+def _config(image: str) -> dict[str, Any]:
+    return docker.inspect("image", image, what=f"there is no image {image} on this machine").get("Config") or {}
 
 
 def exposed(image: str) -> list[int]:
     """Return the ports that the image names with EXPOSE."""
-    config = docker.inspect("image", image, what=f"there is no image {image} on this machine")["Config"]
+    config = _config(image)
     return sorted(int(port.partition("/")[0]) for port in config.get("ExposedPorts") or {} if port.endswith("/tcp"))
 
 
 def get(port: int, path: str, seconds: float = 5.0) -> int | None:
     """Return the status of a GET request to this machine, or None without an HTTP answer."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=seconds)
-    try:
-        connection.request("GET", path)
-        return connection.getresponse().status
-    except (OSError, http.client.HTTPException):
-        return None
-    finally:
-        connection.close()
+    return probes.request(port, path, f"127.0.0.1:{port}", seconds).status or None
 
 
-def is_free(port: int) -> bool:
+def is_free(port: int, address: str = "127.0.0.1") -> bool:
     """Return whether a port of this machine is free."""
     with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        if sys.platform == "linux":  # other systems would share the port with its user
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
-            probe.bind(("127.0.0.1", port))
+            probe.bind((address, port))
         except OSError:
             return False
     return True
+
+
+def shared_address() -> str:
+    """Return where to publish a port for other containers. Docker Desktop leads them to the loopback address."""
+    if docker.is_podman():
+        return "127.0.0.1"
+    address = gateway()
+    return address if is_free(0, address) else "127.0.0.1"
 
 
 def gateway() -> str:

@@ -1,78 +1,117 @@
-"""Start an image, and find out its port, health path and memory use."""
+"""Start an image, and find out its port, protocol, health path, data folder and memory use."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 
+from utopia.definition import Application, health_request
+from utopia.definition.values import TCP_PORTS
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container
+from utopia.machine import container, local, probes
 from utopia.machine.container import Container, Options
 
 PORT = 8080  # in the variable PORT, which many applications read
-PATHS = ("/health", "/healthz", "/ping", "/")
+PATHS = ("/health", "/healthz", "/ping", "/health/", "/healthz/", "/")
 START_SECONDS = 30.0
 _SETTLE_SECONDS = 1.0  # after the first answer, for the memory
 _SMALLEST = 64  # MiB
+_FOR_DATABASES = Application("", "").memory  # an empty one says little about its needs
 
 
 @dataclass(frozen=True, slots=True)
 class Detected:
-    """`port` is None for a worker. `used` is in MiB, and `seconds` the time until it was measured."""
+    """`port` is None for a worker. `used` is in MiB, and `seconds` the time until it was measured.
+
+    `tcp` is a port of the edges if the application does not speak HTTP. `notes` has what a person must check.
+    """
 
     port: int | None
     path: str
     status: int
     used: int
     seconds: float
+    tcp: int | None = None
+    data: str = ""
+    notes: tuple[str, ...] = ()
 
     @property
     def memory(self) -> int:
         """Return a limit with free space above the used memory: a power of two."""
-        limit = _SMALLEST
+        limit = _FOR_DATABASES if self.tcp else _SMALLEST
         while limit < 1.5 * self.used:
             limit *= 2
         return limit
 
 
-def detect(image: str) -> Detected:
-    """Return what the application does. Raise UtopiaError if it ends, or only listens on loopback."""
-    candidates = container.exposed(image) or [PORT]
-    found = _try(image, candidates)
-    if isinstance(found, Detected):
-        return found
-    again = _try(image, [found])  # it has another port than the image names
-    if isinstance(again, Detected):
-        return again
-    raise UtopiaError(f"the application changes its port: {found}, then {again}", Exit.PROBLEM)
+def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None = None) -> Detected:
+    """Return what the application does. Raise UtopiaError if it ends, or only listens on loopback.
+
+    `host` is its future host name, and `config` has its variables.
+    """
+    exposed = container.exposed(image)
+    first = _try(image, exposed or [PORT], host, config or {})
+    found = first if isinstance(first, Detected) else _try(image, [first], host, config or {})  # not the image's port
+    if not isinstance(found, Detected):
+        raise UtopiaError(f"the application changes its port: {first}, then {found}", Exit.PROBLEM)
+    volumes, notes = container.volumes(image), list(found.notes)
+    if exposed and found.port is None:
+        notes.append(f"nothing answered on the image's port {exposed[0]}; for a slow server, add `port: {exposed[0]}`")
+    data = _data(volumes)
+    notes += [f"`data` is one folder, so the files in VOLUME {each} are not kept" for each in volumes if each != data]
+    if found.tcp and not data:
+        notes.append("the image has no VOLUME; if the application stores files, add `data: FOLDER`")
+    return replace(found, data=data, notes=tuple(notes))
 
 
-def _try(image: str, published: Sequence[int]) -> Detected | int:
+def _data(volumes: Sequence[str]) -> str:
+    """Return the volume that most likely has the data, or none if all are for logs, settings and temporary files."""
+    lasting = [each for each in volumes if not {"etc", "log", "logs", "run", "tmp", "cache"} & set(each.split("/"))]
+    return min(lasting, key=len, default="")
+
+
+def _try(image: str, published: Sequence[int], host: str, config: Mapping[str, str]) -> Detected | int:
     """Return what was detected, or the port that must be published first."""
-    variables = {"PORT": str(published[0])}
-    with container.started(image, Options(ports=dict.fromkeys(published, 0), variables=variables)) as running:
-        started = time.monotonic()
-        port = _port(running, published, started + START_SECONDS)
-        if port is not None and port not in published:
-            return port
-        path, status = _path(running.port(port)) if port else ("", 0)
-        time.sleep(_SETTLE_SECONDS)
-        return Detected(port, path, status, running.memory(), time.monotonic() - started)
+    usual = local.options(Application("app", "team", port=published[0], config=config))
+    options = Options(ports=dict.fromkeys(published, 0), variables=usual.variables, more=usual.more)
+    with container.started(image, options) as running:
+        try:
+            return _observe(running, published, host)
+        except UtopiaError:
+            _check_running(running)  # its end explains more than the step that failed
+            raise
+
+
+def _observe(running: Container, published: Sequence[int], host: str) -> Detected | int:
+    started = time.monotonic()
+    port = _port(running, published, started + START_SECONDS)
+    if port is not None and port not in published:
+        return port
+    found = protocol(port, running.port(port), host) if port else Detected(None, "", 0, 0, 0.0)
+    if port is None and running.listening() is None:
+        found = replace(found, notes=("its ports cannot be listed; a server needs EXPOSE and must listen on 0.0.0.0",))
+    time.sleep(_SETTLE_SECONDS)
+    _check_running(running)
+    return replace(found, used=running.memory(), seconds=time.monotonic() - started)
+
+
+def _check_running(running: Container) -> None:
+    if (status := running.exit_status) is not None:
+        raise UtopiaError(
+            f"the container ended with exit status {status}",
+            Exit.PROBLEM,
+            lines=running.last_lines(),
+            next_steps=["if it needs variables: utopia init --config NAME=VALUE"],
+        )
 
 
 def _port(running: Container, published: Sequence[int], deadline: float) -> int | None:
     """Wait until the application listens. Return None if it never does."""
     hidden: list[int] = []
     while time.monotonic() < deadline:
-        found = running.listening()
-        if (status := running.exit_status) is not None:
-            raise UtopiaError(
-                f"the container ended with exit status {status}", Exit.PROBLEM, lines=running.last_lines()
-            )
-        if found is None:  # the image has no program to read its ports
-            return published[0]
-        ports, hidden = found
+        _check_running(running)
+        ports, hidden = running.listening() or ([each for each in published if probes.is_open(running.port(each))], [])
         if ports:
             return next((port for port in published if port in ports), ports[0])
         time.sleep(0.2)
@@ -85,10 +124,19 @@ def _port(running: Container, published: Sequence[int], deadline: float) -> int 
     return None
 
 
-def _path(port: int) -> tuple[str, int]:
-    """Return the first path with a successful answer, or no path if the application does not speak HTTP."""
-    for path in PATHS:
-        status = container.get(port, path)
-        if status is not None and status < 400:
-            return path, status
-    return "", 0
+def protocol(port: int, outside: int, host: str) -> Detected:
+    """Return the health path or `tcp` for a port of the container. `outside` leads to it."""
+    root = probes.request(outside, "/", host, START_SECONDS)  # some servers listen before they have loaded their code
+    answers = {} if root.is_late else {path: probes.request(outside, path, host) for path in PATHS}
+    notes = [root.hint] if root.hint else []
+    if not any(answer.status for answer in answers.values()):
+        if root.is_late:
+            notes.append(f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `tcp`")
+        return Detected(port, "", 0, 0, 0.0, tcp=TCP_PORTS[0] + port % 1000, notes=tuple(notes))
+    # A redirect to HTTPS or to a login comes for paths that do not exist, too.
+    path = next((path for path, answer in answers.items() if 200 <= answer.status < 300), "/")
+    status = answers[path].status
+    if health_request.passes(status):
+        return Detected(port, path, status, 0, 0.0, notes=tuple(notes))
+    notes.append(f"no usual health path works (/ returned {status}), so only the port is checked; add `health: PATH`")
+    return Detected(port, "", 0, 0, 0.0, notes=tuple(notes))

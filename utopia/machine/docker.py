@@ -1,53 +1,138 @@
-"""Run the `docker` program."""
+"""Run the `docker` program, or `podman` where there is none."""
 
 from __future__ import annotations
 
+import functools
 import json
 import os
+import shutil
 import subprocess
-from collections.abc import Mapping, Sequence
+from collections import deque
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from utopia.errors import Exit, UtopiaError
 
+Show = Callable[[str], None]  # gets each line of progress
+
 _LINES = 15  # of the output that an error shows
-_ABSENT = ("Cannot connect to the Docker daemon", "error during connect", "permission denied while trying to connect")
+_ADVICE = {  # a part of the output -> the next step
+    "buildx component is missing": "install Docker's plugin buildx: build secrets need BuildKit",
+    "requires BuildKit": "install Docker's plugin buildx, and set DOCKER_BUILDKIT=1",
+    "x509: ": "let Docker or Podman trust the registry: see 'Docker and Podman' in the guide of `utopia`",
+}
+
+
+def silent(_line: str) -> None:
+    """Show no progress."""
+
+
+def program() -> str:
+    """Return the path of the program. Raise UtopiaError if there is none."""
+    found = shutil.which("docker") or shutil.which("podman")
+    if found is None:
+        raise _no_engine("neither `docker` nor `podman` is installed", "install Docker")
+    return found
+
+
+def is_podman() -> bool:
+    """Return whether the program is Podman, which may be installed under the name `docker`."""
+    return not _version(program()).startswith("Docker version")
 
 
 def run(words: Sequence[str], *, what: str, environment: Mapping[str, str] | None = None) -> str:
     """Return the output of `docker WORDS`. `what` names the step in an error: "the image cannot be built"."""
     result = attempt(words, environment=environment)
     if result.returncode:
-        raise UtopiaError(
-            f"{what}; nothing was changed", Exit.INVALID, lines=result.stderr.strip().splitlines()[-_LINES:]
-        )
+        raise _failed(what, result.stderr.strip().splitlines()[-_LINES:])
     return result.stdout
 
 
-def attempt(words: Sequence[str], *, environment: Mapping[str, str] | None = None) -> subprocess.CompletedProcess[str]:
-    """Return the result of `docker WORDS`, also if it failed. Raise UtopiaError if there is no Docker engine."""
-    try:
-        result = subprocess.run(
-            ["docker", *words],
-            capture_output=True,
-            text=True,
-            errors="replace",
-            env={**os.environ, **(environment or {})},
-            stdin=subprocess.DEVNULL,
-            check=False,
-        )
-    except FileNotFoundError:
-        raise _no_engine("`docker` is not installed", "install Docker") from None
-    reason = next((line for line in result.stderr.splitlines() if any(text in line for text in _ABSENT)), "")
-    if result.returncode and reason:
-        raise _no_engine(reason, "start Docker")
+def attempt(
+    words: Sequence[str], *, environment: Mapping[str, str] | None = None, seconds: float | None = None
+) -> subprocess.CompletedProcess[str]:
+    """Return the result of `docker WORDS`, also if it failed.
+
+    Raise UtopiaError if there is no Docker engine, and subprocess.TimeoutExpired after `seconds`.
+    """
+    result = _result([program(), *words], environment, seconds)
+    if result.returncode:
+        _check_engine()
     return result
+
+
+def start(words: Sequence[str], environment: Mapping[str, str] | None = None) -> subprocess.Popen[str]:
+    """Start `docker WORDS`, with all its output in `stdout`."""
+    return subprocess.Popen(
+        [program(), *words],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        encoding="utf-8",
+        errors="replace",
+        env={**os.environ, **(environment or {})},
+    )
+
+
+def watch(
+    words: Sequence[str], show: Show, *, what: str, environment: Mapping[str, str], hidden: Sequence[str] = ()
+) -> list[str]:
+    """Show the output of `docker WORDS` as it comes, without the `hidden` texts. Return its last lines."""
+    last: deque[str] = deque(maxlen=2 * _LINES)  # BuildKit quotes the Dockerfile below the error
+    with start(words, environment) as process:
+        try:
+            for raw in process.stdout or ():
+                line = raw.rstrip()
+                for text in hidden:
+                    line = line.replace(text, "***")
+                if line:
+                    last.append(line)
+                    show(line)
+        except BaseException:
+            process.terminate()
+            raise
+    if process.returncode:
+        _check_engine()
+        raise _failed(what, last)
+    return list(last)
 
 
 def inspect(kind: str, name: str, *, what: str) -> dict[str, Any]:
     """Return what `docker KIND inspect NAME` reports."""
     found: dict[str, Any] = json.loads(run([kind, "inspect", name], what=what))[0]
     return found
+
+
+@functools.cache
+def _version(path: str) -> str:
+    return _result([path, "--version"]).stdout
+
+
+def _result(
+    command: Sequence[str], environment: Mapping[str, str] | None = None, seconds: float | None = None
+) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        command,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+        env={**os.environ, **(environment or {})},
+        stdin=subprocess.DEVNULL,
+        timeout=seconds,
+        check=False,
+    )
+
+
+def _check_engine() -> None:
+    """Raise UtopiaError if no engine answers. The words for that differ between programs and versions."""
+    result = _result([program(), "version"])
+    if result.returncode:
+        raise _no_engine(result.stderr.strip().rpartition("\n")[2], "start Podman" if is_podman() else "start Docker")
+
+
+def _failed(what: str, lines: Sequence[str]) -> UtopiaError:
+    steps = [step for text, step in _ADVICE.items() if any(text in line for line in lines)]
+    return UtopiaError(f"{what}; nothing was changed", Exit.INVALID, lines=lines, next_steps=steps)
 
 
 def _no_engine(reason: str, step: str) -> UtopiaError:

@@ -3,21 +3,30 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import json
 import os
 import re
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+import uuid
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
 
+from utopia.definition import Build
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import docker
+from utopia.machine import docker, recipe
+from utopia.machine.docker import Show, silent
 
 _PLATFORM = "linux/amd64"  # of the hosts
-_ARGUMENT = re.compile(r"^\s*ARG\s+REGISTRY\b", re.MULTILINE | re.IGNORECASE)
-_BASE = re.compile(r"^\s*FROM\s+(?:--\S+\s+)*\$(?:REGISTRY|\{REGISTRY\})/(\S+)", re.MULTILINE | re.IGNORECASE)
+_BUILT = "utopia-build"  # the repository of built images on this machine
+_DEFAULT = Build()
+_BUILDER = {
+    "BUILDKIT_PROGRESS": "plain",
+    "BUILDX_NO_DEFAULT_ATTESTATIONS": "1",  # they have a time, so every build would be another image
+    "BUILDAH_FORMAT": "docker",  # Podman's own format drops SHELL
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,58 +49,86 @@ class Registry:
             descriptor = os.open(Path(folder, "config.json"), os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
             with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
                 json.dump({"auths": {self.address: {"auth": secret}}}, stream)
-            yield {"DOCKER_CONFIG": folder, "DOCKER_HOST": _engine()}
+            if docker.is_podman():
+                yield {"REGISTRY_AUTH_FILE": str(Path(folder, "config.json"))}
+            else:
+                yield {"DOCKER_CONFIG": folder, "DOCKER_HOST": _engine()}
 
 
 NO_REGISTRY = Registry()
 
 
-def build(folder: Path, registry: Registry = NO_REGISTRY) -> str:
-    """Build the folder's Dockerfile and return the id of the image.
+def build(folder: Path, registry: Registry = NO_REGISTRY, settings: Build = _DEFAULT, show: Show = silent) -> str:
+    """Build the image for the utopia.yaml in this folder, and return its id.
 
     The registry has base images, for Dockerfiles with `ARG REGISTRY` and `FROM $REGISTRY/...`.
     """
-    dockerfile = (folder / "Dockerfile").read_text(encoding="utf-8", errors="replace")
-    words = ["build", "--quiet", "--force-rm"]
-    if registry.address and _ARGUMENT.search(dockerfile):
-        words += ["--build-arg", f"REGISTRY={registry.address}"]
-        _pull(registry, _BASE.findall(dockerfile))
-    if docker.run(["version", "--format", "{{.Server.Arch}}"], what="the engine does not answer").strip() != "amd64":
-        words += ["--platform", _PLATFORM]
-    return docker.run([*words, str(folder)], what="the image cannot be built").strip().splitlines()[-1]
+    found, what = recipe.of(folder, settings), "the image cannot be built"
+    for name in found.bases(registry.address):  # `docker build` has no login to the registry
+        pull(f"{registry.address}/{name}", registry, show)
+    # The id that a builder reports may be unknown to the engine, but a name works. No other build has this one.
+    draft = f"{_BUILT}:{uuid.uuid4().hex}"
+    words = ["build", "--force-rm", f"--tag={draft}", *_platform()]
+    if os.environ.get("BUILDX_BUILDER"):  # such a builder would keep the image to itself
+        words.append("--load")
+    environment = _BUILDER | ({"DOCKER_BUILDKIT": "1"} if settings.secrets else {})
+    words += found.options(registry.address)
+    docker.watch(words, show, what=what, environment=environment, hidden=found.hidden())
+    image = str(docker.inspect("image", draft, what=what)["Id"])
+    # The next build of this Dockerfile takes the lasting name, so that `docker image prune` removes older images.
+    lasting = hashlib.sha256(os.fsencode(f"{found.dockerfile} {settings.target}")).hexdigest()[:12]
+    docker.run(["tag", draft, f"{_BUILT}:{lasting}"], what="the image gets no name")
+    docker.attempt(["image", "rm", draft])
+    return image
 
 
-def _pull(registry: Registry, names: Sequence[str]) -> None:
-    """Pull base images: `docker build` has no login to the registry. Without a connection, the last ones are used."""
-    if not names:
-        return
-    with registry.login() as login:
-        for name in dict.fromkeys(names):
-            image = f"{registry.address}/{name}"
-            result = docker.attempt(["pull", "--quiet", image], environment=login)
-            if result.returncode and docker.attempt(["image", "inspect", image]).returncode:
-                raise UtopiaError(
-                    f"the base image {image} cannot be pulled", Exit.INVALID, lines=result.stderr.splitlines()[-5:]
-                )
+def pull(image: str, registry: Registry = NO_REGISTRY, show: Show = silent) -> bool:
+    """Pull an image. Return False if that fails and this machine has an earlier copy; else raise UtopiaError."""
+    is_ours = image.startswith(f"{registry.address}/")
+    with registry.login() if is_ours else nullcontext({}) as login:
+        try:
+            what = f"the image {image} cannot be pulled"
+            docker.watch(["pull", *_platform(), image], show, what=what, environment=login)
+        except UtopiaError:
+            if docker.attempt(["image", "inspect", image]).returncode:
+                raise
+            return False
+    return True
 
 
-def push(image: str, registry: Registry, name: str) -> str:
-    """Push an image as `name` and return its digest.
+def push(image: str, registry: Registry, name: str, tag: str = "", show: Show = silent) -> str:
+    """Push an image as `name` and return its digest. In the registry, it gets `tag`, too.
 
     On this machine, `name` is the newest image. Older ones lose their name, so `docker image prune` removes them.
     """
-    target = f"{registry.address}/{name}:{image.removeprefix('sha256:')[:12]}"  # the registry removes unnamed images
-    for tag in (name, target):
-        docker.run(["tag", image, tag], what="the image gets no name")
-    with registry.login() as login:
-        output = docker.run(
-            ["push", target], what=f"the image cannot be pushed to {registry.address}", environment=login
-        )
-    docker.attempt(["image", "rm", target])
-    digest = re.search(r"digest: (sha256:[0-9a-f]{64})", output)
+    docker.run(["tag", image, name], what="the image gets no name")
+    own = image.removeprefix("sha256:")[:12]  # the registry removes unnamed images, and `tag` may move to another one
+    digest = _push(image, registry, f"{registry.address}/{name}:{own}", show)
+    return _push(image, registry, f"{registry.address}/{name}:{tag}", show) if tag else digest
+
+
+def _push(image: str, registry: Registry, target: str, show: Show) -> str:
+    docker.run(["tag", image, target], what="the image gets no name")
+    with registry.login() as login, tempfile.TemporaryDirectory(prefix="utopia-") as folder:
+        file = Path(folder, "digest")  # Podman does not print it
+        words = ["push", *([f"--digestfile={file}"] if docker.is_podman() else []), target]
+        try:
+            what = f"the image cannot be pushed to {registry.address}"
+            lines = docker.watch(words, show, what=what, environment=login)
+        finally:
+            docker.attempt(["image", "rm", target])
+        if file.exists():
+            lines.append(f"digest: {file.read_text(encoding='ascii')}")
+    digest = re.search(r"digest: (sha256:[0-9a-f]{64})", "\n".join(lines))
     if digest is None:
-        raise UtopiaError("docker did not report the digest of the image", Exit.DEFECT, lines=output.splitlines()[-5:])
+        raise UtopiaError("docker did not report the digest of the image", Exit.DEFECT, lines=lines[-5:])
     return digest[1]
+
+
+def _platform() -> list[str]:
+    """Return the option that chooses the hosts' processor, if the engine has another one."""
+    query = ["info", "--format={{.Host.Arch}}"] if docker.is_podman() else ["version", "--format={{.Server.Arch}}"]
+    return [] if docker.run(query, what="the engine does not answer").strip() == "amd64" else ["--platform", _PLATFORM]
 
 
 def _engine() -> str:

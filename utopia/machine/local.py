@@ -2,80 +2,123 @@
 
 from __future__ import annotations
 
-import platform
-import shlex
+import subprocess
 import time
 from collections.abc import Sequence
 
-from utopia.definition import Application, Health, marathon
+from utopia.definition import Application, Health, health_request, marathon
+from utopia.definition.marathon import health_host
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container, docker
+from utopia.machine import container, docker, probes
 from utopia.machine.container import Container, Options
 
+LIMITS = ("--pids-limit=4096", "--security-opt=no-new-privileges")  # the scheduler's default policy adds these
 _PAUSE = 0.2  # s between health checks
+_NOT_FOUND = (126, 127)  # exit statuses for a program that cannot be started
 
 
 def summary(app: Application, environment: str) -> str:
     """Return `shop/cart as on prod: 768 MiB, 0.5 cpu, 3 variables`."""
     name = f"{app.id} as on {environment}" if environment else app.id
+    cpu = f"{app.cpu:g} cpu" if app.cpu_capped else "no cpu limit"
     variables = f", {len(app.config)} variable{'' if len(app.config) == 1 else 's'}" if app.config else ""
-    return f"{name}: {app.memory} MiB, {app.cpu:g} cpu{variables}"
+    return f"{name}: {app.memory} MiB, {cpu}{variables}"
+
+
+def volume(app: Application) -> str:
+    """Return the name of the Docker volume for `data`."""
+    return f"utopia-{app.team}-{app.name}"
 
 
 def options(app: Application) -> Options:
     """Return how to start the container."""
     definition = marathon(app, "", edges=["host-gateway"])
-    command: Sequence[str] = app.command
     more = [f"--{each['key']}={each['value']}" for each in definition["container"]["docker"]["parameters"]]
-    if isinstance(app.command, str):
-        command = ["-c", app.command]
-        more.append("--entrypoint=/bin/sh")
     if app.data:
-        more.append(f"--volume=utopia-{app.team}-{app.name}:{app.data}")
-    if app.tcp and platform.system() == "Linux":  # other applications that run here find it at this address
-        more.append(f"--publish={container.gateway()}:{app.tcp}:{app.port}")
+        more.append(f"--volume={volume(app)}:{app.data}")
+    if app.tcp:  # other applications that run here find it at this address
+        more.append(f"--publish={container.shared_address()}:{app.tcp}:{app.port}")
+    ports = [port for port in (app.port, *app.ports.values()) if port]
     return Options(
-        ports={app.port: app.port if container.is_free(app.port) else 0} if app.port else {},
+        ports={port: port if port != app.tcp and container.is_free(port) else 0 for port in ports},
         variables=definition["env"],
         memory=app.memory,
-        cpu=app.cpu,
-        command=command,
-        more=more,
+        cpu=app.cpu if app.cpu_capped else 0.0,
+        command=definition.get("args", ()),
+        more=[*more, *LIMITS],
     )
 
 
-def wait_until_healthy(running: Container, app: Application) -> str:
-    """Return the result of the health check: healthy, or why not after the time for the start."""
+def wait_until_healthy(
+    running: Container, app: Application, domains: Sequence[str] = (), warn: docker.Show = docker.silent
+) -> str:
+    """Return the result of the health check. Raise UtopiaError if it does not pass in the time for the start.
+
+    `warn` gets each likely mistake at once. The wait goes on: some databases listen on loopback while they set up.
+    """
     if app.health is None:
         return "started, without a health check"
-    started = time.monotonic()
-    deadline = started + app.health.start
-    while True:
-        healthy, text = _check(running, app, app.health)
+    started, known = time.monotonic(), {""}
+    while running.exit_status is None:
+        try:
+            healthy, text, hint = _check(running, app, app.health, health_host(app, domains))
+        except UtopiaError:
+            if running.exit_status is None:
+                raise
+            break  # it has just ended, and has no ports any more
+        if hint not in known:
+            known.add(hint)
+            warn(hint)
         if healthy:
             return f"healthy after {time.monotonic() - started:.1f} s: {text}"
-        if (status := running.exit_status) is not None:
+        if time.monotonic() > started + app.health.start:
             raise UtopiaError(
-                f"{app.id} ended with exit status {status} before it was healthy",
+                f"{app.id} is NOT healthy after {app.health.start} s: {text}",
                 Exit.PROBLEM,
                 lines=running.last_lines(),
+                cause=hint,
+                next_steps=[_next_step(app)],
             )
-        if time.monotonic() > deadline:
-            return f"NOT healthy after {app.health.start} s: {text}"
         time.sleep(_PAUSE)
+    raise ended(running, app, " before it was healthy", running.last_lines())
 
 
-def _check(running: Container, app: Application, health: Health) -> tuple[bool, str]:
-    """Return whether the check passes, and its result."""
-    if health.kind == "command":
-        result = docker.attempt(["exec", running.id, "/bin/sh", "-c", health.command])
-        return result.returncode == 0, f"`{shlex.quote(health.command)}` returned {result.returncode}"
-    port = app.port or 0
-    if health.kind == "tcp":
-        found = running.listening()
-        return found is None or port in found[
-            0
-        ], f"port {port} is {'open' if found is None or port in found[0] else 'closed'}"
-    status = container.get(running.port(port), health.path)
-    text = f"GET {health.path} returned {status}" if status else f"GET {health.path} got no answer"
-    return status is not None and status < 400, text
+def ended(running: Container, app: Application, when: str = "", lines: Sequence[str] = ()) -> UtopiaError:
+    """Return the error for a container that has ended."""
+    what = f"{app.id} ended with exit status {running.exit_status}{when}"
+    if running.is_out_of_memory:
+        cause = f"it needs more than {app.memory} MiB"
+        return UtopiaError(what, Exit.PROBLEM, lines=lines, cause=cause, next_steps=[f"set `memory: {2 * app.memory}`"])
+    return UtopiaError(what, Exit.PROBLEM, lines=lines)
+
+
+def _next_step(app: Application) -> str:
+    answer = f"answer on 0.0.0.0:{app.port}" if app.port else "pass `health.command`"
+    return f"let it {answer}; if it only needs more time, raise `health.start`"
+
+
+def _check(running: Container, app: Application, health: Health, host: str) -> tuple[bool, str, str]:
+    """Return whether the check passes, its result, and a likely mistake. The edges need the port with any check."""
+    if app.port is None:
+        return _command(running, health.command)
+    closed = f"port {app.port} cannot be reached from outside the container"
+    if (found := running.listening()) and app.port not in found[0]:
+        if app.port in found[1]:
+            return False, closed, f"the application listens on 127.0.0.1:{app.port}, where no one else can reach it"
+        return False, closed, f"the application listens on port {found[0][0]}, not {app.port}" if found[0] else ""
+    if health.kind == "http":
+        answer = probes.request(running.port(app.port), health.path, host)
+        result = f"returned {answer.status}" if answer.status else "got no answer"
+        return health_request.passes(answer.status), f"GET {health.path} {result}", answer.hint
+    if (health.kind == "tcp" or not found) and not probes.is_open(running.port(app.port)):
+        return False, closed, "the application closes connections at once: use `health.command`" if found else ""
+    return _command(running, health.command) if health.kind == "command" else (True, f"port {app.port} is open", "")
+
+
+def _command(running: Container, command: str) -> tuple[bool, str, str]:
+    try:
+        status = docker.attempt(["exec", running.id, "sh", "-c", command], seconds=probes.ANSWER_SECONDS).returncode
+    except subprocess.TimeoutExpired:
+        return False, f"`{command}` did not end within {probes.ANSWER_SECONDS:g} s", ""
+    hint = "the image lacks `sh`, or the program of `health.command`" if status in _NOT_FOUND else ""
+    return status == 0, f"`{command}` returned {status}", hint

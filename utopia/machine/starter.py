@@ -1,8 +1,12 @@
-"""Write a small web server for people who start with an empty folder."""
+"""Write a small web server for people who start with an empty folder, and propose a Dockerfile to those without."""
 
 from __future__ import annotations
 
+import json
+import re
 from pathlib import Path
+
+from utopia.definition import command
 
 PROGRAM = '''\
 """Answer every request with a greeting."""
@@ -32,6 +36,26 @@ ThreadingHTTPServer(("", port), Handler).serve_forever()
 _PLATFORM_IMAGE = "ARG REGISTRY={registry}\nFROM $REGISTRY/base/debian\n"
 _PUBLIC_IMAGE = "FROM python:3-slim\n"
 _REST = 'ENV PORT=8080\nCOPY app.py /app/\nCMD ["python3", "/app/app.py"]\n'
+_LANGUAGES = {  # a file of the project -> base image, and the command that installs its dependencies
+    "requirements.txt": ("python:3", "pip install -r requirements.txt"),
+    "Gemfile": ("ruby:3", "bundle install"),
+    "package.json": ("node:lts", "npm install"),
+}
+
+
+def proposal(folder: Path) -> list[str]:
+    """Return a Dockerfile to start from, if the folder has a Procfile with a web process."""
+    file = folder / "Procfile"
+    text = file.read_text(encoding="utf-8-sig", errors="replace") if file.is_file() else ""
+    web = re.search(r"^web:[ \t]*(\S.*)", text, re.MULTILINE)
+    if web is None:
+        return []
+    known = (found for name, found in _LANGUAGES.items() if (folder / name).is_file())
+    base, install = next(known, ("YOUR_BASE_IMAGE", "YOUR_BUILD_COMMAND"))
+    start = command.start(web[1])
+    lines = [f"FROM {base}", "WORKDIR /app", "COPY . .", f"RUN {install}"]
+    lines += [*(f"ENV {name}={value}" for name, value in start.variables.items()), f"CMD {json.dumps(start.arguments)}"]
+    return ["For your Procfile, start with this one:", *(f"  {line}" for line in lines)]
 
 
 def is_empty(folder: Path) -> bool:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import re
 import sys
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -27,6 +28,10 @@ class Screen:
     def __init__(self, *, as_json: bool = False) -> None:
         self.as_json = as_json
         self._last = ""  # line
+        self.file = "utopia.yaml"  # that findings are about
+        for stream in (sys.stdout, sys.stderr):
+            if isinstance(stream, io.TextIOWrapper) and stream.errors != "backslashreplace":
+                stream.reconfigure(errors="backslashreplace")  # the encoding may lack a character
 
     @property
     def asks(self) -> bool:
@@ -77,15 +82,40 @@ class Screen:
             raise
         self.line(f"{time.monotonic() - started:.0f} s")
 
+    @contextmanager
+    def progress(self, text: str) -> Iterator[Callable[[str], None]]:
+        """Yield a function for the output of a long step. A terminal shows its last line, and a log all lines."""
+        if self.as_json or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
+            started = time.monotonic()
+            self.line(text)
+            yield lambda line: self.remark(f"  {_CONTROL.sub('', line)}")
+            self.line(f"  done after {time.monotonic() - started:.0f} s")
+            return
+        import shutil
+
+        def show(line: str) -> None:
+            whole = f"{text} {' '.join(_CONTROL.sub('', line).split())}"
+            self.part(f"\r\x1b[K{whole[: shutil.get_terminal_size().columns - 1]}")
+
+        with self.work(text):
+            try:
+                yield show
+            finally:
+                show("")
+
+    def warn(self, text: str, findings: Iterable[layout.Json] = ()) -> None:
+        """Print a likely mistake that does not stop the command."""
+        self._errors([f"warning: {text}", *layout.findings(self.file, findings)])
+
     def remark(self, text: str) -> None:
         """Print a line that is not part of the result."""
         print(text, file=sys.stderr, flush=True)
 
-    def error(self, error: UtopiaError, path: str = "utopia.yaml") -> None:
+    def error(self, error: UtopiaError, path: str = "") -> None:
         """Print an error, and first what is wrong in the file."""
         self.json(error.document())
         if error.findings:
-            self._errors([*layout.findings(path, error.findings), ""])
+            self._errors([*layout.findings(path or self.file, error.findings), ""])
         self.failure(error.document()["error"])
 
     def failure(self, document: layout.Json) -> None:

@@ -109,7 +109,7 @@ def test_run_shows_the_log_until_ctrl_c(folder, tmp_path):
         assert process.wait(60) == 0
         reader.join(60)
     text = "".join(output)
-    assert "shop/cart: 64 MiB, 0.1 cpu, 1 variable\n  healthy after" in text
+    assert "shop/cart: 64 MiB, no cpu limit, 1 variable\n  healthy after" in text
     assert f"\nhttp://localhost:{port}\n" in text
     assert "\nStopped after " in text
     left = subprocess.run(

@@ -1,0 +1,55 @@
+"""Decide where the image of an application comes from, and build it. `run`, `plan` and `deploy` decide alike."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from utopia.definition import Application, Build
+from utopia.screen.output import Screen
+
+if TYPE_CHECKING:
+    from utopia.machine.images import Registry
+
+
+def folder_of(args: argparse.Namespace) -> Path:
+    """Return the folder of utopia.yaml."""
+    return Path(args.file).absolute().parent
+
+
+def is_built_here(app: Application, folder: Path) -> bool:
+    """Return whether the image is built: the file has `build`, or names no other image and is beside a Dockerfile.
+
+    TEAM/NAME is the name of the built image on this machine. In a public registry, it would be a stranger's image.
+    """
+    names_another = app.image.partition(":")[0] not in ("", app.id)
+    return app.build is not None or (not names_another and (folder / "Dockerfile").is_file())
+
+
+def explain(screen: Screen, app: Application, folder: Path) -> None:
+    """Say which one counts if there are both `image` and a Dockerfile."""
+    if app.image and is_built_here(app, folder):
+        screen.warn(f"`image: {app.image}` is this application's own name, so the Dockerfile is built; remove the line")
+    elif app.image and (folder / "Dockerfile").is_file():
+        screen.remark(f"Using `image: {app.image}`. Remove this line to build the Dockerfile instead.")
+
+
+def built(screen: Screen, app: Application, folder: Path, registry: Registry) -> str:
+    """Build the image, and return its id."""
+    from utopia.machine import images, recipe
+
+    settings = app.build or Build()
+    for text in recipe.of(folder, settings).warnings():
+        screen.warn(text)
+    with screen.progress("Building the image...") as show:
+        return images.build(folder, registry, settings, show)
+
+
+def check_volumes(screen: Screen, app: Application, image: str) -> None:
+    """Warn about each VOLUME whose files the platform does not keep. One below `data` hides that part of `data`."""
+    from utopia.machine import container
+
+    for volume in container.volumes(image):
+        if volume != app.data:
+            screen.warn(f"the files in the image's VOLUME {volume} are lost at a restart; `data: {volume}` keeps them")
