@@ -83,7 +83,7 @@ def _run(words: list[str], screen: Screen) -> int:
         return Exit.OK
     if words[0] not in names:
         raise UsageError(f"there is no command `utopia {words[0]}`", suggest(words[0], names, "utopia "))
-    args = parse(parser_of(words[0]), words[1:])
+    args = parse(parser_of(words[0]), words[1:], screen)
     return int(args.run(args, screen))
 
 
