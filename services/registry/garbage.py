@@ -19,6 +19,7 @@ import aiohttp
 import orjson
 
 from services.common import logins
+from services.common.manifests import ACCEPTED
 from services.common.zookeeper.connection import ConnectError, Connection
 from services.common.zookeeper.documents import Documents, UnavailableError
 from services.registry.needed import Image, superfluous
@@ -29,14 +30,6 @@ log = logging.getLogger(__name__)
 DAY = 24 * 3600
 WAIT_SECONDS = 4 * 3600.0  # for a moment without a push
 _REPOSITORIES = "docker/registry/v2/repositories"
-_TYPES = ", ".join(
-    (
-        "application/vnd.docker.distribution.manifest.v2+json",
-        "application/vnd.docker.distribution.manifest.list.v2+json",
-        "application/vnd.oci.image.manifest.v1+json",
-        "application/vnd.oci.image.index.v1+json",
-    )
-)
 
 
 class GarbageError(Exception):
@@ -106,7 +99,7 @@ def _images(root: Path) -> Iterator[Image]:
 async def _with_parts(client: aiohttp.ClientSession, image: Image) -> Image:
     """Add the images that an image for several platforms consists of."""
     path = f"/v2/{image.repository}/manifests/{image.digest}"
-    async with client.get(path, headers={"Accept": _TYPES}) as answer:
+    async with client.get(path, headers={"Accept": ACCEPTED}) as answer:
         answer.raise_for_status()
         document = orjson.loads(await answer.read())
     return image._replace(parts=tuple(part["digest"] for part in document.get("manifests", ())))

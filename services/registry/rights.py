@@ -31,5 +31,8 @@ def check(person: Person, method: str, path: str) -> None:
 
 
 def pushes(method: str, path: str) -> bool:
-    """Return whether a request is part of a push. `docker push` first looks which layers are here already."""
-    return method not in READING or (method == "HEAD" and "/blobs/" in path)
+    """Return whether a request is part of a push. `docker push` first looks which layers are here already.
+
+    A deletion is none: it must also work when the disk is full.
+    """
+    return method not in (*READING, "DELETE") or (method == "HEAD" and "/blobs/" in path)

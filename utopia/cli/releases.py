@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from typing import Any
 
 from utopia.errors import Exit
 from utopia.screen.output import Screen
@@ -26,4 +27,15 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     document = console.get(app_path(app, "releases"), query)
     screen.json(document)
     screen.lines(reports.changes(document["changes"]) if args.diff else reports.releases(document["releases"]))
+    screen.lines(_obstacles(document.get("releases", [])))
     return Exit.OK
+
+
+def _obstacles(releases: list[dict[str, Any]]) -> list[str]:
+    """Return a line for each reason why a rollback would be refused, with its releases."""
+    numbers: dict[str, list[str]] = {}
+    for release in releases:
+        if reason := release.get("no_rollback"):
+            numbers.setdefault(reason, []).append(str(release["release"]))
+    lines = [f"no rollback to {', '.join(each)}: {reason}" for reason, each in numbers.items()]
+    return ["", *lines] if lines else []

@@ -16,6 +16,7 @@ from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.records import history
+from services.console.rules import way_back
 
 _APP = "/v1/apps/{team}/{name}"
 _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most
@@ -48,7 +49,9 @@ async def releases(request: web.Request) -> web.Response:
         changes = await reports.differences(console, name, before, after)
         return web.json_response({"changes": shown(request, changes)})
     found = await history.latest(console.store, name)
-    return web.json_response({"releases": [release.document() for release in found]})
+    obstacles = await way_back.obstacles(console, name, found)
+    rows = [{**each.document(), "no_rollback": obstacles.get(each.release, "")} for each in found]
+    return web.json_response({"releases": rows})
 
 
 async def logs(request: web.Request) -> web.StreamResponse:

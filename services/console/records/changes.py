@@ -1,130 +1,194 @@
-"""Describe the differences between two definitions for people. Pure."""
+"""Find the differences between two values, and describe them in the words of utopia.yaml. Pure."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import fields, is_dataclass
 from itertools import takewhile
 from typing import Any, NamedTuple
 
-from services.console.records.compare import INSTANCES, STRATEGY, Path, flat
+from services.console.platform.image_name import ImageName
+from services.console.records import migration
+from services.console.records.compare import INSTANCES, STRATEGY, Flat, Path, flat
+from services.console.records.spec import Spec
+from utopia.definition import Application
 
-_NAMES: Mapping[Path, tuple[str, str]] = {  # setting -> its name in utopia.yaml, unit
-    ("container", "docker", "image"): ("image", ""),
-    ("cmd",): ("command", ""),
-    ("args",): ("command", ""),
-    ("cpus",): ("cpu", " cores"),
-    ("mem",): ("memory", " MiB"),
-    ("disk",): ("disk", " MiB"),
-    ("container", "portMappings"): ("port", ""),
-    ("healthChecks",): ("health", ""),
-    ("constraints",): ("place", ""),
-    ("taskKillGracePeriodSeconds",): ("stop", " s"),
-    STRATEGY: ("update", ""),
-    ("container", "volumes"): ("data", ""),
-    ("container", "docker", "parameters"): ("uses", ""),
+_ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
+_UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB"} | dict.fromkeys(
+    ("health.every", "health.start", "update.patience", "update.stop", "update.watch"), " s"
+)
+_SWITCHES = {  # that follow from the absence of a setting: its name, the words for off, and for on
+    "cpu_capped": ("cpu", "a share, plus idle processors", "a limit"),
+    "update.grow": ("update", "`extra` at a time", "several at once after the first"),
 }
-_VARIABLES = "config"  # the name of `env` in utopia.yaml
+_PRIVATE = ("config.", "build.")  # only the team sees these values
+_NAMES: Mapping[Path, str] = {  # parts of Marathon's definition -> the setting that they come from
+    ("container", "docker", "image"): "image",
+    ("cmd",): "command",
+    ("args",): "command",
+    ("cpus",): "cpu",
+    ("resourceLimits",): "cpu",
+    ("mem",): "memory",
+    ("disk",): "disk",
+    ("container", "portMappings"): "port",
+    ("healthChecks",): "health",
+    ("constraints",): "place",
+    ("taskKillGracePeriodSeconds",): "update",
+    ("container", "volumes"): "data",
+    ("container", "docker", "parameters"): "uses",
+}
+_MAPS = {"env": "config", "labels": "labels"}
 _LONGEST = 60
 
 
 class Change(NamedTuple):
-    """One line of a plan."""
+    """One line of a plan. `name` and `text` are for people.
+
+    `key` is the setting, such as config.CURRENCY. Its value `old` or `new` is None if it is not set.
+    In a line that only informs, both are equal.
+    """
 
     name: str
     text: str
+    key: str = ""
+    old: Any = None
+    new: Any = None
 
-    def document(self) -> dict[str, str]:
+    @property
+    def differs(self) -> bool:
+        """Return whether something changes."""
+        return bool(self.old != self.new)
+
+    def document(self) -> dict[str, Any]:
         """Return it for the API."""
         return self._asdict()
 
 
-def changes(live: Mapping[str, Any], new: Mapping[str, Any], kept: Collection[Path] = ()) -> list[Change]:
-    """Return the differences without the number of instances. `kept`: settings that were changed outside `utopia`."""
-    before, after = flat(live), flat(new)
-    paths = sorted((before.keys() | after.keys()) - {INSTANCES}, key=_order)
-    found = [_change(path, before.get(path), after.get(path)) for path in paths if before.get(path) != after.get(path)]
-    for path in kept:
-        name, text = _named(path, "changed outside `utopia`, stays; `--overwrite` restores it")
-        value = _text(before.get(path)) + _NAMES.get(path, ("", ""))[1]
-        found.append(Change(name, f"{text} ({value})" if before.get(path) is not None else text))
+def differences(before: Spec, after: Spec) -> list[Change]:
+    """Return the differences without the number of instances. New fields of Application need no code here."""
+    old, new = _settings(before), _settings(after)
+    paths = sorted(old.keys() | new.keys(), key=_order)
+    found = [change(path, old.get(path), new.get(path)) for path in paths if old.get(path) != new.get(path)]
+    if before.uses and after.uses and before.edges != after.edges:
+        found.append(Change("uses", "the addresses of the edges have changed", "edges", before.edges, after.edges))
+    if before.verbatim or after.verbatim:
+        found += _details(before, after, {each.name for each in found})
     return found
 
 
-def _order(path: Path) -> tuple[int, Path]:
-    known = list(_NAMES)
-    return (known.index(path) if path in known else len(known), path)
+def changes(live: Mapping[str, Any], new: Mapping[str, Any], kept: Collection[Path] = ()) -> list[Change]:
+    """Return the differences between two definitions of Marathon. `kept`: what was changed outside `utopia`."""
+    app = str(new.get("id", "")).strip("/")
+    before, after = (migration.read(app, {**each, "instances": new.get("instances", 1)}) for each in (live, new))
+    return differences(before, after) + staying(live, kept)
 
 
-def _change(path: Path, before: Any, after: Any) -> Change:
-    if path == ("container", "docker", "image"):
-        return Change("image", images(before, after))
-    if path == ("healthChecks",):
-        before, after = _check(before), _check(after)
-    if path == ("container", "portMappings"):
-        before, after = _ports(before), _ports(after)
-    if path == STRATEGY:
-        return Change("update", "changed")
-    unit = _NAMES.get(path, ("", ""))[1]
-    if before is None:
-        text = f"{_text(after)}{unit} (new)"
-    elif after is None:
-        text = f"{_text(before)}{unit} -> default" if path[0] not in ("env", "labels") else "removed"
+def staying(live: Mapping[str, Any], kept: Collection[Path]) -> list[Change]:
+    """Return a line for each part of the live definition that was changed outside `utopia`, and stays."""
+    values, found = flat(live), []
+    for path in kept:
+        own = (_MAPS[path[0]], path[1]) if path[0] in _MAPS else (_NAMES.get(path, path[-1]),)
+        value, text = values.get(path), "changed outside `utopia`, stays; `--overwrite` restores it"
+        if isinstance(value, str | int | float):
+            text += f" ({_text(value)}{_UNITS.get(own[0], '')})"
+        found.append(_line(own, text, value, value))
+    return found
+
+
+def change(path: Path, old: Any, new: Any) -> Change:
+    """Return the line for one setting."""
+    key = ".".join(path)
+    unit = _UNITS.get(key, "")
+    if key in _SWITCHES:
+        name, *words = _SWITCHES[key]
+        return Change(name, f"{words[old]} -> {words[new]}", key, old, new)
+    if key == "image":
+        text = images(old, new)
+    elif key in ("routes", "uses"):
+        text = " -> ".join(", ".join(each or ["none"]) for each in (old, new))
+    elif old is None:
+        text = f"{_text(new)}{unit} (new)"
+    elif new is None:
+        text = "removed" if path[0] in _MAPS.values() else f"{_text(old)}{unit} -> none"
+    elif max(len(_plain(old)), len(_plain(new))) > _LONGEST:
+        text = _later(old, new)
     else:
-        long = max(len(_plain(before)), len(_plain(after))) > _LONGEST
-        text = _later(before, after) if long else f"{_text(before)} -> {_text(after)}{unit}"
-    return Change(*_named(path, text))
+        text = f"{_text(old)} -> {_text(new)}{unit}"
+    return _line(path, text, old, new)
 
 
-def _named(path: Path, text: str) -> tuple[str, str]:
-    if path[0] == "env":
-        return _VARIABLES, f"{path[1]}  {text}"
-    if path[0] == "labels":
-        return "labels", f"{path[1]}  {text}"
-    return _NAMES.get(path, (path[-1], ""))[0], text
-
-
-def without_values(documents: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
+def without_values(documents: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Return changes for people outside the team: which variables changed, but not their values."""
-    return [
-        {**each, "text": f"{each['text'].partition('  ')[0]}  changed"} if each["name"] == _VARIABLES else each
-        for each in documents
-    ]
+    found: list[Mapping[str, Any]] = []
+    for each in documents:
+        key = each.get("key") or each["name"]
+        hidden = _line(tuple(key.split(".")), "changed", None, None)
+        found.append(hidden.document() if f"{key}.".startswith(_PRIVATE) else each)
+    return found
 
 
 def images(before: str | None, after: str | None) -> str:
-    """Return the change of an image. Names of the same repository are not repeated."""
+    """Return the change of an image. The repository is shown if it differs, and the digest if the tag does not."""
     if not before or not after:
         return _short(after or before or "")
-    (old, old_tag), (new, new_tag) = split(before), split(after)
-    return f"{old_tag} -> {new_tag}" if old == new and old_tag and new_tag else f"{_short(before)} -> {_short(after)}"
+    old, new = ImageName.of(before), ImageName.of(after)
+    if old.repository != new.repository or not (old.version and new.version):
+        return f"{_short(before)} -> {_short(after)}"
+    return f"{old.version} -> {new.version}" if old.tag == new.tag else f"{split(before)[1]} -> {split(after)[1]}"
 
 
 def split(image: str) -> tuple[str, str]:
     """Return the repository and the tag or digest of an image. A digest is shortened, as people read it."""
-    name, _, digest = image.partition("@")
-    repository, colon, tag = name.rpartition(":")
-    if not colon or "/" in tag:  # the colon belongs to the registry's port
-        repository, tag = name, ""
-    return repository, tag or digest.removeprefix("sha256:")[:12]
+    name = ImageName.of(image)
+    return name.repository, name.tag or name.short_digest
+
+
+def _settings(spec: Spec) -> Flat:
+    found = dict(_walk((), spec.application))
+    del found[INSTANCES]
+    if found.pop(("health", "kind"), "") == "tcp":
+        found["health", "tcp"] = True
+    uses = tuple(name.removeprefix(f"{spec.application.team}/") for name in spec.uses)
+    return found | {("routes",): spec.routes or None, ("uses",): uses or None, ("data", "host"): spec.host or None}
+
+
+def _walk(path: Path, value: Any) -> Iterator[tuple[Path, Any]]:
+    if is_dataclass(value):
+        for item in fields(value):
+            if item.compare and (inner := getattr(value, item.name)) not in (None, "", ()):
+                yield from _walk((*path, item.name), inner)
+    elif isinstance(value, Mapping):
+        for key, inner in value.items():
+            yield from _walk((*path, key), inner)
+    else:
+        yield path, value
+
+
+def _details(before: Spec, after: Spec, shown: set[str]) -> Iterator[Change]:
+    """Yield differences that no setting expresses. `shown`: the settings that have a line already."""
+    old, new = flat(before.definition()), flat(after.definition())
+    shown = shown | {also for name, also in (("data", "place"), ("ports", "port")) if name in shown}
+    for path in sorted((old.keys() | new.keys()) - {INSTANCES, STRATEGY}):
+        name, values = _NAMES.get(path, path[-1]), (old.get(path), new.get(path))
+        if values[0] != values[1] and path[0] not in _MAPS and name not in shown:
+            shown.add(name)
+            text = "differs in details that have no setting" if path in _NAMES else change((name,), *values).text
+            yield Change(name, text, ".".join(("marathon", *path)), *values)
+
+
+def _order(path: Path) -> tuple[int, Path]:
+    name = _SWITCHES.get(path[0], path)[0]
+    return (_ORDER.index(name) if name in _ORDER else len(_ORDER), path)
+
+
+def _line(path: Path, text: str, old: Any, new: Any) -> Change:
+    return Change(path[0], f"{'.'.join(path[1:])}  {text}" if path[1:] else text, ".".join(path), old, new)
 
 
 def _short(image: str) -> str:
     repository, tag = split(image)
     return f"{repository}:{tag}" if tag else repository
-
-
-def _check(checks: Sequence[Mapping[str, Any]] | None) -> str | None:
-    """Return what a health check does, for example /health every 5 s."""
-    if not checks:
-        return None
-    check = checks[0]
-    what = check.get("path") or (check.get("command") or {}).get("value") or "tcp"
-    return f"{what} every {check.get('intervalSeconds', 60)} s, {check.get('gracePeriodSeconds', 300)} s to start"
-
-
-def _ports(mappings: Sequence[Mapping[str, Any]] | None) -> str | None:
-    return ", ".join(str(each.get("containerPort", 0)) for each in mappings) if mappings else None
 
 
 def _later(before: Any, after: Any) -> str:
@@ -137,7 +201,9 @@ def _later(before: Any, after: Any) -> str:
 
 
 def _plain(value: Any) -> str:
-    return value if isinstance(value, str) else json.dumps(value)
+    if isinstance(value, float) and value.is_integer():
+        return str(int(value))
+    return value if isinstance(value, str) and value and value.isprintable() else json.dumps(value, ensure_ascii=False)
 
 
 def _text(value: Any) -> str:

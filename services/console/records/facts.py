@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import asyncio
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import history, running
+from services.console.records import data_hosts, history, running, specs
 from services.console.records.documents import Json, Release
 from services.console.records.running import Running
+from services.console.records.spec import Spec
 
 RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
 
@@ -28,6 +30,24 @@ class Facts:
     sent: Json | None = None
     releases: tuple[Release, ...] = ()
     running: Running | None = None
+
+    @property
+    def spec(self) -> Spec | None:
+        """Return the value that runs, or None if the application does not exist."""
+        return specs.current(self.live, self.record, self.sent) if self.live else None
+
+    @property
+    def data_host(self) -> str:
+        """Return the host that keeps the application's data, in use or not, or an empty text."""
+        spec, host = self.spec, ""
+        if self.live and spec and spec.application.data:
+            host = spec.host or next((instance.host for instance in self.live.instances), "")
+        return host or data_hosts.remembered(self.releases)
+
+    def placed(self, spec: Spec, first: str = "") -> Spec:
+        """Return the value with the host for its `data`: the one in `place`, the one with the data, or `first`."""
+        host = spec.application.place.only.get("host") or self.data_host or first
+        return replace(spec, host=host if spec.application.data else "")
 
     @property
     def left(self) -> str:
@@ -53,12 +73,12 @@ async def gather(console: Console, app: str) -> Facts:
         running.read(console.store, app),
         history.latest(console.store, app),
     )
+    return replace(await of(console, app, live, releases), running=active)
+
+
+async def of(console: Console, app: str, live: App | None, releases: Sequence[Release]) -> Facts:
+    """Return the facts for what was read already, without a deployment in progress. Raise AwayError."""
     label = live.labels.get(RELEASE, "") if live else ""
     record = next((release for release in releases if str(release.release) == label), None)
-    sent = None
-    if live and record and record.version:
-        if live.config_version == record.version:  # at most scaled since then
-            sent = live.definition
-        else:
-            sent = await marathon.version(console.marathon, live.id, record.version)
-    return Facts(app=app, live=live, record=record, sent=sent, releases=tuple(releases), running=active)
+    sent = await specs.sent_for(console, live, record) if live else None
+    return Facts(app=app, live=live, record=record, sent=sent, releases=tuple(releases))

@@ -6,7 +6,7 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 
-from services.console.records.documents import Release, key, load
+from services.console.records.documents import LIVE, Release, key, load
 from services.console.state.store import Store
 
 KEPT = 100
@@ -55,7 +55,15 @@ async def forget(store: Store, app: str, release: int) -> None:
 
 
 async def prune(store: Store, app: str) -> None:
-    """Delete the oldest records and their events."""
-    for number in (await numbers(store, app))[KEPT:]:
+    """Delete the oldest records and their events. The last good release stays, and with it its image."""
+    found = await numbers(store, app)
+    if len(found) <= KEPT:
+        return
+    for number in found:
+        release = await read(store, app, number)
+        if release and release.result == LIVE:
+            found = [number, *(other for other in found if other != number)]
+            break
+    for number in found[KEPT:]:
         await store.delete(f"{_folder(app)}/{number}")
         await store.delete(f"apps/{key(app)}/events/{number}")

@@ -5,13 +5,17 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.marathon import App
-from services.console.records.changes import Change
-from services.console.records.documents import Json
+from services.console.records import migration, specs
+from services.console.records.changes import Change, change
+from services.console.records.documents import FAILED, Json
 from services.console.records.facts import Facts
+from services.console.records.spec import Spec
 from services.console.releases.request import Request
+from utopia.names import data_folder
 
 PATIENCE = 120.0  # seconds without progress, if no release defines it
 
@@ -20,7 +24,7 @@ PATIENCE = 120.0  # seconds without progress, if no release defines it
 class Draft:
     """What would be sent. `definition` is None if only the number of instances changes, or for a restart.
 
-    `release`: fields of the release's record.
+    `release`: fields of the release's record. `spec`: the value that would run; None for a removal.
     """
 
     title: str
@@ -32,13 +36,48 @@ class Draft:
     patience: float = PATIENCE
     uses: list[str] = field(default_factory=list)  # applications that this one finds by name
     release: Json = field(default_factory=dict)
+    spec: Spec | None = None
+    remark: str = ""  # the part of the title after the numbers
 
 
-def title(facts: Facts) -> str:
-    """Return the step between releases. The number of the new one is a guess until it is deployed."""
+def of_release(facts: Facts, spec: Spec, lines: Sequence[Change], remark: str = "", **record: Any) -> Draft:
+    """Draft a new release with this value. `record`: more fields of its record."""
+    application = spec.application
+    has_failed = facts.record is not None and facts.record.result == FAILED  # the same settings get another attempt
+    return Draft(
+        title=title(facts) + (remark and f", {remark}"),
+        remark=remark,
+        changes=lines,
+        changed=facts.live is None or has_failed or any(line.differs for line in lines),
+        definition=spec.definition(),
+        instances=application.instances,
+        routes=list(spec.routes),
+        patience=application.update.patience,
+        uses=spec.uses,
+        release={
+            "image": application.image,
+            "instances": application.instances,
+            "host": spec.host or facts.data_host,
+            "spec": spec.document(),
+            **record,
+        },
+        spec=spec,
+    )
+
+
+def counted(old: int, new: int, text: str = "") -> Change:
+    """Return the line for the number of instances."""
+    return Change(
+        "instances", text or (f"{old} -> {new}" if old != new else f"{new} (unchanged)"), "instances", old, new
+    )
+
+
+def title(facts: Facts, number: int | None = None) -> str:
+    """Return the step between releases. The `number` of the new one is a guess until it is deployed."""
     if facts.live is None:
         return "first release"
-    return f"release {facts.release} -> {next_release(facts)}" if facts.release else f"release {next_release(facts)}"
+    number = number or next_release(facts)
+    return f"release {facts.release} -> {number}" if facts.release else f"release {number}"
 
 
 def next_release(facts: Facts) -> int:
@@ -48,45 +87,51 @@ def next_release(facts: Facts) -> int:
 
 def scale(request: Request, facts: Facts) -> Draft:
     """Draft another number of instances. Raise ConsoleError."""
-    live = existing(facts)
+    live, spec = existing(facts), live_spec(facts)
     count = request.instances
     if count is None:
         count = facts.record.file_instances if facts.record else None
     if count is None:
         what = f"no utopia.yaml of {facts.app} is known here; nothing was changed"
         raise ConsoleError(what, status=Exit.INVALID, http=422, next_steps=("utopia scale 3",))
-    text = f"{live.wanted} -> {count}" if count != live.wanted else f"{count} (unchanged)"
     return Draft(
         title="",
-        changes=[Change("instances", text)],
+        changes=[counted(live.wanted, count)],
         changed=count != live.wanted,
         instances=count,
-        patience=facts.record.patience if facts.record else PATIENCE,
+        patience=spec.application.update.patience,
+        spec=spec.scaled(count),
     )
 
 
 def restart(facts: Facts) -> Draft:
     """Draft a restart of all instances. Raise ConsoleError."""
-    live = existing(facts)
+    live, spec = existing(facts), live_spec(facts)
     return Draft(
         title=f"restart of release {facts.release}" if facts.release else "restart",
         changed=live.wanted > 0,
         instances=live.wanted,
-        patience=facts.record.patience if facts.record else PATIENCE,
+        patience=spec.application.update.patience,
+        spec=spec,
     )
 
 
 def remove(facts: Facts) -> Draft:
     """Draft the removal of the application. Raise ConsoleError."""
-    live = existing(facts)
-    changes = [Change("instances", f"{live.wanted} -> 0")] if live.wanted else []
-    if facts.record and facts.record.routes:
-        changes.append(Change("routes", f"{', '.join(facts.record.routes)} -> none"))
+    live, spec = existing(facts), live_spec(facts)
+    changes = [counted(live.wanted, 0)] if live.wanted else []
+    if spec.routes:
+        changes.append(change(("routes",), spec.routes, None))
+    if spec.application.data or facts.data_host:
+        changes.append(Change("data", f"{data_folder(facts.app)} stays on {facts.data_host or 'its host'}"))
     hosts = " and ".join(sorted({instance.host for instance in live.instances})) or "its host"
-    for volume in (live.definition.get("container") or {}).get("volumes") or ():
-        if volume.get("hostPath"):
-            changes.append(Change("data", f"{volume['hostPath']} stays on {hosts}"))
+    changes += [Change("data", f"{folder} stays on {hosts}") for folder in migration.other_folders(spec)]
     return Draft(title="removal", changes=changes, instances=0)
+
+
+def live_spec(facts: Facts) -> Spec:
+    """Return the value that runs. Raise ConsoleError if the application does not exist."""
+    return specs.current(existing(facts), facts.record, facts.sent)
 
 
 def existing(facts: Facts) -> App:

@@ -2,60 +2,77 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from services.console.errors import ConsoleError, Exit
-from services.console.records import changes, compare
+from services.console.platform.image_name import ImageName
+from services.console.platform.registries import pull_name
+from services.console.records import changes, compare, migration, specs
 from services.console.records.changes import Change
-from services.console.records.documents import Json
+from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts
-from services.console.releases.draft import Draft, day, title
+from services.console.records.spec import Spec
+from services.console.releases.draft import Draft, counted, day, of_release
 from services.console.releases.request import Request
 from services.console.settings import Settings
 from utopia import definition as utopia
 from utopia.definition import Application, DefinitionError
 
+_COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
+_NEW_DEFAULTS = "0.2.0 deployed this release. Today's defaults apply with the next change, or with `--overwrite`"
+
 
 def deploy(request: Request, facts: Facts, settings: Settings, host: str = "") -> Draft:
     """Draft a release from utopia.yaml. `host`: where an application with `data` starts. Raise ConsoleError."""
+    return drafted(request, facts, wanted(request, facts, settings), host)
+
+
+def wanted(request: Request, facts: Facts, settings: Settings) -> Spec:
+    """Return the value that the file describes, with the requested image. Raise ConsoleError."""
     application = _application(request, facts, settings.environment)
-    image = _image(request, application, facts)
-    count, note, scaled = _instances(application, facts)
-    host = _host(application, facts, host)
-    new = utopia.marathon(application, image, instances=count, host=host, edges=settings.edges)
-    routes = list(utopia.host_names(application, settings.app_domains))
+    routes = utopia.host_names(application, settings.app_domains)
+    spec = Spec(application=application, routes=routes, edges=settings.edges if application.uses else ())
+    return spec.with_image(str(_image(request, application, facts, settings)))
+
+
+def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft:
+    """Draft a release from the file's value. What was scaled or changed outside `utopia` stays."""
+    count, note, scaled = _instances(file.application, facts)
+    spec, before = facts.placed(file.scaled(count), host), facts.spec
     found: list[Change] = []
-    if facts.live:
-        live = facts.live.definition
-        kept = [] if request.overwrite or facts.sent is None else compare.outside(facts.sent, live, new)
-        new = compare.keep(live, new, kept)
-        found = changes.changes(live, _same_update(application, facts, new), kept)
-        changed = len(found) > len(kept)
+    if facts.live and before:
+        live, new = facts.live.definition, spec.definition()
+        kept = [] if request.overwrite else _changed_outside(facts, live, new)
+        whole = [*kept, *_COMMAND] if _COMMAND.intersection(kept) else kept
+        spec = facts.placed(migration.amended(spec, new, compare.keep(live, new, whole)), host)
+        if not request.overwrite and _only_defaults_differ(facts, before, spec):
+            spec, found = before, [Change("note", _NEW_DEFAULTS)]
+        found += changes.differences(before, spec) + changes.staying(live, kept)
         if note or count != facts.live.wanted:
-            text = note or f"{facts.live.wanted} -> {count}"
-            found.append(Change("instances", text))
-            changed = changed or count != facts.live.wanted
-        before = facts.record.routes if facts.record else []
-        if routes != before and (facts.record or routes):
-            found.append(Change("routes", f"{', '.join(before) or 'none'} -> {', '.join(routes) or 'none'}"))
-            changed = True
-    else:
-        changed = True
-    return Draft(
-        title=title(facts),
-        changes=found,
-        changed=changed,
-        definition=new,
-        instances=count,
-        routes=routes,
-        patience=application.update.patience,
-        uses=[name if "/" in name else f"{application.team}/{name}" for name in application.uses],
-        release={
-            "image": image,
-            "instances": count,
-            "file_instances": application.instances,
-            "scaled": scaled,
-            "host": host,
-        },
-    )
+            found.append(counted(facts.live.wanted, count, note))
+    return of_release(facts, spec, found, file_instances=file.application.instances, scaled=scaled)
+
+
+def _only_defaults_differ(facts: Facts, before: Spec, spec: Spec) -> bool:
+    """Return whether 0.2.0 deployed the same file. Then the platform's upgrade alone replaces no instance."""
+    record = facts.record
+    if not before.migrated or record is None or record.result != LIVE:
+        return False
+    return migration.says_the_same(before, record, spec)
+
+
+def _changed_outside(facts: Facts, live: Json, new: Json) -> list[compare.Path]:
+    """Return what another tool has changed since the live release, unless the file changes it too."""
+    released = specs.released(facts.app, facts.record, facts.sent) if facts.record else None
+    if released is None:
+        return []
+    sent = facts.sent or released.definition()
+    then, now = compare.flat(replace(released, verbatim=None).definition()), compare.flat(new)
+    return [
+        path
+        for path in compare.outside(sent, live, sent)
+        if all(then.get(each) == now.get(each) for each in (_COMMAND if path in _COMMAND else [path]))
+    ]
 
 
 def _application(request: Request, facts: Facts, environment: str) -> Application:
@@ -71,40 +88,30 @@ def _application(request: Request, facts: Facts, environment: str) -> Applicatio
     return application
 
 
-def _image(request: Request, application: Application, facts: Facts) -> str:
+def _image(request: Request, application: Application, facts: Facts, settings: Settings) -> ImageName:
     """Return the image: the one in the request, or the file's with the requested tag, its own, or the live one."""
-    if request.image:
-        return request.image
-    live = _live_image(facts)
-    if not application.image:
-        if live and request.tag:
-            return f"{_repository(live)}:{request.tag}"
-        if live:
-            return live
+    before = facts.spec
+    names = (request.image, application.image, before.application.image if before else "")
+    given, named, live = (ImageName.of(pull_name(settings, name)) for name in names)
+    if given.repository:
+        return given._replace(tag=given.tag or request.tag)
+    own = f"{settings.registry.pull}/{facts.app}" if settings.registry else ""
+    repository = named.repository or (own if application.build else "") or live.repository or own
+    if request.tag and repository:
+        return ImageName(repository, request.tag)
+    if named.version:
+        return named
+    if live.repository and named.repository in ("", live.repository):
+        return live
+    if not named.repository:
         advice = ("add `image: NAME:TAG` to utopia.yaml", "or run `utopia deploy` in a folder with a Dockerfile")
         raise ConsoleError("no image is given; nothing was changed", status=Exit.INVALID, http=422, next_steps=advice)
-    repository = _repository(application.image)
-    if request.tag:
-        return f"{repository}:{request.tag}"
-    if application.image != repository:
-        return application.image
-    if live and _repository(live) == repository:
-        return live
     raise ConsoleError(
         f"{application.image} has no tag; nothing was changed",
         status=Exit.INVALID,
         http=422,
         next_steps=("utopia deploy --tag 1.0.0",),
     )
-
-
-def _live_image(facts: Facts) -> str:
-    container = (facts.live.definition.get("container") if facts.live else None) or {}
-    return str((container.get("docker") or {}).get("image") or "")
-
-
-def _repository(image: str) -> str:
-    return changes.split(image)[0]
 
 
 def _instances(application: Application, facts: Facts) -> tuple[int, str, Json | None]:
@@ -119,27 +126,3 @@ def _instances(application: Application, facts: Facts) -> tuple[int, str, Json |
     who = f"scaled by {scaled['by']} {day(scaled['at'])}" if scaled else "scaled outside `utopia`"
     count = str(facts.live.wanted) if facts.live.wanted else "0, it stays stopped"
     return facts.live.wanted, f"{count} ({who}; utopia.yaml says {own})", scaled
-
-
-def _same_update(application: Application, facts: Facts, new: Json) -> Json:
-    """Return the new definition with the live strategy if `update.extra` is the same.
-
-    The strategy has shares of the number of instances, so scaling would look like a change.
-    """
-    live = facts.live.definition if facts.live else {}
-    extra = 0 if application.data else application.update.extra
-    numbers = {facts.record.instances} if facts.record else set()
-    if live.get("upgradeStrategy") in [utopia.upgrade_strategy(extra, number) for number in numbers]:
-        return {**new, "upgradeStrategy": live["upgradeStrategy"]}
-    return new
-
-
-def _host(application: Application, facts: Facts, first: str) -> str:
-    """Return the host that keeps the data of an application: the one in the file, the present one, or `first`."""
-    if not application.data or "host" in application.place.only:
-        return ""
-    if facts.live is None:  # perhaps it was removed, and its data is still there
-        return next((release.host for release in facts.releases if release.host), first)
-    constraints = facts.live.definition.get("constraints") or ()
-    pinned = [each[2] for each in constraints if each[0] == "hostname" and len(each) == 3]
-    return pinned[0] if pinned else next((instance.host for instance in facts.live.instances), first)

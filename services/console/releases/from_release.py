@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from services.console.errors import ConsoleError, Exit
 from services.console.phrases import duration
-from services.console.records import changes
-from services.console.records.changes import Change
+from services.console.records import changes, specs
 from services.console.records.documents import LIVE, Json, Release
 from services.console.records.facts import Facts
-from services.console.releases.draft import PATIENCE, Draft, existing, title
+from services.console.records.spec import Spec
+from services.console.releases.draft import Draft, counted, existing, live_spec, of_release
 from services.console.releases.request import Request
 
 
@@ -40,47 +40,36 @@ def next_after(facts: Facts) -> int:
 
 
 def rollback(request: Request, facts: Facts, release: Release, former: Json | None) -> Draft:
-    """Draft the rollback. `former`: the definition of the release, if Marathon still has it. Raise ConsoleError."""
-    live = existing(facts)
+    """Draft the rollback. `former`: Marathon's definition, for a release of 0.2.0. Raise ConsoleError."""
+    return drafted(request, facts, release, wanted(request, facts, release, specs.released(facts.app, release, former)))
+
+
+def wanted(request: Request, facts: Facts, release: Release, former: Spec | None) -> Spec:
+    """Return the value to return to. `former`: that of the release, if it is known. Raise ConsoleError."""
+    if request.only == "image":
+        return live_spec(facts).with_image(former.application.image if former else release.image)
     if former is None:
         what = f"Marathon no longer has the definition of release {release.release}; nothing was changed"
-        advice = ("utopia rollback N   return to a newer release", "or deploy its utopia.yaml again")
+        advice = (f"utopia rollback {release.release} --only image", "or deploy its utopia.yaml again")
         raise ConsoleError(what, status=Exit.INVALID, http=410, next_steps=advice)
-    new = {**former, "instances": live.wanted}
-    routes = release.routes
-    if request.only == "image":
-        new = _with_image(live.definition, former)
-        routes = facts.record.routes if facts.record else []
-    found = changes.changes(live.definition, new)
-    before = facts.record.routes if facts.record else []
-    if routes != before:
-        found.append(Change("routes", f"{', '.join(before) or 'none'} -> {', '.join(routes) or 'none'}"))
-    changed = bool(found)
-    found.append(Change("instances", f"{live.wanted} (unchanged)"))
-    record = facts.record
-    return Draft(
-        title=f"{title(facts)}, {_described(request, release, facts)}",
-        changes=found,
-        changed=changed,
-        definition=new,
-        instances=live.wanted,
-        routes=routes,
-        patience=release.patience or PATIENCE,
-        release={
-            "image": release.image,
-            "instances": record.instances if record and request.only else release.instances,
-            "file_instances": record.file_instances if record else release.file_instances,
-            "host": record.host if record and request.only else release.host,
-            "scaled": record.scaled if record else None,
-            "copy_of": None if request.only else release.copy_of or release.release,
-        },
+    return former
+
+
+def drafted(request: Request, facts: Facts, release: Release, former: Spec, host: str = "") -> Draft:
+    """Draft a release from an earlier value. The number of instances stays, and so does the host of the data."""
+    count, record = existing(facts).wanted, facts.record
+    spec = facts.placed(former.scaled(count), host)
+    source = record if record and request.only else release
+    return of_release(
+        facts,
+        spec,
+        [*changes.differences(live_spec(facts), spec), counted(count, count)],
+        _described(request, release, facts),
+        instances=source.instances if spec.verbatim else count,
+        file_instances=(record or release).file_instances,
+        scaled=record.scaled if record else None,
+        copy_of=None if request.only else release.copy_of or release.release,
     )
-
-
-def _with_image(live: Json, former: Json) -> Json:
-    container = live.get("container") or {}
-    docker = {**(container.get("docker") or {}), "image": former["container"]["docker"]["image"]}
-    return {**live, "container": {**container, "docker": docker}}
 
 
 def _described(request: Request, release: Release, facts: Facts) -> str:

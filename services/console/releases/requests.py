@@ -4,18 +4,24 @@ from __future__ import annotations
 
 import time
 import uuid
+from collections.abc import Iterable
+from dataclasses import replace
 from typing import NamedTuple
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
-from services.console.records import history, running
+from services.console.records import history, running, specs
 from services.console.records.addresses import address
-from services.console.records.documents import Job, Json, Release
+from services.console.records.changes import Change
+from services.console.records.documents import LIVE, Job, Json, Release
+from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.releases import draft
 from services.console.releases import plan as planning
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
+from services.console.rules import checks, way_back
+from services.console.rules.finding import Proposal
 
 
 class Started(NamedTuple):
@@ -34,7 +40,8 @@ async def start(console: Console, app: str, request: Request, by: str) -> Starte
     _check(console, plan)
     if not plan.draft.changed:
         return Started(planning.document(console, plan), False)
-    job = _job(console, plan, request, by)
+    job = replace(_job(console, plan, request, by), undoable=await _undoable(console, plan, request))
+    await _preserve(console, plan.facts)
     if plan.draft.definition is not None:
         job = await _with_release(console, job, plan, plan.draft.definition)
     if not await running.start(console.store, job):
@@ -117,15 +124,38 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
         routes_before=routes_before,
         patience=drafted.patience,
         rolls_back=request.rollback,
-        changed=list(dict.fromkeys(_changed(change.name, change.text) for change in drafted.changes)),
+        changed=_suspects(drafted.changes),
+        watch=drafted.spec.application.update.watch if drafted.spec and drafted.definition else 0,
         clears=facts.left,
         url=address(console.settings, facts.app, drafted.routes),
     )
 
 
-def _changed(name: str, text: str) -> str:
-    """Return the name of a change for a sentence: the variable for config."""
-    return text.split("  ", 1)[0] if name == "config" else name
+def _suspects(changes: Iterable[Change]) -> list[str]:
+    """Return the names of changes that can make an instance fail: the variable for config."""
+    found = [each for each in changes if each.differs and each.key.partition(".")[0] not in ("owner", "update")]
+    names = [each.key.removeprefix("config.") if each.key.startswith("config.") else each.name for each in found]
+    return list(dict.fromkeys(names))
+
+
+async def _undoable(console: Console, plan: Plan, request: Request) -> bool:
+    """Return whether the checks would accept the way back after this deployment."""
+    facts, spec = plan.facts, plan.draft.spec
+    before = facts.spec
+    if spec is None or before is None:
+        return False
+    if plan.draft.definition is None:
+        return not any(each.refuses for each in checks.run(Proposal(spec=before, before=spec, do=request.do)))
+    last_good = next((each for each in facts.releases if each.result == LIVE), None)
+    target = facts.record if request.do == "rollback" else last_good
+    return target is not None and not await way_back.obstacles_from(console, spec, [target], before)
+
+
+async def _preserve(console: Console, facts: Facts) -> None:
+    """Store what only Marathon knows: the settings of releases of 0.2.0, and where another tool has moved the data."""
+    await specs.migrate(console, facts.app, facts.releases)
+    if facts.record and facts.record.host != facts.data_host:
+        await history.change(console.store, facts.app, facts.record.release, host=facts.data_host)
 
 
 async def _with_release(console: Console, job: Job, plan: Plan, definition: Json) -> Job:

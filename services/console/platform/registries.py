@@ -1,0 +1,136 @@
+"""Query registries for the digests of images, with the API of the OCI distribution specification.
+
+The platform's registry gets the login of the hosts. Others get no login, only their own anonymous token.
+Developers choose those addresses, so requests need verified TLS, follow no redirect, and show no text of an answer.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import re
+import ssl
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+import aiohttp
+import orjson
+from aiohttp import hdrs
+from yarl import URL
+
+from services.common import logins
+from services.common.manifests import ACCEPTED
+from services.console.platform.image_name import ImageName
+from services.console.settings import Settings
+
+SECONDS = 4.0  # for all images together
+CONNECT_SECONDS = 1.5  # with the name lookup; a closed network costs this much
+_AT_ONCE = 8
+_ON_HOSTS = "utopia/task"  # `bootstrap` installs it. A public repository of this name would be a stranger's
+_DEFAULT = "docker.io"  # Docker's registry for names without one
+_PATH = re.compile(r"[a-z0-9][a-z0-9._-]*(/[a-z0-9][a-z0-9._-]*)*")
+_TAG = re.compile(r"\w[\w.-]{0,127}", re.ASCII)
+_DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
+_MOST_BYTES = 64 * 1024  # of the answer with a token
+
+
+class Lookup(NamedTuple):
+    """The digest of an image, or that it is `missing`, or why both are `unknown`. Empty if no registry was queried."""
+
+    digest: str = ""
+    missing: bool = False
+    unknown: str = ""
+
+
+def pull_name(settings: Settings, image: str) -> str:
+    """Return the name under which hosts pull an image. They do not know the name that developers push to."""
+    name, own = ImageName.of(image), settings.registry
+    if own and name.registry.lower().removesuffix(":443") in (own.push, own.pull.rpartition(":")[0] or own.pull):
+        return str(name._replace(repository=f"{own.pull}/{name.path}"))
+    return image
+
+
+def is_own(settings: Settings, image: str) -> bool:
+    """Return whether hosts pull the image from the platform's registry."""
+    return settings.registry is not None and ImageName.of(image).registry == settings.registry.pull
+
+
+async def look_up(settings: Settings, images: Iterable[str]) -> dict[str, Lookup]:
+    """Return what the registries know about each image, within SECONDS."""
+    found = dict.fromkeys(images, Lookup())
+    wanted = [each for each in found if (settings.images if is_own(settings, each) else settings.other_registries)]
+    deadline, turns = asyncio.get_running_loop().time() + SECONDS, asyncio.Semaphore(_AT_ONCE)
+
+    async def one(session: aiohttp.ClientSession, image: str) -> None:
+        try:
+            async with asyncio.timeout_at(deadline), turns:
+                found[image] = await _look_up(session, settings, ImageName.of(image))
+        except aiohttp.ClientSSLError:
+            found[image] = Lookup(unknown="the console cannot verify the registry's certificate")
+        except (aiohttp.ClientError, TimeoutError):
+            found[image] = Lookup(unknown="the console cannot reach the registry")
+        except ValueError:
+            found[image] = Lookup(unknown="the registry's address or token is invalid")
+
+    if wanted:
+        async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(connect=CONNECT_SECONDS)) as session:
+            await asyncio.gather(*(one(session, image) for image in wanted))
+    return found
+
+
+def location(name: ImageName) -> tuple[str, str]:
+    """Return the URL of an image's registry, and the repository there."""
+    if name.registry in ("", _DEFAULT, f"index.{_DEFAULT}"):
+        return f"https://registry-1.{_DEFAULT}", name.path if "/" in name.path else f"library/{name.path}"
+    return f"https://{name.registry}", name.path
+
+
+async def _look_up(session: aiohttp.ClientSession, settings: Settings, name: ImageName) -> Lookup:
+    if name.repository == _ON_HOSTS:
+        return Lookup(unknown="it is installed on the hosts, and is in no registry")
+    (base, path), tag = location(name), name.tag or "latest"
+    if not _PATH.fullmatch(path) or not _TAG.fullmatch(tag):  # no registry has it, and it must not become a URL
+        return Lookup(missing=True)
+    own, headers = settings.images if is_own(settings, str(name)) else None, {"Accept": ACCEPTED}
+    if own and own.login_file:
+        headers["Authorization"] = aiohttp.BasicAuth(*logins.load_first(own.login_file, "images.login_file")).encode()
+    url = f"{own.urls[0] if own and own.urls else base}/v2/{path}/manifests/{name.digest or tag}"
+    tls = _trusting(own.ca if own else "")
+    async with session.head(url, headers=headers, ssl=tls) as answer:
+        challenge = answer.headers.get(hdrs.WWW_AUTHENTICATE, "")
+    if answer.status == 401 and (token := await _token(session, challenge, path, tls)):
+        async with session.head(url, headers={**headers, "Authorization": f"Bearer {token}"}, ssl=tls) as second:
+            return _read(second.status, second.headers)
+    return _read(answer.status, answer.headers)
+
+
+def _read(status: int, headers: Mapping[str, str]) -> Lookup:
+    if status == 200:
+        digest = headers.get("Docker-Content-Digest", "")
+        return Lookup(digest) if _DIGEST.fullmatch(digest) else Lookup(unknown="the registry reports no digest")
+    if status == 404:
+        return Lookup(missing=True)
+    if status in (401, 403):
+        return Lookup(unknown="the repository needs a login, or does not exist")
+    return Lookup(unknown=f"the registry answered with status {status}")
+
+
+async def _token(session: aiohttp.ClientSession, challenge: str, path: str, tls: ssl.SSLContext) -> str:
+    """Return an anonymous token for a repository, or an empty text. Raise ValueError."""
+    given = dict(re.findall(r'\b(realm|service)="([^"]*)"', challenge))
+    realm = URL(given.pop("realm", ""))
+    if not challenge.lower().startswith("bearer ") or realm.scheme != "https":
+        return ""
+    query, body = {**given, "scope": f"repository:{path}:pull"}, b""
+    async with session.get(realm, params=query, ssl=tls, allow_redirects=False) as answer:
+        if answer.status != 200:
+            return ""
+        while piece := await answer.content.read(_MOST_BYTES - len(body)):
+            body += piece
+    document = orjson.loads(body)
+    return str(document.get("token") or document.get("access_token") or "") if isinstance(document, dict) else ""
+
+
+@functools.cache  # reading the system's authorities is slow
+def _trusting(ca: str) -> ssl.SSLContext:
+    return ssl.create_default_context(cafile=ca or None)

@@ -1,0 +1,34 @@
+"""Remember the host that keeps an application's data.
+
+Each release hands the host on to the next, also if it has no `data`. The records stay after a removal.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from services.console.records import history
+from services.console.records.documents import FAILED, LIVE, Release
+from services.console.state.store import Store
+
+
+def remembered(releases: Sequence[Release]) -> str:
+    """Return the host, or an empty text. `releases`: the newest first.
+
+    A move that was rolled back does not count. But a first attempt does, because it may have written data.
+    """
+    started = [each for each in releases if each.host and each.version]
+    stayed = [each for each in started if each.result in (LIVE, FAILED, "")]
+    return next((each.host for each in stayed or started), "")
+
+
+async def read(store: Store, app: str) -> str:
+    """Return the host that keeps the data of TEAM/NAME, or an empty text. Raise AwayError."""
+    return remembered(await history.latest(store, app))
+
+
+async def forget(store: Store, app: str, host: str) -> None:
+    """Record that this host no longer has data of TEAM/NAME. Raise AwayError."""
+    for release in reversed(await history.latest(store, app)):
+        if release.host == host:
+            await history.change(store, app, release.release, host="")

@@ -1,0 +1,79 @@
+"""Find the value of a release, and that of the live application. Migrate the releases of 0.2.0."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable
+
+import orjson
+
+from services.common.zookeeper import documents
+from services.console.platform import marathon
+from services.console.platform.context import Console
+from services.console.platform.marathon import App
+from services.console.records import history, migration
+from services.console.records.documents import Json, Release
+from services.console.records.spec import Spec, load
+
+MOST_BYTES = documents.MOST_BYTES - 32 * 1024  # the other fields of a release or job need the rest
+
+
+def size(spec: Spec) -> int:
+    """Return the bytes that a value needs in the record of its release or in its job, whichever is more."""
+    return max(len(orjson.dumps([each, spec.routes, spec.routes])) for each in (spec.document(), spec.definition()))
+
+
+def released(app: str, release: Release, definition: Json | None) -> Spec | None:
+    """Return the value of a release, if it is known. One of 0.2.0 needs its `definition` from Marathon."""
+    if release.spec:
+        return load(release.spec)
+    return migration.read(app, definition, release) if definition else None
+
+
+def current(app: App, release: Release | None, sent: Json | None) -> Spec:
+    """Return the value that runs: that of the release, as it was scaled or changed since. `sent`: its definition."""
+    name = app.id.strip("/")
+    if release is None or not release.spec:
+        return migration.read(name, app.definition, release)
+    stored = load(release.spec)
+    return migration.amended(stored, sent or stored.definition(), app.definition).scaled(app.wanted)
+
+
+async def live(console: Console, app: App, release: Release | None) -> Spec:
+    """Return the value that runs. `release`: the live one. Raise AwayError."""
+    return current(app, release, await sent_for(console, app, release))
+
+
+async def sent_for(console: Console, app: App, release: Release | None) -> Json | None:
+    """Return the definition that the live release had, if Marathon still has it. Raise AwayError."""
+    if release is None or not release.version:
+        return None
+    if app.config_version == release.version:  # at most scaled since then
+        return app.definition
+    return await _version(console, app.id, release.version)
+
+
+async def of_release(console: Console, app: str, release: Release) -> Spec | None:
+    """Return the value of a release, or None if it is of 0.2.0 and Marathon has dropped it. Raise AwayError."""
+    is_old = release.spec is None and release.version
+    return released(app, release, await _version(console, f"/{app}", release.version) if is_old else None)
+
+
+async def migrate(console: Console, app: str, releases: Iterable[Release]) -> None:
+    """Store the values of releases of 0.2.0. Each change makes Marathon drop old definitions. Raise AwayError."""
+
+    async def one(release: Release) -> None:
+        spec = await of_release(console, app, release)
+        if spec is None:
+            await history.change(console.store, app, release.release, spec={})
+        elif size(spec) <= MOST_BYTES:  # a larger one is still read from Marathon
+            host = release.host or spec.host
+            await history.change(console.store, app, release.release, spec=spec.document(), host=host)
+
+    await asyncio.gather(*(one(each) for each in releases if each.spec is None and each.version))
+
+
+async def _version(console: Console, app_id: str, version: str) -> Json | None:
+    return await console.shared.get(
+        ("definition", app_id, version), lambda: marathon.version(console.marathon, app_id, version)
+    )

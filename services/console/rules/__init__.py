@@ -1,0 +1,1 @@
+"""Check the value that a request would run, whatever has produced it."""

@@ -1,0 +1,36 @@
+"""The one list of checks. It runs on the result of every deploy, scale, restart and rollback. Pure.
+
+A check is a function from a Proposal to findings. If it needs more facts, add them to Surroundings.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+from services.console.records import specs
+from services.console.rules import data, image, neighbours
+from services.console.rules.finding import Finding, Proposal
+
+
+def _can_be_stored(proposal: Proposal) -> Iterator[Finding]:
+    if proposal.do in ("deploy", "rollback") and (size := specs.size(proposal.spec)) > specs.MOST_BYTES:
+        what = f"the settings need {size // 1024} KiB, and a release can store {specs.MOST_BYTES // 1024} KiB"
+        yield Finding("config", what, next_steps=("move long values into the image",))
+
+
+CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
+    data.one_writer,
+    data.has_host,
+    data.stays_attached,
+    neighbours.free_routes,
+    neighbours.free_port,
+    neighbours.used_exist,
+    image.exists,
+    image.is_exact,
+    _can_be_stored,
+)
+
+
+def run(proposal: Proposal) -> list[Finding]:
+    """Return the findings of all checks."""
+    return [finding for check in CHECKS for finding in check(proposal)]

@@ -1,0 +1,62 @@
+"""Define what checks read, and what they find. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from services.console.errors import ConsoleError, Exit
+from services.console.records.documents import Json
+from services.console.records.spec import Spec
+from services.console.rules.surroundings import Surroundings
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Proposal:
+    """`spec` would replace `before`, which is None if the application does not exist.
+
+    `data_host`: the host that has its data now. `needs_host`: the choice of a host for `data` is over.
+    """
+
+    spec: Spec
+    before: Spec | None = None
+    do: str = "deploy"
+    data_host: str = ""
+    needs_host: bool = False
+    around: Surroundings = field(default_factory=Surroundings)
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """A problem with the setting `key`: a refusal or a warning. All teams can read it, so it quotes no `config`."""
+
+    key: str
+    what: str
+    cause: str = ""
+    next_steps: tuple[str, ...] = ()
+    refuses: bool = True
+    http: int = 422
+    more: Mapping[str, Any] = field(default_factory=dict)  # for programs, beside the error
+
+    def document(self) -> Json:
+        """Return it for the API."""
+        return {"key": self.key, "what": self.what, "cause": self.cause, "next": list(self.next_steps)}
+
+
+def refuse(findings: Sequence[Finding]) -> None:
+    """Raise one ConsoleError with all refusals, if there are any."""
+    found = [each for each in findings if each.refuses]
+    if not found:
+        return
+    first, alone = found[0], len(found) == 1
+    more = {key: value for each in found for key, value in each.more.items()}
+    raise ConsoleError(
+        f"{first.what if alone else f'{len(found)} checks failed'}; nothing was changed",
+        status=Exit.INVALID,
+        http=first.http,
+        lines=[] if alone else [each.what + (each.cause and f": {each.cause}") for each in found],
+        cause=first.cause if alone else "",
+        next_steps=list(dict.fromkeys(step for each in found for step in each.next_steps)),
+        more={**more, "refusals": [each.document() for each in found]},
+    )

@@ -1,0 +1,42 @@
+"""Check an application against the others. What it has already does not prevent a change. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from services.console.rules.finding import Finding, Proposal
+
+
+def free_routes(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse host names of other applications and teams."""
+    around, advice = proposal.around, ("set `routes: [...]` in utopia.yaml to other host names",)
+    for host in proposal.spec.routes:
+        if proposal.before and host in proposal.before.routes:
+            continue
+        name, _, team = host.partition(".")
+        if host in around.routes:
+            yield Finding("routes", f"{host} already leads to {around.routes[host]}", "", advice, http=409)
+        elif team in around.teams and team != proposal.spec.application.team:
+            cause = f"other applications find {team}/{name} by this name"
+            yield Finding("routes", f"{host} belongs to team {team}", cause, advice, http=409)
+
+
+def free_port(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse a port of the edges that leads to another application: routers may give it to the new one."""
+    port, before = proposal.spec.application.tcp, proposal.before
+    if port and not (before and before.application.tcp == port) and (other := proposal.around.ports.get(str(port))):
+        advice = ("set `tcp: ...` in utopia.yaml to another port",)
+        yield Finding("tcp", f"port {port} already leads to {other}", "", advice, http=409)
+
+
+def used_exist(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse to use an application that does not exist. Warn if one in use has gone."""
+    for app in proposal.spec.uses:
+        if app in proposal.around.absent:
+            yield Finding(
+                "uses",
+                f"{app} does not exist on {proposal.around.environment}",
+                "`uses` in utopia.yaml names it",
+                ("deploy it first",),
+                refuses=proposal.do == "deploy" or proposal.before is None or app not in proposal.before.uses,
+            )

@@ -1,0 +1,52 @@
+"""Read what checks must know about the platform, so that the checks themselves are pure."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from services.console.platform import marathon, marathon_lists, router
+from services.console.platform.context import Console
+from services.console.platform.registries import Lookup
+from services.console.records import migration
+from services.console.records.spec import Spec
+from utopia.names import is_label
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Surroundings:
+    """`routes` and `ports` of the edges lead to other applications (TEAM/NAME). `absent` ones are used, but missing."""
+
+    environment: str = ""
+    registry: str = ""  # the platform's, as hosts name it
+    routes: Mapping[str, str] = field(default_factory=dict)
+    ports: Mapping[str, str] = field(default_factory=dict)
+    teams: Collection[str] = ()
+    absent: Collection[str] = ()
+    images: Mapping[str, Lookup] = field(default_factory=dict)
+
+
+async def gather(
+    console: Console, before: Spec | None, specs: Sequence[Spec], images: Mapping[str, Lookup]
+) -> Surroundings:
+    """Return the surroundings for values of one application. Raise AwayError.
+
+    Only new host names and ports are looked up, so `scale` works while the router is away.
+    """
+    own, settings = {f"/{spec.application.id}" for spec in specs}, console.settings
+    routes = {host for spec in specs for host in spec.routes} - set(before.routes if before else ())
+    ports = {spec.application.tcp for spec in specs} - {None, before.application.tcp if before else None}
+    rules = await router.routes(console.router) if routes else {}
+    others = [each for each in await marathon_lists.apps(console) if each["id"] not in own] if routes or ports else []
+    used = sorted({app for spec in specs for app in spec.uses if all(map(is_label, app.split("/")))})
+    found = await asyncio.gather(*(marathon.read(console.marathon, f"/{app}") for app in used))
+    return Surroundings(
+        environment=settings.environment,
+        registry=settings.registry.pull if settings.registry else "",
+        routes={host: app.strip("/") for app, hosts in rules.items() if app not in own for host in hosts},
+        ports={port: each["id"].strip("/") for each in others if ports for port in migration.edge_ports(each)},
+        teams={each["id"].split("/")[1] for each in others},
+        absent={app for app, live in zip(used, found, strict=True) if live is None},
+        images=images,
+    )
