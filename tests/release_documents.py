@@ -7,6 +7,7 @@ from typing import Any
 from services.console.platform.marathon import App, parse
 from services.console.records.documents import Release
 from services.console.records.facts import Facts
+from services.console.records.spec import Spec
 from services.console.settings import Endpoints, Settings
 from utopia import definition
 
@@ -40,7 +41,7 @@ V1, V2 = "2026-12-01T10:00:00.000Z", "2026-12-02T10:00:00.000Z"
 def sent(file: str = FILE, **more: Any) -> dict[str, Any]:
     """Return the definition of a release as Marathon returns it, with its defaults."""
     app = definition.read(file, "utopia.yaml", "prod")
-    made = definition.marathon(app, app.image)
+    made = definition.marathon(app, app.image, domains=SETTINGS.app_domains)
     ports = [{**port, "servicePort": 10001, "labels": {}} for port in made["container"]["portMappings"]]
     container = {**made["container"], "portMappings": ports}
     container["docker"] = {**container["docker"], "forcePullImage": False, "privileged": False}
@@ -54,10 +55,17 @@ def live(document: dict[str, Any], *, version: str = V1, config: str = V1, **mor
     return parse({**document, "version": version, "versionInfo": {"lastConfigChangeAt": config}, **more})
 
 
-def released(number: int = 1, **more: Any) -> Release:
+def spec_of(file: str = FILE) -> Spec:
+    """Return the value that a release of this file stores."""
+    app = definition.read(file, "utopia.yaml", "prod")
+    return Spec(application=app, routes=definition.host_names(app, SETTINGS.app_domains))
+
+
+def released(number: int = 1, file: str = FILE, **more: Any) -> Release:
     """Return the record of a release that was live."""
     fields: dict[str, Any] = {"by": "dev1", "at": 1_000_000.0 * number, "result": "live", "version": V1}
     fields |= {"image": "example/cart:1.4.2", "routes": ["cart.example.com"], "instances": 3, "file_instances": 3}
+    fields["spec"] = spec_of(file).document()
     return Release(release=number, id=f"job-{number}", **{**fields, **more})
 
 

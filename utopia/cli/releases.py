@@ -27,15 +27,18 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     document = console.get(app_path(app, "releases"), query)
     screen.json(document)
     screen.lines(reports.changes(document["changes"]) if args.diff else reports.releases(document["releases"]))
-    screen.lines(_obstacles(document.get("releases", [])))
+    screen.lines(_remarks(document.get("releases", [])))
     return Exit.OK
 
 
-def _obstacles(releases: list[dict[str, Any]]) -> list[str]:
-    """Return a line for each reason why a rollback would be refused, with its releases."""
+def _remarks(releases: list[dict[str, Any]]) -> list[str]:
+    """Return why releases failed after their deployment, and why a rollback to some would be refused."""
     numbers: dict[str, list[str]] = {}
+    lines = []
     for release in releases:
+        if cause := ((release.get("verdict") or {}).get("error") or {}).get("cause"):
+            lines.append(f"release {release['release']} failed: {cause}")
         if reason := release.get("no_rollback"):
             numbers.setdefault(reason, []).append(str(release["release"]))
-    lines = [f"no rollback to {', '.join(each)}: {reason}" for reason, each in numbers.items()]
+    lines += [f"no rollback to {', '.join(each)}: {reason}" for reason, each in numbers.items()]
     return ["", *lines] if lines else []

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from services.console.errors import ConsoleError, Exit
 from services.console.phrases import duration
 from services.console.records import changes, specs
@@ -56,9 +58,11 @@ def wanted(request: Request, facts: Facts, release: Release, former: Spec | None
 
 
 def drafted(request: Request, facts: Facts, release: Release, former: Spec, host: str = "") -> Draft:
-    """Draft a release from an earlier value. The number of instances stays, and so does the host of the data."""
+    """Draft a release from an earlier value. The number of instances stays. `host`: for `data` that has none."""
     count, record = existing(facts).wanted, facts.record
     spec = facts.placed(former.scaled(count), host)
+    if spec.application.data and release.host and not request.only:  # this undoes a move, unless that data was removed
+        spec = replace(spec, host=spec.application.place.only.get("host") or release.host)
     source = record if record and request.only else release
     return of_release(
         facts,

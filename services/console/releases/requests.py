@@ -31,10 +31,13 @@ class Started(NamedTuple):
     started: bool
 
 
-async def start(console: Console, app: str, request: Request, by: str) -> Started:
-    """Plan the request and start its deployment, if it changes anything. Raise ConsoleError and AwayError."""
+async def start(console: Console, app: str, request: Request, by: str, *, may_stop: bool = True) -> Started:
+    """Plan the request and start its deployment, if it changes anything. Raise ConsoleError and AwayError.
+
+    `may_stop`: a rollback stops a deployment in progress.
+    """
     plan = await planning.make(console, app, request)
-    if plan.stops:
+    if plan.stops and may_stop:
         await stop(console, app, by)
         return Started(planning.document(console, plan), True)
     _check(console, plan)

@@ -12,6 +12,11 @@ DEPLOYER = Person("ci", ("shop",), actions=("deploy",))
 OPERATOR = Person("operator", operator=True)
 
 
+def test_a_deletion_is_no_push_so_a_full_disk_does_not_prevent_it():
+    path = "/v2/shop/cart/manifests/sha256:00"
+    assert (rights.pushes("PUT", path), rights.pushes("DELETE", path)) == (True, False)
+
+
 @pytest.mark.parametrize(
     ("person", "method", "path"),
     [

@@ -98,7 +98,8 @@ def test_releases() -> None:
 
 def test_the_difference_between_two_releases() -> None:
     _, answer = ask("/v1/apps/shop/cart/releases?diff=1,2")
-    assert answer == {"changes": [{"name": "image", "text": "1.4.2 -> 1.5.0"}]}
+    values = {"key": "image", "old": "r/shop/cart:1.4.2", "new": "r/shop/cart:1.5.0"}
+    assert answer == {"changes": [{"name": "image", "text": "1.4.2 -> 1.5.0", **values}]}
 
 
 @pytest.mark.parametrize(("team", "text"), [("shop", "KEY  old -> new"), ("bank", "KEY  changed")])
@@ -116,7 +117,8 @@ def test_values_of_variables_are_for_the_team(team: str, text: str) -> None:
 
     app, read, planned = asyncio.run(play())
     assert app["definition"]["env"] == {"KEY": "new" if team == "shop" else "(hidden)"}
-    assert {"name": "config", "text": text} in read["changes"]
+    values = {"old": "old", "new": "new"} if team == "shop" else {"old": None, "new": None}
+    assert {"name": "config", "text": text, "key": "config.KEY", **values} in read["changes"]
     shown = {change["text"] for change in planned["changes"] if change["name"] == "config"}
     assert shown == {"KEY  new -> old" if team == "shop" else text}
 

@@ -30,13 +30,19 @@ CHANGES = [
     ("{CURRENCY: EUR}", "{CURRENCY: USD}", ["config: CURRENCY  EUR -> USD"]),
     ("{CURRENCY: EUR}", "{A: x}", ["config: A  x (new)", "config: CURRENCY  removed"]),
     (PORT, f"{PORT}\nmemory: 768", ["memory: 256 -> 768 MiB"]),
-    (PORT, f"{PORT}\ncpu: 0.5", ["cpu: 0.1 -> 0.5 cores"]),
+    (PORT, f"{PORT}\ncpu: 0.5", ["cpu: 0.1 -> 0.5 cores", "cpu: a share, plus idle processors -> a limit"]),
     (PORT, f"{PORT}\nlabels: {{cost: a}}", ["labels: cost  a (new)"]),
-    (PORT, f"{PORT}\nowner: dev1@example.com", []),
+    (PORT, f"{PORT}\nowner: dev1@example.com", ["owner: dev1@example.com (new)"]),
     (PORT, f"{PORT}\ncommand: [serve]", ['command: ["serve"] (new)']),
-    (PORT, f"{PORT}\nplace: {{apart: host}}", ['place: [["hostname", "UNIQUE"]] (new)']),
-    (PORT, f"{PORT}\nupdate: {{extra: 2}}", ["update: changed"]),
-    (PORT, f"{PORT}\nupdate: {{patience: 5m}}", []),
+    (PORT, f"{PORT}\nplace: {{apart: host}}", ["place: apart  host (new)"]),
+    (
+        PORT,
+        f"{PORT}\nupdate: {{extra: 2}}",
+        ["update: extra  1 -> 2", "update: several at once after the first -> `extra` at a time"],
+    ),
+    (PORT, f"{PORT}\nupdate: {{patience: 5m}}", ["update: patience  120 -> 300 s"]),
+    (PORT, f"{PORT}\nplace: {{only: {{zone: a}}}}", ["place: only.zone  a (new)"]),
+    (PORT, f"{PORT}\ndata: /db\nenvironments: {{prod: {{instances: 1}}}}", ["data: /db (new)", "instances: 3 -> 1"]),
     ("instances: 3", "instances: 4", ["instances: 3 -> 4"]),
     (PORT, f"{PORT}\nroutes: [a.example.com]", ["routes: cart.example.com -> a.example.com"]),
 ]
@@ -51,7 +57,8 @@ def test_changes(old: str, new: str, changes: list[str]) -> None:
 
 def test_long_values_are_shown_from_their_difference() -> None:
     long = "wait-for-the-database && migrate --all-tables && serve --workers 4 --port 8080"
-    known = facts(sent(FILE + f"command: {long}\n"))
+    file = FILE + f"command: {long}\n"
+    known = facts(sent(file), released(file=file))
     assert shown(deploy(FILE + f"command: {long[:-4]}9090\n", known)) == [
         "command: ...4 --port 8080 -> ...4 --port 9090"
     ]
@@ -129,9 +136,14 @@ DATA = FILE.replace("instances: 3", "instances: 1") + "data: /var/lib/cart\n"
 ON = [["hostname", "IS", "agent-7"]]
 HOSTS = [
     ("the best host at first", DATA, facts(), "agent-1"),
-    ("the present host", DATA, facts(sent(DATA, constraints=ON)), "agent-7"),
+    ("the present host", DATA, facts(sent(DATA, constraints=ON), released(spec=None, host="agent-7")), "agent-7"),
     ("the host from before its removal", DATA, facts(None, released(host="agent-7")), "agent-7"),
-    ("the host in the file", DATA + "place: {only: {host: agent-3}}\n", facts(sent(DATA, constraints=ON)), "agent-3"),
+    (
+        "the host in the file",
+        DATA + "place: {only: {host: agent-3}}\n",
+        facts(sent(DATA, constraints=ON), released(spec=None, host="agent-7")),
+        "agent-3",
+    ),
 ]
 
 

@@ -38,8 +38,8 @@ def test_an_unknown_release_lists_the_others() -> None:
 
 
 def test_the_number_of_instances_stays() -> None:
-    old = released(1, version=V1, routes=["old.example.com"], at=0.0)
-    new = released(2, version=V2, at=3 * 86400.0)
+    old = released(1, FILE + "routes: [old.example.com]", version=V1, at=0.0)
+    new = released(2, NEWER, version=V2, at=3 * 86400.0)
     draft = from_release.rollback(Request(do="rollback"), facts(sent(NEWER) | {"instances": 6}, new, old), old, sent())
     assert draft.title == "release 2 -> 3, a copy of release 1 (was live for 3 days)"
     assert [f"{change.name}: {change.text}" for change in draft.changes] == [
@@ -52,12 +52,12 @@ def test_the_number_of_instances_stays() -> None:
     assert draft.definition["instances"] == 6
     assert draft.release["copy_of"] == 1
     later = facts(draft.definition, released(3, **draft.release), new, old)  # the same file again: nothing to change
-    again = from_file.deploy(Request(do="deploy", file=FILE), later, SETTINGS)
+    again = from_file.deploy(Request(do="deploy", file=FILE + "routes: [old.example.com]"), later, SETTINGS)
     assert [change.name for change in again.changes] == ["instances"]
 
 
 def test_only_the_image() -> None:
-    old, new = released(1), released(2, routes=["new.example.com"])
+    old, new = released(1), released(2, NEWER + "routes: [new.example.com]")
     draft = from_release.rollback(Request(do="rollback", only="image"), facts(sent(NEWER), new, old), old, sent())
     assert [change.name for change in draft.changes] == ["image", "instances"]
     assert draft.routes == ["new.example.com"]
@@ -65,4 +65,4 @@ def test_only_the_image() -> None:
 
 def test_marathon_has_dropped_the_definition() -> None:
     with pytest.raises(ConsoleError, match="no longer has the definition of release 1"):
-        from_release.rollback(Request(do="rollback"), facts(sent(), released(2)), released(1), None)
+        from_release.rollback(Request(do="rollback"), facts(sent(), released(2)), released(1, spec=None), None)

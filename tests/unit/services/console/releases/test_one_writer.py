@@ -26,8 +26,10 @@ async def planned(file, instances, asked):
         f"/v2/apps/shop/cart/versions/{V1}": sent(DATA),
     }
     console = replace(small_console(), marathon=Answers(answers), router=Answers({"/api/services": {}}))
-    for number, version in ((1, V1), (2, V2)):
-        await history.create(console.store, "shop/cart", released(number, version=version, file_instances=1))
+    for number, text, version in ((1, DATA, V1), (2, file, V2)):
+        await history.create(
+            console.store, "shop/cart", released(number, text, host="agent-1", version=version, file_instances=1)
+        )
     return await plan.make(console, "shop/cart", asked)
 
 
