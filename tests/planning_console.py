@@ -32,9 +32,10 @@ def lines(document: dict[str, Any]) -> list[str]:
 
 
 def _agent(name: str) -> dict[str, Any]:
-    resources = {"cpus": 64, "mem": 65536, "disk": 65536, "ports": "[31000-32000]"}
-    known = {"id": name, "hostname": name, "active": True, "attributes": {"zone": "a"}, "used_resources": {}}
-    return {**known, "resources": resources, "unreserved_resources": resources}
+    resources = [{"name": each, "scalar": {"value": 65536}} for each in ("cpus", "mem", "disk")]
+    resources.append({"name": "ports", "ranges": {"range": [{"begin": 31000, "end": 32000}]}})
+    known = {"id": name, "hostname": name, "active": True, "attributes": {"zone": "a"}}
+    return {**known, "unreserved_resources_full": resources}
 
 
 class Planning:

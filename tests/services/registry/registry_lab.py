@@ -27,6 +27,7 @@ from services.common.zookeeper.documents import Documents
 HOST = "127.0.0.1"
 ROOT = Path(__file__).parents[3]
 STORAGE_CONFIG = ROOT / "salt" / "utopia-registry" / "files" / "storage.yml"
+IMAGE = "application/vnd.oci.image.manifest.v1+json"
 CONSOLE = ("console", "console's secret")
 AGENT = ("agent", "agent's secret")
 
@@ -123,3 +124,28 @@ class Registry:
 
 def digest(data: bytes) -> str:
     return f"sha256:{hashlib.sha256(data).hexdigest()}"
+
+
+async def upload(client, repository, content):
+    async with client.post(f"/v2/{repository}/blobs/uploads/") as answer:
+        place = answer.headers["Location"]
+    async with client.put(f"{place}&digest={digest(content)}", data=content) as answer:
+        assert answer.status == 201, await answer.text()
+    return {"mediaType": "application/vnd.oci.image.layer.v1.tar", "digest": digest(content), "size": len(content)}
+
+
+async def finish(client, repository, tag, layer):
+    config = await upload(client, repository, b"{}")
+    manifest = json.dumps({"schemaVersion": 2, "mediaType": IMAGE, "config": config, "layers": [layer]}).encode()
+    path, headers = f"/v2/{repository}/manifests/{tag}", {"Content-Type": IMAGE}
+    async with client.put(path, data=manifest, headers=headers) as answer:
+        assert answer.status == 201, await answer.text()
+    return digest(manifest)
+
+
+def push(registry, login, repository, tag, content):
+    async def run():
+        async with registry.client(*login) as client:
+            return await finish(client, repository, tag, await upload(client, repository, content))
+
+    return asyncio.run(run())

@@ -4,44 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import fcntl
-import json
 import subprocess
 import sys
 import threading
 from pathlib import Path
 
 import pytest
-from registry_lab import ROOT, digest
+from registry_lab import ROOT, finish, push, upload
 from waiting import eventually
 
 pytestmark = pytest.mark.services
-
-IMAGE = "application/vnd.oci.image.manifest.v1+json"
-
-
-async def upload(client, repository, content):
-    async with client.post(f"/v2/{repository}/blobs/uploads/") as answer:
-        place = answer.headers["Location"]
-    async with client.put(f"{place}&digest={digest(content)}", data=content) as answer:
-        assert answer.status == 201, await answer.text()
-    return {"mediaType": "application/vnd.oci.image.layer.v1.tar", "digest": digest(content), "size": len(content)}
-
-
-async def finish(client, repository, tag, layer):
-    config = await upload(client, repository, b"{}")
-    manifest = json.dumps({"schemaVersion": 2, "mediaType": IMAGE, "config": config, "layers": [layer]}).encode()
-    path, headers = f"/v2/{repository}/manifests/{tag}", {"Content-Type": IMAGE}
-    async with client.put(path, data=manifest, headers=headers) as answer:
-        assert answer.status == 201, await answer.text()
-    return digest(manifest)
-
-
-def push(registry, login, repository, tag, content):
-    async def run():
-        async with registry.client(*login) as client:
-            return await finish(client, repository, tag, await upload(client, repository, content))
-
-    return asyncio.run(run())
 
 
 def collecting(registry):
@@ -65,7 +37,7 @@ def test_only_images_of_releases_stay(registry):
     ann = ("ann", registry.token("ann", "shop"))
     old, live = (push(registry, ann, "shop/cart", tag, tag.encode()) for tag in ("old", "live"))
     push(registry, ann, "shop/other", "1", b"other")
-    registry.release("shop:cart", 7, f"registry.example.com/shop/cart@{live}")
+    registry.release("shop:cart", 7, f"registry.example.com:5000/shop/cart:old@{live}")  # its tag has moved
     assert "removed 1 of 3 images and 2 layers" in collecting(registry).communicate(timeout=180)[1]
     assert layers(registry) == 5  # two images with a layer and a manifest each, and their common configuration
     assert push(registry, ann, "shop/cart", "old", b"old") == old
