@@ -9,13 +9,14 @@ from aiohttp import web
 
 from services.common.numbers import whole
 from services.console.api import streams
-from services.console.api.requests import CONSOLE, app_of, shown, shown_definition
+from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
 from services.console.errors import ConsoleError, Exit
-from services.console.explain import reports
+from services.console.explain import reports, situation
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
-from services.console.records import history
+from services.console.records import history, specs
+from services.console.records.facts import RELEASE
 from services.console.rules import way_back
 
 _APP = "/v1/apps/{team}/{name}"
@@ -30,8 +31,15 @@ async def apps(request: web.Request) -> web.Response:
 
 async def app(request: web.Request) -> web.Response:
     """Show one application with its instances."""
-    document = await reports.application(request.app[CONSOLE], app_of(request))
-    return web.json_response({**document, "definition": shown_definition(request, document["definition"])})
+    console, name = request.app[CONSOLE], app_of(request)
+    document, found = await reports.application(console, name), await situation.existing(console, name)
+    release = await history.read(console.store, name, whole(found.labels.get(RELEASE, "")) or 0)
+    spec = await specs.live(console, found, release)
+    private = {
+        "definition": shown_definition(request, document["definition"]),
+        "application": shown_application(request, spec.application),
+    }
+    return web.json_response({**document, **private})
 
 
 async def explanation(request: web.Request) -> web.Response:

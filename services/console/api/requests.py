@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any, TypeVar
 
 import orjson
@@ -15,6 +16,7 @@ from services.common.rights import HIDDEN
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
 from services.console.records.changes import without_values
+from utopia.definition import Application, storing
 
 CONSOLE = web.AppKey("console", Console)
 PERSON = web.RequestKey("person", Person)  # set by the login, on all paths that need one
@@ -70,7 +72,7 @@ def permit(request: web.Request, action: str, team: str = "") -> Person:
     )
 
 
-def shown(request: web.Request, changes: Sequence[Mapping[str, str]]) -> Sequence[Mapping[str, str]]:
+def shown(request: web.Request, changes: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
     """Return changes of the application in the path, as the person who sent the request may see them."""
     return changes if belongs(request[PERSON], request.match_info["team"]) else without_values(changes)
 
@@ -80,6 +82,13 @@ def shown_definition(request: web.Request, definition: Mapping[str, Any]) -> Map
     if belongs(request[PERSON], request.match_info["team"]):
         return definition
     return {**definition, "env": dict.fromkeys(definition.get("env", {}), HIDDEN)}
+
+
+def shown_application(request: web.Request, application: Application) -> Mapping[str, Any]:
+    """Return the settings of the application in the path, as the person who sent the request may see them."""
+    if not belongs(request[PERSON], request.match_info["team"]):
+        application = replace(application, config=dict.fromkeys(application.config, HIDDEN), build=None)
+    return dict(storing.plain(application))
 
 
 def source(request: web.Request) -> str:

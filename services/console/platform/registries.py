@@ -93,7 +93,7 @@ async def _look_up(session: aiohttp.ClientSession, settings: Settings, name: Ima
         return Lookup(missing=True)
     own, headers = settings.images if is_own(settings, str(name)) else None, {"Accept": ACCEPTED}
     if own and own.login_file:
-        headers["Authorization"] = aiohttp.BasicAuth(*logins.load_first(own.login_file, "images.login_file")).encode()
+        headers["Authorization"] = aiohttp.encode_basic_auth(*logins.load_first(own.login_file, "images.login_file"))
     url = f"{own.urls[0] if own and own.urls else base}/v2/{path}/manifests/{name.digest or tag}"
     tls = _trusting(own.ca if own else "")
     async with session.head(url, headers=headers, ssl=tls) as answer:

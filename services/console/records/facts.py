@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 
 from services.console.platform import marathon
 from services.console.platform.context import Console
@@ -17,7 +18,7 @@ from services.console.records.spec import Spec
 RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, kw_only=True)
 class Facts:
     """`live` is None if the application does not exist, `record` if `utopia` did not release it.
 
@@ -31,7 +32,7 @@ class Facts:
     releases: tuple[Release, ...] = ()
     running: Running | None = None
 
-    @property
+    @cached_property
     def spec(self) -> Spec | None:
         """Return the value that runs, or None if the application does not exist."""
         return specs.current(self.live, self.record, self.sent) if self.live else None

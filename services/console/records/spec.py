@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-import types
 import typing
-from collections.abc import Mapping
-from dataclasses import dataclass, fields, is_dataclass, replace
-from typing import Any
+from dataclasses import dataclass, replace
 
-from services.common.settings import field_types
 from services.console.platform.image_name import ImageName
 from services.console.records.documents import Json
-from utopia.definition import Application, marathon
+from utopia.definition import Application, marathon, storing
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -58,31 +54,9 @@ class Spec:
 
     def document(self) -> Json:
         """Return it for ZooKeeper. Defaults are stored too, because a later version may have others."""
-        return dict(_plain(self))
+        return dict(storing.plain(self))
 
 
 def load(document: Json) -> Spec:
     """Return a stored value. Missing fields get their defaults, and those of later versions are ignored."""
-    return typing.cast("Spec", _typed(Spec, document))
-
-
-def _plain(value: Any) -> Any:
-    if is_dataclass(value):
-        return {item.name: _plain(getattr(value, item.name)) for item in fields(value) if item.compare}
-    if isinstance(value, Mapping):
-        return {key: _plain(item) for key, item in value.items()}
-    return [_plain(item) for item in value] if isinstance(value, tuple) else value
-
-
-def _typed(hint: Any, value: Any) -> Any:
-    is_union = typing.get_origin(hint) in (types.UnionType, typing.Union)
-    for kind in typing.get_args(hint) if is_union else (hint,):
-        origin, parts = typing.get_origin(kind), typing.get_args(kind)
-        if isinstance(value, dict) and isinstance(kind, type) and is_dataclass(kind):
-            hints = field_types(kind)
-            return kind(**{name: _typed(hints[name], item) for name, item in value.items() if name in hints})
-        if isinstance(value, dict) and origin in (dict, Mapping):
-            return {key: _typed(parts[1], item) for key, item in value.items()}
-        if isinstance(value, list) and origin is tuple:
-            return tuple(_typed(parts[0], item) for item in value)
-    return value
+    return typing.cast("Spec", storing.typed(Spec, document))

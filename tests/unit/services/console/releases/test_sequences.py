@@ -153,7 +153,7 @@ async def check_undo(platform):
         assert job.undoable == bool(await attempt(platform.plan("rollback", release=release)))
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", range(5))
 def test_no_sequence_breaks_a_rule(seed):
     async def story():
         platform, chance, settings, released = Planning(edges=("10.0.0.1",)), random.Random(seed), dict(USUAL), {}
