@@ -21,6 +21,7 @@ class Spec:
     application: Application
     host: str = ""  # that keeps the data; empty without `data`
     routes: tuple[str, ...] = ()  # also the default ones
+    domains: tuple[str, ...] = ()  # of the default routes
     edges: tuple[str, ...] = ()  # where it finds the applications that it uses
     verbatim: Json | None = None
     migrated: bool = False
@@ -42,7 +43,7 @@ class Spec:
         """Return the definition for Marathon."""
         application, image = self.application, ImageName.of(self.application.image).pulled
         if self.verbatim is None:
-            return marathon(replace(application, routes=self.routes), image, host=self.host, edges=self.edges)
+            return marathon(application, image, host=self.host, edges=self.edges, domains=self.domains)
         made = {**self.verbatim, "instances": application.instances}
         if image:
             container = made.get("container") or {}

@@ -31,7 +31,8 @@ def wanted(request: Request, facts: Facts, settings: Settings) -> Spec:
     """Return the value that the file describes, with the requested image. Raise ConsoleError."""
     application = _application(request, facts, settings.environment)
     routes = utopia.host_names(application, settings.app_domains)
-    spec = Spec(application=application, routes=routes, edges=settings.edges if application.uses else ())
+    edges = settings.edges if application.uses else ()
+    spec = Spec(application=application, routes=routes, domains=settings.app_domains, edges=edges)
     return spec.with_image(str(_image(request, application, facts, settings)))
 
 

@@ -84,7 +84,7 @@ async def _draft(console: Console, request: Request, facts: Facts) -> tuple[Draf
             spec = replace(spec, edges=settings.edges)
         drafting = partial(from_release.drafted, request, facts, release)
     (image, lookup), host = await asyncio.gather(
-        digests.pinned(settings, spec, facts.spec), _first_host(console, facts, spec)
+        digests.pinned(settings, spec, facts.spec, returns=request.do == "rollback"), _first_host(console, facts, spec)
     )
     return drafting(spec.with_image(image), host), {image: lookup}
 

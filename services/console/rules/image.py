@@ -32,7 +32,7 @@ def is_exact(proposal: Proposal) -> Iterator[Finding]:
     elif lookup.unknown:
         text = f"{image} has no known digest, so hosts may run different images with this tag: {lookup.unknown}"
     elif lookup.digest and proposal.do == "rollback":
-        text = f"that release recorded only the tag {name.tag}, which may name another image today"
+        text = f"that release recorded only the tag {name.tag}, so hosts may run different images"
     else:
         return
     yield Finding("image", text, refuses=False)

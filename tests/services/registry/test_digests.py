@@ -50,8 +50,14 @@ def test_a_tag_that_moves(registry, monkeypatch):
     with pytest.raises(ConsoleError, match="does not have the image"):
         run(platform.do("rollback", release=2))
 
-    registry.stop("front")
+    registry.stop("storage")
     [warning] = run(platform.do("deploy", **main))["warnings"]
     assert (pulled(), "the live image stays" in warning["what"]) == (one, True)
-    [warning] = run(platform.plan("deploy", **main | {"tag": "other"}))["warnings"]
+    [warning] = run(platform.do("deploy", **main | {"tag": "other"}))["warnings"]
     assert "has no known digest" in warning["what"]
+
+    registry.start_storage()
+    push(registry, ann, "shop/cart", "other", b"faulty")
+    run(platform.do("deploy", **main | {"tag": "other"}))
+    [warning] = run(platform.do("rollback"))["warnings"]
+    assert (pulled(), "recorded only the tag" in warning["what"]) == (f"{NAMES.pull}/shop/cart:other", True)
