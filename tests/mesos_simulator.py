@@ -264,11 +264,11 @@ class MesosSimulator:
         for agent in self.agents.values():
             if agent.offered or not agent.reachable:
                 continue
-            role = next((r for r in roles if agent.refused_until.get(r, 0.0) <= now), None)
+            role = next((r for r in roles if not agent.is_refused(r, now)), None)
             if role is None or not any(v > 0 and k[1] in ("*", role) for k, v in agent.free.items()):
                 continue
             self._number += 1
-            agent.offered = f"offer-{self._number}"
+            agent.offered, agent.in_offer = f"offer-{self._number}", dict(agent.free)
             self.offers[agent.offered] = (agent, role)
             documents.append(agent.offer_document(agent.offered, self.framework["id"], role, refined=refined))
         if documents:
@@ -280,6 +280,7 @@ class MesosSimulator:
         if filters is not None:
             seconds = float(filters.get("refuse_seconds", DEFAULT_REFUSE_SECONDS))
             agent.refused_until[role] = asyncio.get_running_loop().time() + seconds
+            agent.refused[role] = agent.in_offer
 
     # Calls
 

@@ -39,6 +39,13 @@ class SimulatedAgent:
         self.used_ports: set[int] = set()
         self.offered: str | None = None  # the outstanding offer
         self.refused_until: dict[str, float] = {}  # role -> loop time
+        self.in_offer: dict[Any, int] = {}  # the amounts of the last offer
+        self.refused: dict[str, dict[Any, int]] = {}  # role -> the amounts that it declined
+
+    def is_refused(self, role: str, now: float) -> bool:
+        """Return whether a filter holds. As in Mesos, it does not if more is free than was declined."""
+        declined = self.refused.get(role, {})
+        return self.refused_until.get(role, 0.0) > now and all(v <= declined.get(k, 0) for k, v in self.free.items())
 
     def offer_document(self, offer_id: str, framework_id: str, role: str, *, refined: bool = False) -> Json:
         """Return all free resources as an element of OFFERS, for one of the framework's roles."""

@@ -22,6 +22,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 _DIGITS = 9  # 100 * 0.07 is 7.000000000000001 in floating point, but must be 7
+_GROWN_INSTANCES, _GROWN_SHARE = 10, 0.25  # the larger one counts
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +73,15 @@ def minimum_healthy(instances: int, strategy: UpgradeStrategy) -> int:
 def maximum_total(instances: int, strategy: UpgradeStrategy) -> int:
     """Return `floor(instances * (1 + maximumOverCapacity))`."""
     return math.floor(round(instances * (1 + strategy.maximum_over_capacity), _DIGITS))
+
+
+def grown(instances: int, strategy: UpgradeStrategy) -> UpgradeStrategy:
+    """Return the strategy after a new instance has proved itself.
+
+    More instances may start, but each one that serves still replaces an old one. So space for one is enough.
+    """
+    share = max(strategy.maximum_over_capacity, _GROWN_SHARE, _GROWN_INSTANCES / max(instances, _GROWN_INSTANCES))
+    return UpgradeStrategy(strategy.minimum_health_capacity, share)
 
 
 def next_move(instances: int, strategy: UpgradeStrategy, view: View) -> Move:

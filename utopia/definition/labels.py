@@ -5,5 +5,5 @@ HEALTH_HOST = "UTOPIA_HEALTH_HOST"  # a host name: HTTP and TCP checks follow `h
 AWAIT_EDGES = "UTOPIA_AWAIT_EDGES"  # a new instance replaces an old one only when the edges reach it
 OWN_VARIABLES = "UTOPIA_OWN_VARIABLES"  # the scheduler sets neither HOST nor variables for ports
 SPREAD = "UTOPIA_SPREAD"  # prefer the racks and hosts with the fewest instances
-GROW = "UTOPIA_GROW"  # when one new instance serves, all others may start
+GROW = "UTOPIA_GROW"  # when one new instance serves, several start at once
 ALONE = "UTOPIA_ALONE"  # a replacement starts only when the instance before it has stopped

@@ -68,7 +68,9 @@ def host_names(app: Application, domains: Sequence[str]) -> tuple[str, ...]:
 
 def health_host(app: Application, domains: Sequence[str] = ()) -> str:
     """Return the header Host of health checks: the first host name, or else the name for other applications."""
-    return next(iter(host_names(app, domains or ("localhost",))), internal_name(app.id))
+    if not domains or "localhost" in domains:  # users of a lab request this name, and so does `utopia run`
+        domains = ("localhost",)
+    return next(iter(host_names(app, domains)), internal_name(app.id))
 
 
 def internal_name(app_id: str) -> str:

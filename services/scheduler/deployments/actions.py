@@ -11,6 +11,7 @@ from itertools import filterfalse, islice
 
 from services.common import upgrade
 from services.common.upgrade import Member, View
+from services.scheduler import clock
 from services.scheduler.definitions.app import App
 from services.scheduler.deployments.parts import Parts
 from services.scheduler.deployments.plan import Action, ActionType, DeploymentPlan
@@ -19,6 +20,7 @@ from services.scheduler.instances.instance import Condition, Instance
 from utopia.definition import labels
 
 _KILLS_OF_A_LOOK = 200  # the next check kills more, because each kill is published at once
+_PROOF_SECONDS = 5.0  # that an instance without a health check must run before several others follow
 _OUT_OF_REACH = (Condition.UNREACHABLE, Condition.UNREACHABLE_INACTIVE)
 
 
@@ -103,7 +105,7 @@ def _scale(action: Action, plan: DeploymentPlan, parts: Parts) -> bool:
         _want(app, 0, parts)
         _kill(_some(_first(action, active, surplus)), parts)
         return False
-    _want(app, -surplus, parts)
+    _want(app, 0 if kill_selection.awaits_stop(app, live) else -surplus, parts)
     return not surplus and not any(map(_is_leaving, live)) and all(serves(app, instance) for instance in started)
 
 
@@ -129,12 +131,15 @@ def _restart(app: App, parts: Parts) -> bool:
     _check_readiness(app, new, parts)
     queued = parts.queue.count(app.id)
     view = View(
-        old=[Member(i.id, _old_serves(app, i)) for i in kill_selection.select(app, old, len(old))],
+        old=[Member(i.id, _old_serves(app, i)) for i in kill_selection.select(app, old, len(old), beside=new)],
         new=[Member(i.id, _replaces(app, i, parts)) for i in kill_selection.select(app, new, len(new))],
         leaving=sum(map(_is_leaving, live)),
         queued=queued,
     )
-    move = upgrade.next_move(app.instances, app.upgrade_strategy, view)
+    strategy = app.upgrade_strategy
+    if app.labels.get(labels.GROW) == labels.ON and any(_has_proved(app, instance, parts) for instance in new):
+        strategy = upgrade.grown(app.instances, strategy)
+    move = upgrade.next_move(app.instances, strategy, view)
     if move.done:
         return True
     _want(app, min(queued, max(0, app.instances - len(new))) + move.launch, parts)
@@ -147,6 +152,11 @@ def _replaces(app: App, instance: Instance, parts: Parts) -> bool:
     """Return whether a new instance can take the requests of an old one."""
     awaits = app.labels.get(labels.AWAIT_EDGES) == labels.ON
     return serves(app, instance) and (not awaits or parts.edges.reach(instance.task_id))
+
+
+def _has_proved(app: App, instance: Instance, parts: Parts) -> bool:
+    age = clock.since(instance.started_at) if instance.started_at else 0.0
+    return _replaces(app, instance, parts) and (bool(app.health_checks) or age >= _PROOF_SECONDS)
 
 
 def _old_serves(app: App, instance: Instance) -> bool:

@@ -78,6 +78,9 @@ class Instance:
     healthy: bool | None = None  # the result of all checks together; None: unknown, or no health check
     ready: bool = False  # readiness checks have passed, or there are none
     message: str = ""  # why the instance ended
+    # For checks like a user's request. Not in `Check`, because release 0.2.0 cannot read longer ones.
+    check_host: str = ""
+    container_port: int = 0  # that its checks reach, for messages; 0: not known
 
     @property
     def task_id(self) -> str:

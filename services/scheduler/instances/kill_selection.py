@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import groupby
 
 from services.scheduler.definitions.app import App
 from services.scheduler.instances.instance import Condition, Instance
+from services.scheduler.placement import spread
+from utopia.definition import labels
 
 _RANK = {  # those that serve no one come first
     Condition.UNREACHABLE_INACTIVE: 0,
@@ -18,14 +21,19 @@ _RANK = {  # those that serve no one come first
 _UNHEALTHY, _HEALTH_UNKNOWN, _NOT_READY, _NOT_CHECKED, _HEALTHY = range(5, 10)
 
 
-def select(app: App, instances: Iterable[Instance], number: int) -> list[Instance]:
+def select(app: App, instances: Iterable[Instance], number: int, *, beside: Iterable[Instance] = ()) -> list[Instance]:
     """Return the `number` instances to kill: those that serve least, then by age as the application wants it.
 
     The version does not matter. After a cancelled upgrade, the old instances may be the only ones that work.
+    In an application that is spread, the fullest hosts come before the age. The instances `beside` count for this.
     """
     candidates = [i for i in instances if not i.condition.is_terminal and i.condition is not Condition.KILLING]
     candidates.sort(key=_age, reverse=app.kill_selection == "YOUNGEST_FIRST")
     candidates.sort(key=lambda instance: rank(app, instance))
+    if spread.is_wanted(app):
+        crowd = spread.Crowd([*candidates, *beside])
+        equals = [list(some) for _, some in groupby(candidates, key=lambda instance: rank(app, instance))]
+        candidates = [some[index] for some in equals for index in crowd.fullest(some)]
     return candidates[: max(number, 0)]
 
 
@@ -45,6 +53,11 @@ def rank(app: App, instance: Instance) -> int:
 def is_checked(app: App, instance: Instance) -> bool:
     """Return whether the instance has health checks. `app` is the wanted definition."""
     return bool(instance.checks) or (instance.version >= app.last_config_change_at and bool(app.health_checks))
+
+
+def awaits_stop(app: App, instances: Iterable[Instance]) -> bool:
+    """Return whether no instance may start yet, because it would share its data with one that is being killed."""
+    return app.labels.get(labels.ALONE) == labels.ON and any(i.condition is Condition.KILLING for i in instances)
 
 
 def _age(instance: Instance) -> tuple[str, str]:

@@ -20,6 +20,7 @@ class Demand:
         self._now = now
         self._known: dict[str, tuple[str, int]] = {}  # app id -> version, count
         self._more: set[str] = set()  # roles that want offers although they may be filtered
+        self._unrevived: dict[str, str] = {}  # app id -> role, of those that made their role want more
         self._last_revive: dict[str, float] = {}
 
     def forget(self) -> None:
@@ -42,6 +43,14 @@ class Demand:
             version, count = self._known[app_id]
             self._known[app_id] = (version, count - 1)
 
+    def awaits_revival(self, item: Item) -> bool:
+        """Return whether all agents will be offered again for this item. Until then, some may be filtered."""
+        return item.app.id in self._unrevived or self._has_grown(item)
+
+    def _has_grown(self, item: Item) -> bool:
+        version, count = self._known.get(item.app.id, ("", 0))
+        return item.app.version != version or item.count > count
+
     async def update(self, ready: Iterable[Item]) -> float | None:
         """Update Mesos, and return the seconds until the next update. Raise MesosError."""
         wanted: dict[str, tuple[str, int]] = {}
@@ -50,8 +59,8 @@ class Demand:
             app = item.app
             roles.add(app.role)
             wanted[app.id] = (app.version, item.count)
-            version, count = self._known.get(app.id, ("", 0))
-            if app.version != version or item.count > count:
+            if self._has_grown(item):
+                self._unrevived[app.id] = app.role
                 self._more.add(app.role)
         self._known = wanted
         self._more &= roles
@@ -68,4 +77,5 @@ class Demand:
             await self._mesos.revive(sorted(due))
             self._last_revive |= dict.fromkeys(due, now)
             self._more -= due
+        self._unrevived = {app_id: role for app_id, role in self._unrevived.items() if role in self._more}
         return min((self._last_revive[role] + self._interval - now for role in self._more), default=None)

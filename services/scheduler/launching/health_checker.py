@@ -105,7 +105,8 @@ class HealthChecker:
             for (number, check, health), host in zip(_leaders(instance), self._watched[instance.id], strict=True)
         ]
         age = clock.since(instance.started_at) if instance.started_at else 0.0
-        self._send({"id": instance.id, "age": age, "checks": checks})
+        user = {"user": [instance.check_host, instance.container_port]} if instance.check_host else {}
+        self._send({"id": instance.id, "age": age, "checks": checks, **user})
 
     def _send(self, order: dict[str, Any]) -> None:
         """Send an order, if the process runs. It receives all orders at its start."""

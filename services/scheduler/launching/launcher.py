@@ -6,7 +6,7 @@ import asyncio
 import logging
 import random
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -20,8 +20,8 @@ from services.scheduler.launching.demand import Demand
 from services.scheduler.launching.queue import Item, LaunchQueue
 from services.scheduler.mesos.calls import MesosCalls
 from services.scheduler.mesos.client import MesosError
-from services.scheduler.pace import Pace, each, set_within
-from services.scheduler.placement import matching, task_info
+from services.scheduler.pace import Pace, apart, each, set_within
+from services.scheduler.placement import matching, spread, task_info
 from services.scheduler.placement.constraints import Tally
 from services.scheduler.placement.offer import Offer
 
@@ -132,45 +132,73 @@ class Launcher:
     async def _use(self, pending: dict[str, dict[str, Any]]) -> None:
         ready = self._queue.ready()
         self._demand.judging(ready)
-        places = await self._place(list(pending.values()), ready) if ready else []
+        places, postponed = await self._place(list(pending.values()), ready) if ready else ([], False)
         used = [place for place in places if place.launches]
         if used:
             await self._registry.flush()
             await each(used, self._launch)
         unused = pending.keys() - {place.offer.id for place in used}
         refuse = min(_REJECTED, self._decline_seconds) if self._queue.ready() else self._decline_seconds
-        await self._decline([offer_id for offer_id in pending if offer_id in unused], refuse)
+        await self._decline([offer_id for offer_id in pending if offer_id in unused], 0.0 if postponed else refuse)
         if not self._queue.items():
             self._tallies.clear()
 
-    async def _place(self, documents: Sequence[dict[str, Any]], wanted: list[Item]) -> list[_Place]:
-        """Place one instance per offer, then a second one, and so on. This spreads the instances."""
+    async def _place(self, documents: Sequence[dict[str, Any]], wanted: list[Item]) -> tuple[list[_Place], bool]:
+        """Place one instance per offer, then a second one, and so on. Applications that are spread choose first.
+
+        Also return whether one of these waits for the next round, which then needs all offers again.
+        """
         pace = Pace()
         places: list[_Place] = []
+        choosing = [item for item in wanted if spread.is_wanted(item.app)]
         tries = min(_TRIES, max(_FEW_TRIES, _TRIES_OF_ROUND // len(documents)))
         self._first = random.randrange(len(wanted))  # noqa: S311 - other pairs than in the last round
-        for document in documents:
+        filled = []
+        for place in _places(documents):
             if not wanted:
                 break
-            try:
-                offer = Offer.parse(document)
-            except (KeyError, TypeError, ValueError):
-                log.exception("an offer that is not understood is declined: %s", document)
-                continue
-            place = _Place(offer, matching.Remaining(offer))
-            if self._fill(place, wanted, tries):
-                places.append(place)
+            places.append(place)
+            if choosing or self._fill(place, wanted, tries):
+                filled.append(place)
             await pace.turn()
-        filled = places
-        for _ in range(1, self._max_per_offer):
+        postponed = set()
+        for item in sorted(choosing, key=lambda item: item.count):  # a large one would use up all offers
+            most = min(len(places), max(_TRIES, _TRIES_OF_ROUND // len(choosing)))
+            with apart(item.app.id):
+                if not await self._spread(item, random.sample(places, most), pace):
+                    postponed.add(item.app.id)
+        wanted = [item for item in wanted if item.app.id not in postponed]
+        for _ in range(self._max_per_offer):
             if not wanted or not filled:
                 break
             again, filled = filled, []
             for place in again:
-                if self._fill(place, wanted, tries):
+                if len(place.launches) < self._max_per_offer and self._fill(place, wanted, tries):
                     filled.append(place)
                 await pace.turn()
-        return places
+        return places, bool(postponed)
+
+    async def _spread(self, item: Item, places: Sequence[_Place], pace: Pace) -> bool:
+        """Place instances on the emptiest hosts that fit. Return False if the rest gets a better choice soon."""
+        app = item.app
+        if app.instances > 1 and self._demand.awaits_revival(item):
+            return False
+        present = self._registry.of(app.id).values()
+        crowd = spread.Crowd(i for i in present if i.condition.is_active and i.version >= app.last_config_change_at)
+        for index in crowd.emptiest([place.offer for place in places]):
+            await pace.turn()
+            if self._queue.get(app.id) is not item:
+                break
+            place = places[index]
+            found = matching.match(
+                item.app, place.remaining, self._tally(item.app), now=time.time(), policy=self.policy
+            )
+            if isinstance(found, matching.Match):
+                if len(place.launches) >= self._max_per_offer:
+                    return False
+                self._take(place, item, found, clock.now())
+                crowd.change(place.offer, 1)
+        return True
 
     def _fill(self, place: _Place, wanted: list[Item], tries: int) -> bool:
         """Place one instance of the first application that fits. Remove finished applications from the list."""
@@ -266,6 +294,16 @@ class Launcher:
                 log.warning("%d offers not declined: %s", len(some), error)
                 if error.refused and not self._mesos.connected:
                     return
+
+
+def _places(documents: Iterable[dict[str, Any]]) -> Iterator[_Place]:
+    for document in documents:
+        try:
+            offer = Offer.parse(document)
+        except (KeyError, TypeError, ValueError):
+            log.exception("an offer that is not understood is declined: %s", document)
+        else:
+            yield _Place(offer, matching.Remaining(offer))
 
 
 async def _let_go(pending: dict[str, dict[str, Any]]) -> None:

@@ -90,7 +90,7 @@ class Supervisor:
         active = [instance for instance in instances if instance.condition.is_active]
         missing = app.instances - len(active)
         item = self._queue.get(app_id)
-        if missing <= 0:
+        if missing <= 0 or kill_selection.awaits_stop(app, instances):
             self._queue.purge(app_id)
         elif item is None or item.count != missing or item.app.version != app.version:
             self._queue.set(app, missing)

@@ -13,6 +13,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from services.scheduler.definitions.app import App, PortMapping
+from utopia.definition.labels import ON, OWN_VARIABLES
 
 LABEL_PREFIX = "MARATHON_APP_LABEL_"
 MAX_LABEL_LENGTH = 512  # longer labels are omitted, because the kernel limits the environment
@@ -70,6 +71,8 @@ def variables(
     does.
     """
     about_ports = {"HOST": hostname} | (_host_ports(app, ports) if mappings is None else _mapped_ports(mappings))
+    if app.labels.get(OWN_VARIABLES) == ON:  # images use these names for themselves
+        about_ports = {}
     return {
         **_about_app(app, task_id),
         "MARATHON_APP_ENFORCE_GROUP_ROLE": "TRUE" if enforces_role else "FALSE",

@@ -16,6 +16,7 @@ from services.scheduler.placement.constraints import Tally
 from services.scheduler.placement.health import instance_checks
 from services.scheduler.placement.offer import Offer, Resource, thousandths
 from services.scheduler.placement.ports import FreePorts, choose, slots, task_ports
+from utopia.definition.labels import HEALTH_HOST
 
 # An application with this label and one of the values may use scarce agents with GPUs.
 GPU_LABEL = "GPU_SCHEDULING_BEHAVIOR"
@@ -89,7 +90,15 @@ class Match:
             since=staged_at,
         )
         if app.health_checks:
-            instance.checks = instance_checks(app, task_ports(app, self.ports, instance.task_id))
+            ports = task_ports(app, self.ports, instance.task_id)
+            instance.checks = instance_checks(app, ports)
+            instance.check_host = app.labels.get(HEALTH_HOST, "")
+            if (
+                instance.check_host
+                and ports.mappings
+                and all(not c.port and not c.port_index for c in app.health_checks)
+            ):
+                instance.container_port = ports.mappings[0].container_port
             instance.health = (Health(),) * len(instance.checks)
         return instance
 

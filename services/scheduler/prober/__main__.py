@@ -7,6 +7,7 @@ The argument is the number of checks that run at the same time.
 
 The first order starts the checks of an instance, and replaces earlier ones: the number of each, its host, the check and
 its last verdict. The second one stops them. A result is `[id, number, alive, failures, cause]`.
+With `"user": [host name, container port]`, the checks look like the requests of a user.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ import orjson
 
 from services.scheduler.instances.health import Check
 from services.scheduler.prober.names import Names
+from services.scheduler.prober.requests import AsUser
 from services.scheduler.prober.watch import Verdict, Watch
 
 LONGEST_ORDER = 1 << 22  # bytes
@@ -47,9 +49,12 @@ class Prober:
         for watch in self._watches.pop(instance_id, ()):
             watch.stop()
         if "checks" in order:
-            self._watches[instance_id] = [self._watch(instance_id, order["age"], each) for each in order["checks"]]
+            user = AsUser(*order["user"]) if "user" in order else None
+            self._watches[instance_id] = [
+                self._watch(instance_id, order["age"], each, user) for each in order["checks"]
+            ]
 
-    def _watch(self, instance_id: str, age: float, order: list[Any]) -> Watch:
+    def _watch(self, instance_id: str, age: float, order: list[Any], user: AsUser | None) -> Watch:
         number, host, check, last = order
 
         def report(verdict: Verdict, cause: str) -> None:
@@ -60,7 +65,7 @@ class Prober:
         verdict = Verdict(*last)
         app = instance_id.rpartition(".")[0]
         share = self._shares.setdefault(app, asyncio.Semaphore(self._share))
-        watch = Watch(Check(*check), host, verdict, self._names, report, age=age, turns=(share, self._turns))
+        watch = Watch(Check(*check), host, verdict, self._names, report, age=age, turns=(share, self._turns), user=user)
         known = verdict.alive is not None
         watch.start(random.uniform(0, min(SPREAD_SECONDS, watch.interval)) if known else 0.0)  # noqa: S311 - no secret
         return watch

@@ -8,9 +8,11 @@ import re
 import ssl
 import urllib.parse
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
+from services.common import listening
 from services.scheduler.instances.health import Check
+from utopia.definition import health_request
 
 AGENT_NAME = "utopia-scheduler"
 MOST_CHARACTERS = 300  # of an answer, for people
@@ -29,7 +31,14 @@ class NoHttpError(Exception):
     """The task answers, but not in HTTP."""
 
 
-async def ask(check: Check, addresses: Sequence[str], host: str) -> str | None:
+class AsUser(NamedTuple):
+    """A check follows `health_request`. `host`: the name that users request. `port`: in the container, or 0."""
+
+    host: str
+    port: int = 0
+
+
+async def ask(check: Check, addresses: Sequence[str], host: str, user: AsUser | None = None) -> str | None:
     """Return why the check failed, "" if it passed, or None if the result does not count.
 
     The first line of a failure names the cause. Raise OSError if this machine cannot open connections.
@@ -44,12 +53,14 @@ async def ask(check: Check, addresses: Sequence[str], host: str) -> str | None:
             reader, writer = await _connect(check, addresses)
             try:
                 if check.kind != "TCP":
-                    writer.write(_request(check, host))
+                    writer.write(_request(check, host, user))
                     text = await _answer(reader, statuses)
+                elif user:
+                    await listening.confirm(reader)
             finally:
                 writer.transport.abort()
     except ConnectionRefusedError:
-        reason = f"{what}: nothing listens on port {check.port}"
+        reason = f"{what}: {_refused(check, user)}"
     except TimeoutError:
         reason = f"{what}: no answer within {timeout:g} s"
     except (OSError, NoHttpError) as error:
@@ -59,7 +70,7 @@ async def ask(check: Check, addresses: Sequence[str], host: str) -> str | None:
     status = statuses[-1] if statuses else 0
     if 100 <= status < 200 and check.ignores_1xx:
         return None
-    if 200 <= status < 400:
+    if health_request.passes(status):
         return ""
     if status >= 200 or status == _SWITCHED:
         return "\n".join(filter(None, (f"{what} returned {status}", text)))
@@ -79,15 +90,23 @@ async def _connect(check: Check, addresses: Sequence[str]) -> tuple[asyncio.Stre
     return await asyncio.open_connection(addresses[-1], check.port, **tls)
 
 
-def _request(check: Check, host: str) -> bytes:
-    path = urllib.parse.quote(check.path.partition("#")[0], safe="/?&=%:;@+$,!~*'()[]|")
+def _refused(check: Check, user: AsUser | None) -> str:
+    if user is None or not user.port:
+        return f"nothing listens on port {check.port}"
+    return (
+        f"nothing listens on port {user.port} for connections from outside the container\n"
+        f"The program must listen on 0.0.0.0:{user.port}, not on 127.0.0.1."
+    )
+
+
+def _request(check: Check, host: str, user: AsUser | None) -> bytes:
     name = f"[{host}]" if ":" in host else host
+    headers = {"Host": f"{name}:{check.port}", "User-Agent": AGENT_NAME, "Accept": "*/*", "Connection": "close"}
+    if user:
+        headers = health_request.headers(urllib.parse.quote(user.host, safe=":[]"))  # a label can have line breaks
     lines = (
-        f"GET {path} HTTP/1.1",
-        f"Host: {name}:{check.port}",
-        f"User-Agent: {AGENT_NAME}",
-        "Accept: */*",
-        "Connection: close",
+        f"GET {health_request.target(check.path)} HTTP/1.1",
+        *(f"{key}: {value}" for key, value in headers.items()),
     )
     return "\r\n".join((*lines, "", "")).encode()
 
@@ -100,7 +119,7 @@ async def _answer(reader: asyncio.StreamReader, statuses: list[int]) -> str:
         if not status:
             status = _status(line)
             statuses.append(status)
-            if 200 <= status < 400:
+            if health_request.passes(status):
                 return ""
         elif line.strip():
             in_chunks |= line.lower().startswith(b"transfer-encoding:") and b"chunked" in line.lower()

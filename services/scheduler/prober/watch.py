@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from services.scheduler.instances.health import Check
 from services.scheduler.prober.names import Names
-from services.scheduler.prober.requests import LONGEST_SECONDS, ask
+from services.scheduler.prober.requests import LONGEST_SECONDS, AsUser, ask
 
 EAGER_SECONDS = 1.0  # between the first checks of a new task, so that it serves as soon as it can
 EAGER_SHARE = 0.1  # of a task's age: the longer it is not healthy, the less often it is checked
@@ -54,10 +54,12 @@ class Watch:
         *,
         age: float,
         turns: Iterable[asyncio.Semaphore] = (),
+        user: AsUser | None = None,
     ) -> None:
         self.interval = check.interval
         self._check = check
         self._host = host
+        self._user = user
         self._verdict = verdict
         self._names = names
         self._report = report
@@ -112,7 +114,7 @@ class Watch:
             addresses = await self._names.addresses(self._host)
         except socket.gaierror as error:
             return f"this scheduler cannot find the address of {self._host}: {error.strerror}", False
-        cause = await ask(self._check, addresses, self._host)
+        cause = await ask(self._check, addresses, self._host, self._user)
         return cause or "", cause is not None
 
     def _tell(self, cause: str, now: float) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import urllib.request
@@ -70,6 +71,18 @@ def test_output_environment_and_sandbox(cluster: Any, framework: MesosFramework,
     assert line[line.index("--hostname") + 1] == "my-host"
     assert {"--label=who=me", "--dns=192.0.2.1"} <= set(line)
     assert line[line.index("--cpu-quota") + 1] == "10000", "the agent has --cgroups_enable_cfs"
+
+
+def test_an_unlimited_task_has_a_share_and_no_quota(cluster: Any, framework: MesosFramework, image: str) -> None:
+    """JSON has no number for infinity: the executor and all readers of Mesos' state must still understand it."""
+    task = framework.launch_docker(AGENT, image, "sleep 600", limits={"cpus": {"value": "Infinity"}})
+    framework.wait(task, "TASK_RUNNING")
+    (line,) = [call for call in cluster.docker_runs() if f"--label=MESOS_TASK_ID={task}" in call]
+    assert ("--cpu-shares" in line, "--memory" in line, "--cpu-quota" in line) == (True, True, False)
+    for state in (cluster.ask(cluster.leader(), "/master/state").json(), cluster.containers(task)):
+        assert task in json.dumps(state, allow_nan=False)
+    framework.kill(task, grace_seconds=0)
+    framework.wait(task, "TASK_KILLED")
 
 
 def test_failure_names_the_exit_status(framework: MesosFramework, image: str) -> None:

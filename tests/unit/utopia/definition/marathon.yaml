@@ -16,7 +16,7 @@
     resourceLimits: {cpus: unlimited}
     labels:
       UTOPIA_OWNER: owner@example.com
-      UTOPIA_HEALTH_HOST: cart.example.com
+      UTOPIA_HEALTH_HOST: cart.localhost
       UTOPIA_AWAIT_EDGES: "true"
       UTOPIA_GROW: "true"
       UTOPIA_OWN_VARIABLES: "true"
