@@ -17,10 +17,17 @@ CONTRADICTED = {
     "0.1.0": r"\.instanceId was '(.+)', is 'instance \[\1\]'$",  # as 0.2.0 and Marathon write it
     "0.2.0": r"\.servicePorts was \[\], is \[\d",  # 0.1.0 listed them
 }
+# Wrong results that were corrected, for new releases of a file. A check inside the container passed for servers that no
+# user reached, and the shell of `cmd` took the stop signal.
+CORRECTED = (
+    r"^\.utopia\.yaml: [^.]+\."
+    r"(healthChecks\[0\]\.(protocol was 'MESOS_(\w+)', is '\3'|delaySeconds is gone)|cmd is gone)$"
+)
 
 
 def _compare(version: str, then: Any, now: Any) -> None:
     lost = [text for text in losses(then, now) if not re.search(CONTRADICTED.get(version, "^$"), text)]
+    lost = [text for text in lost if not (version == "0.2.0" and re.search(CORRECTED, text))]
     assert not lost, "\n".join(lost)
 
 

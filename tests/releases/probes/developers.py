@@ -9,6 +9,7 @@ import json
 import re
 import ssl
 import time
+from collections.abc import AsyncIterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -68,8 +69,10 @@ class Console:
         for other in others:
             platform.closing.push_async_callback(other.close)
         given = settings.service("console", settings.GIVEN["services"]["console"] | {"registry": None})
-        console = module("services.console.context").Console(given, self.store, *others, self.index)
-        served = module("services.console.api.server").application(console, PASSWORD)
+        console = module("services.console.platform.context", "services.console.context").Console(
+            given, self.store, *others, self.index
+        )
+        served = module("services.console.server", "services.console.api.server").application(console, PASSWORD)
         served.on_response_prepare.append(self._note)
         self._names["routes of the console"] = routes_of(served)
         Path("tls.pem").write_bytes(certificate("console"))
@@ -103,18 +106,39 @@ class Console:
         return await self.utopia("login", f"{self.url} --ca ca.pem --user dev1 --password-stdin", PASSWORD)
 
 
+@contextlib.asynccontextmanager
+async def _running(stored: dict[str, Any]) -> AsyncIterator[Platform]:
+    """Yield a platform whose scheduler takes the results of its own checks from the simulation: no task listens."""
+    started: asyncio.Future[Platform] = asyncio.Future()
+
+    async def check(checker: Any) -> None:
+        tasks = (await started).mesos.tasks
+        while True:
+            for instance in map(checker._registry.get, list(checker._watched)):
+                alive = instance.task_id in tasks and tasks[instance.task_id].healthy is not False
+                if instance.healthy is not alive:
+                    checker._handle(instance.id, 0, alive=alive, failures=int(not alive), cause="")
+            await asyncio.sleep(0.02)
+
+    with mock.patch("services.scheduler.launching.health_checker.HealthChecker.run", check):
+        async with running(stored) as platform:
+            started.set_result(platform)
+            yield platform
+
+
 async def _story() -> tuple[dict[str, Any], Names]:
     names: Names = {}
-    async with running({}) as platform:
+    async with _running({}) as platform:
         console = Console(platform, names)
         await console.start()
+        platform.closing.enter_context(mock.patch("utopia.definition.reading.WATCH", 0, create=True))  # saves a minute
         robot = await _accounts(console)
         for words in BEFORE:
             status, *documents = await console.utopia(words)
             assert status == 0, documents
         logins = {name: saved | {"url": "", "ca": ""} for name, saved in json.loads(LOGINS.read_text()).items()}
         stored = await platform.stored() | {"logins": logins, "token for CI": robot, "files": _files()}
-    async with running(stored) as platform:
+    async with _running(stored) as platform:
         console = Console(platform, names)
         await console.start(logins)
         console.index.add(time.time() - 10, "started", task=next(iter(platform.mesos.tasks)))
@@ -157,7 +181,7 @@ async def _answers(stored: dict[str, Any]) -> dict[str, Any]:
         app = module("utopia.definition.reading").read(text, "utopia.yaml", "prod")
         definition = module("utopia.definition.marathon").marathon(app, "image:1", host="agent-1", edges=["10.0.0.1"])
         found[f"utopia.yaml: {name}"] = json.loads(json.dumps(definition))
-    async with running(stored) as platform:
+    async with _running(stored) as platform:
         console = Console(platform, {})
         await console.start(stored["logins"])
         for words in ("admin people list", "admin tokens list", "releases", "releases --diff 1 2"):
