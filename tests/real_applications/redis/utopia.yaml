@@ -1,0 +1,6 @@
+name: redis
+team: real
+port: 6379
+tcp: 15779
+memory: 64
+data: /data
