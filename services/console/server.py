@@ -9,7 +9,7 @@ from aiohttp import web
 from services.common.accounts.accounts import Accounts
 from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
-from services.console.api import about, deployments, limits, paths, people, reading, robots, streams, welcome
+from services.console.api import about, data, deployments, limits, paths, people, reading, robots, streams, welcome
 from services.console.api.requests import CONSOLE
 from services.console.pages import actions, audit, files, logs, overview
 from services.console.pages import application as application_page
@@ -19,7 +19,7 @@ from services.console.pages import platform as platform_pages
 from services.console.pages.sections import SECTIONS, Sections
 from services.console.platform.context import Console
 
-MODULES = (about, deployments, people, reading, welcome, robots)
+MODULES = (about, data, deployments, people, reading, welcome, robots)
 PAGES = (files, login_page, overview, application_page, deployment_page, actions, logs, platform_pages, audit)
 MOST_BYTES = 1024 * 1024  # of a request's body
 

@@ -1,0 +1,47 @@
+"""List and delete `data` folders."""
+
+from __future__ import annotations
+
+from aiohttp import web
+
+from services.console import audit
+from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
+from services.console.data import listing, removal
+from services.console.errors import ConsoleError
+
+ACTION = "remove data"  # no CI token has it
+
+
+async def listed(request: web.Request) -> web.Response:
+    """Return the folders of the application in the path, or those of the person's teams. Operators get all."""
+    console, person = request.app[CONSOLE], request[PERSON]
+    if "team" in request.match_info:
+        wanted = [app_of(request)]
+    elif person.operator or person.teams:
+        wanted = [] if person.operator else list(person.teams)
+    else:
+        return web.json_response({"folders": [], "unanswered": []})
+    return web.json_response(await listing.folders(console, wanted, request.query.get("host", "")))
+
+
+async def remove(request: web.Request) -> web.Response:
+    """Delete the folder of an application on one host, and record the attempt."""
+    app, host = app_of(request), request.match_info["host"]
+    result = "interrupted; the data may be deleted"
+    try:
+        permit(request, ACTION, request.match_info["team"])
+        finished = await removal.remove(request.app[CONSOLE], app, host)
+        result = "ok"
+    except ConsoleError as error:
+        result = error.what
+        raise
+    finally:
+        audit.record(request[PERSON].name, ACTION, result, source=source(request), app=app, host=host)
+    return web.json_response({"app": app, "host": host, "finished": finished})
+
+
+ROUTES = (
+    web.get("/v1/data", listed),
+    web.get("/v1/apps/{team}/{name}/data", listed),
+    web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}", remove),
+)

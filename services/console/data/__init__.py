@@ -1,0 +1,1 @@
+"""List and remove the `data` folders of applications on their hosts."""

@@ -1,0 +1,77 @@
+"""Query the agents about their `data` folders. The console logs in with the certificate of its node."""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import AsyncIterator, Mapping, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+import aiohttp
+import orjson
+
+from services.console.errors import ConsoleError, Exit
+from services.console.platform.service import Answer
+from services.console.settings import Settings
+
+SECONDS = 8.0  # for an agent, with the wait for its turn; the whole request to the console has 10
+CONNECT_SECONDS = 6.0  # an agent starts a program before its TLS handshake
+AT_ONCE = 200
+
+
+class AgentError(Exception):
+    """An agent does not answer, or reports a failure. The text is the reason."""
+
+
+@dataclass(frozen=True, slots=True)
+class Agents:
+    """`urls`: of all agents in the topology by name, also of those that Mesos has lost."""
+
+    urls: Mapping[str, str]
+    session: aiohttp.ClientSession
+
+    async def request(self, method: str, host: str, path: str = "", query: Sequence[tuple[str, str]] = ()) -> Answer:
+        """Return the answer: 200, or for one folder also 404 or 409. Raise AgentError."""
+        try:
+            async with self.session.request(
+                method, f"{self.urls[host]}/v1/data{path}", params=query, allow_redirects=False
+            ) as response:
+                answer = Answer(response.status, await response.json())
+        except TimeoutError as error:
+            raise AgentError("no answer in time") from error
+        except aiohttp.ClientConnectorError as error:
+            reason = f"TLS failed: {error}" if isinstance(error, aiohttp.ClientSSLError) else "no connection"
+            raise AgentError(reason) from error
+        except (aiohttp.ClientError, ValueError) as error:
+            raise AgentError(str(error)) from error
+        if answer.status not in ((200, 404, 409) if path else (200,)):
+            raise AgentError(answer.document.get("error", f"status {answer.status}"))
+        return answer
+
+
+@asynccontextmanager
+async def connected(settings: Settings) -> AsyncIterator[Agents]:
+    """Yield the agents. Raise ConsoleError if this console has no access to them."""
+    if settings.agents is None:
+        raise _no_access("its settings have no `agents`")
+    try:
+        urls = orjson.loads(Path(settings.agents.file).read_bytes())
+        tls = ssl.create_default_context(cafile=settings.agents.ca)
+        tls.load_cert_chain(settings.certificate, settings.key)
+    except (OSError, ValueError) as error:
+        raise _no_access(str(error)) from error
+    timeout = aiohttp.ClientTimeout(total=SECONDS, sock_connect=CONNECT_SECONDS, ceil_threshold=SECONDS + 1)
+    connector = aiohttp.TCPConnector(ssl=tls, limit=AT_ONCE, force_close=True)
+    async with aiohttp.ClientSession(connector=connector, timeout=timeout) as session:
+        yield Agents(urls, session)
+
+
+def _no_access(cause: str) -> ConsoleError:
+    return ConsoleError(
+        "this console has no access to the data folders; nothing was changed",
+        status=Exit.UNREACHABLE,
+        http=503,
+        cause=cause,
+        next_steps=("ask an operator to run `bootstrap cluster`",),
+    )

@@ -1,0 +1,64 @@
+"""Delete one folder on one host, unless its application needs it."""
+
+from __future__ import annotations
+
+from services.console.data import agents, claims
+from services.console.errors import ConsoleError, Exit
+from services.console.platform import marathon
+from services.console.platform.context import Console
+from services.console.platform.service import Answer
+from services.console.records import data_hosts, running
+
+
+async def remove(console: Console, app: str, host: str) -> bool:
+    """Delete the folder. Return False if the host is still freeing its disk space. Raise ConsoleError."""
+    job = await running.job_of(console.store, app)
+    live = await marathon.read(console.marathon, f"/{app}")
+    state = claims.state(app, host, live.definition if live else None)
+    if state == claims.IN_USE:
+        raise _in_use(app, host, "", f"utopia scale 0 -a {app}", f"or: utopia remove -a {app}")
+    if job:  # its rollback could return to this folder
+        raise ConsoleError(
+            f"a deployment of {app} is in progress; nothing was deleted",
+            status=Exit.IN_PROGRESS,
+            http=409,
+            next_steps=(f"wait for its end: utopia status -w -a {app}",),
+        )
+    answer = await _delete(console, app, host)
+    if answer.status == 409:
+        raise _in_use(app, host, "a container with this folder still runs", "try again when it has stopped")
+    if answer.status == 404 and await data_hosts.read(console.store, app) != host:
+        raise ConsoleError(
+            f"{app} has no data on {host}", status=Exit.USAGE, http=404, next_steps=(f"utopia data list -a {app}",)
+        )
+    if answer.status == 404 and state == claims.STOPPED:
+        raise ConsoleError(
+            f"{app} has no data on {host}, but is bound to this host; nothing was changed",
+            status=Exit.INVALID,
+            http=409,
+            next_steps=(f"utopia remove -a {app}", "then run this command again"),
+        )
+    if state == claims.LEFT:  # a stopped application starts on the same host again
+        await data_hosts.forget(console.store, app, host)
+    return bool(answer.document.get("finished", True))
+
+
+async def _delete(console: Console, app: str, host: str) -> Answer:
+    async with agents.connected(console.settings) as known:
+        if host not in known.urls:
+            return Answer(404, {})
+        try:
+            return await known.request("DELETE", host, f"/{app}")
+        except agents.AgentError as error:
+            raise ConsoleError(
+                f"{host} did not confirm that the data of {app} is deleted",
+                status=Exit.UNREACHABLE,
+                http=503,
+                cause=str(error),
+                next_steps=(f"utopia data list -a {app}    shows what is left",),
+            ) from error
+
+
+def _in_use(app: str, host: str, cause: str, *next_steps: str) -> ConsoleError:
+    what = f"the data of {app} on {host} is in use; nothing was deleted"
+    return ConsoleError(what, status=Exit.INVALID, http=409, cause=cause, next_steps=next_steps)

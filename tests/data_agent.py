@@ -1,0 +1,70 @@
+"""Run an agent's real server of `data` folders on loopback. Its Docker daemon only lists containers."""
+
+from __future__ import annotations
+
+import json
+import socket
+import socketserver
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "packaging/mesos/python"))
+
+from utopia_mesos import data_server
+
+CONSOLE = "192.0.2.11"  # in the certificate of a console
+
+
+@dataclass
+class Agent:
+    """`mounted`: the paths in running containers."""
+
+    root: Path
+    docker_socket: Path
+    url: str = ""
+    mounted: list[Path] = field(default_factory=list)
+
+    def store(self, app: str, size: int = 1) -> Path:
+        """Create the folder of an application with one file."""
+        (self.root / app).mkdir(parents=True)
+        (self.root / app / "file").write_bytes(b"x" * size)
+        return self.root / app
+
+
+@contextmanager
+def running(pem: Path, ca: Path) -> Iterator[Agent]:
+    """Yield an agent without folders. `pem` has its certificate and key."""
+
+    class Docker(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            containers = [{"Mounts": [{"Source": str(path)}]} for path in agent.mounted]
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(containers).encode())
+
+    def serve(connection: socket.socket, *_: object) -> None:
+        settings = data_server.Settings(
+            str(pem), str(pem), str(ca), [CONSOLE], str(agent.docker_socket), str(agent.root)
+        )
+        data_server.serve(connection, settings)
+
+    with TemporaryDirectory() as folder:  # short enough for the path of a socket
+        agent = Agent(Path(folder, "data"), Path(folder, "docker"))
+        server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), serve)
+        agent.url = f"https://127.0.0.1:{server.server_address[1]}"
+        with _serving(socketserver.UnixStreamServer(str(agent.docker_socket), Docker)), _serving(server):
+            yield agent
+
+
+@contextmanager
+def _serving(server: socketserver.BaseServer) -> Iterator[None]:
+    with server:
+        threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
+        try:
+            yield
+        finally:
+            server.shutdown()

@@ -1,0 +1,209 @@
+"""List and delete data folders through the console, with the agents' real server and TLS in both directions."""
+
+import asyncio
+import json
+import threading
+from dataclasses import replace
+
+import data_agent
+import pytest
+from free_ports import free_port
+from self_signed import certificate
+from shop_console import Answers
+from small_console import serving, small_console, token_of
+
+from bootstrap.health.net import get
+from bootstrap.state.certificates import Authority
+from services.common.accounts.people import ACTIONS
+from services.common.accounts.robots import Owner, Robots
+from services.console import audit
+from services.console.api import limits
+from services.console.data import agents
+from services.console.records import data_hosts, history, running
+from services.console.records.documents import LIVE, Job, Release
+from services.console.settings import Agents
+from utopia.names import data_folder
+
+DB = "/v1/apps/shop/db/data"
+
+
+@pytest.fixture(scope="module")
+def keys(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("keys")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("UTOPIA_STATE_DIR", str(folder))
+        authority = Authority("test")
+        for name, address in (("console", data_agent.CONSOLE), ("agent", "127.0.0.1")):
+            (folder / name).write_bytes(b"".join(authority.issue(name, [name], [address])))
+    (folder / "ca").write_bytes(authority.ca_pem)
+    (folder / "stranger").write_bytes(certificate("console"))
+    return folder
+
+
+class Platform:
+    """A console with the agents `one` and `two`."""
+
+    def __init__(self, keys, file, one, two):
+        self.one, self.two, self.file, self.audit = one, two, file, []
+        self.hosts(one=one.url, two=two.url)
+        own = str(keys / "console")
+        console = small_console(certificate=own, key=own, agents=Agents(str(file), str(keys / "ca")))
+        self.console = replace(console, marathon=Answers({"/v2/apps": {"apps": []}}))
+
+    def hosts(self, **urls):
+        self.file.write_text(json.dumps(urls))
+
+    def configure(self, **settings):
+        self.console = replace(self.console, settings=replace(self.console.settings, **settings))
+
+    def define(self, host, instances=1):
+        app = {
+            "id": "/shop/db",
+            "version": "v1",
+            "instances": instances,
+            "constraints": [["hostname", "IS", host]] if host else [],
+            "container": {"volumes": [{"hostPath": data_folder("shop/db")}]},
+        }
+        self.console.marathon.documents = {"/v2/apps": {"apps": [app]}, "/v2/apps/shop/db": {"app": app}}
+
+    def released_on(self, *hosts):
+        for number, host in enumerate(hosts, 1):
+            release = Release(release=number, id="", by="dev1", version="v1", result=LIVE, host=host)
+            asyncio.run(history.create(self.console.store, "shop/db", release))
+
+    def remembered(self):
+        return asyncio.run(data_hosts.read(self.console.store, "shop/db"))
+
+    def send(self, method, path, token="", **person):
+        async def answer():
+            headers = {"Authorization": f"Bearer {token or await token_of(self.console, **person)}"}
+            async with serving(self.console) as client, client.request(method, path, headers=headers) as response:
+                return response.status, await response.json()
+
+        return asyncio.run(answer())
+
+    def listed(self, path=DB, **person):
+        return [(each["app"], each["host"], each["state"]) for each in self.send("GET", path, **person)[1]["folders"]]
+
+
+@pytest.fixture
+def platform(keys, tmp_path, monkeypatch):
+    for limit in ((agents, "SECONDS"), (agents, "CONNECT_SECONDS"), (limits, "SECONDS")):
+        monkeypatch.setattr(*limit, 120.0)
+    monkeypatch.setattr(data_agent.data_server, "WORK_SECONDS", 60.0)
+    files = keys / "agent", keys / "ca"
+    with data_agent.running(*files) as one, data_agent.running(*files) as two:
+        made = Platform(keys, tmp_path / "agents.json", one, two)
+        monkeypatch.setattr(audit, "record", lambda *line, **more: made.audit.append((*line, more["host"])))
+        yield made
+
+
+def test_people_get_the_folders_of_their_teams(platform):
+    for app in ("shop/db", "shop/db2", "shopping/db"):
+        platform.one.store(app)
+    platform.two.store("shop/db")
+    platform.define("two")
+    own = [("shop/db", "one", "left behind"), ("shop/db", "two", "in use")]
+    assert platform.listed() == own
+    assert platform.listed(f"{DB}?host=two") == own[1:]
+    assert platform.listed("/v1/data") == [*own, ("shop/db2", "one", "left behind")]
+    assert platform.listed("/v1/data", name="new", teams=()) == []
+    assert len(platform.listed("/v1/data", name="ops", teams=(), operator=True)) == 4
+
+
+def test_a_host_that_does_not_answer_is_named_and_not_forgotten(platform):
+    platform.one.store("shop/db", 100_000)
+    platform.hosts(one=platform.one.url, two=f"https://127.0.0.1:{free_port()}")
+    platform.released_on("two")
+    found = platform.send("GET", DB)[1]
+    assert [each["bytes"] >= 100_000 for each in found["folders"]] == [True]
+    assert found["unanswered"] == [{"host": "two", "reason": "no connection"}]
+    assert (platform.send("DELETE", f"{DB}/two")[0], platform.remembered()) == (503, "two")
+
+
+def test_each_folder_is_deleted_forgotten_and_audited_alone(platform):
+    old, new = platform.one.store("shop/db"), platform.two.store("shop/db")
+    platform.released_on("one", "two")
+    assert platform.send("DELETE", f"{DB}/one") == (200, {"app": "shop/db", "host": "one", "finished": True})
+    assert (list(old.parent.iterdir()), new.exists(), platform.remembered()) == ([], True, "two")
+    platform.send("DELETE", f"{DB}/two")
+    assert (platform.listed(), platform.remembered()) == ([], "")
+    assert platform.audit == [("dev1", "remove data", "ok", host) for host in ("one", "two")]
+
+
+@pytest.mark.parametrize(
+    ("host", "instances", "state", "status"),
+    [("one", 1, "in use", 409), ("", 1, "in use", 409), ("one", 0, "stopped", 200), ("two", 1, "left behind", 200)],
+)
+def test_a_folder_is_in_use_also_between_two_containers(platform, host, instances, state, status):
+    folder = platform.one.store("shop/db")
+    platform.define(host, instances)
+    assert platform.listed() == [("shop/db", "one", state)]
+    assert (platform.send("DELETE", f"{DB}/one")[0], folder.exists()) == (status, status != 200)
+
+
+@pytest.mark.parametrize(
+    ("obstacle", "status"), [("container", 409), ("deployment", 409), ("no Docker", 503), ("no Marathon", 503)]
+)
+def test_in_doubt_nothing_is_deleted(platform, obstacle, status):
+    folder = platform.one.store("shop/db")
+    job = Job(id="1", app="shop/db", do="deploy", release=1, by="dev2", at=0)
+    {
+        "container": lambda: platform.one.mounted.append(folder),
+        "deployment": lambda: asyncio.run(running.start(platform.console.store, job)),
+        "no Docker": platform.one.docker_socket.unlink,
+        "no Marathon": lambda: setattr(platform.console.marathon, "away", True),
+    }[obstacle]()
+    assert (platform.send("DELETE", f"{DB}/one")[0], folder.exists()) == (status, True)
+
+
+def test_other_teams_and_ci_tokens_delete_nothing(platform):
+    folder = platform.one.store("shop/db")
+    token = asyncio.run(Robots(platform.console.store).create(Owner("shop", "ci"), days=1, by="dev1", actions=ACTIONS))
+    assert platform.send("DELETE", f"{DB}/one", teams=("bank",))[0] == 403
+    assert platform.send("DELETE", f"{DB}/one", token)[0] == 403
+    assert folder.exists()
+    assert [line[2] for line in platform.audit] == ["no permission; nothing was changed"] * 2
+
+
+@pytest.mark.parametrize(("host", "state"), [("former", "host removed"), ("one", "missing")])
+def test_lost_data_can_be_given_up(platform, host, state):
+    platform.released_on(host)
+    assert platform.listed() == [("shop/db", host, state)]
+    assert (platform.send("DELETE", f"{DB}/{host}")[0], platform.remembered()) == (200, "")
+
+
+def test_a_stopped_application_cannot_give_up_its_host(platform):
+    platform.released_on("former")
+    platform.define("former", 0)
+    assert (platform.send("DELETE", f"{DB}/former")[0], platform.remembered()) == (409, "former")
+
+
+def test_wrong_names(platform):
+    platform.one.store("bank/db")
+    for path in (f"{DB}/one", f"{DB}/three", "/v1/apps/shop/..%2Fbank%2Fdb/data/one", "/v1/apps/shop/a_b/data/one"):
+        assert platform.send("DELETE", path)[0] == 404, path
+    assert platform.send("GET", f"{DB}?host=three")[0] == 404
+
+
+def test_a_long_removal_continues_after_the_answer(platform, monkeypatch):
+    folder, answered = platform.one.store("shop/db"), threading.Event()
+    monkeypatch.setattr(data_agent.data_server, "WORK_SECONDS", 0)
+    monkeypatch.setattr(data_agent.data_server.Folder, "erase", lambda *_: answered.wait(60))
+    answer = platform.send("DELETE", f"{DB}/one")[1]
+    answered.set()
+    assert (answer["finished"], folder.exists()) == (False, False)
+
+
+@pytest.mark.parametrize("client", ["agent", "stranger"])
+def test_agents_accept_only_consoles(platform, keys, client):
+    folder = platform.one.store("shop/db")
+    platform.configure(certificate=str(keys / client), key=str(keys / client))
+    assert (platform.listed(), platform.send("DELETE", f"{DB}/one")[0], folder.exists()) == ([], 503, True)
+    port = int(platform.one.url.rpartition(":")[2])
+    assert get("127.0.0.1", port, "/v1/data", ca=keys / "ca", seconds=60).status == 403
+
+
+def test_the_console_verifies_agents(platform, keys):
+    platform.configure(agents=Agents(str(platform.file), str(keys / "stranger")))
+    assert [each["reason"][:10] for each in platform.send("GET", DB)[1]["unanswered"]] == ["TLS failed"] * 2

@@ -1,0 +1,80 @@
+---
+transcripts:
+  - title: data of all teams, with a host that does not answer
+    command: data list
+    console:
+      - GET /v1/data:
+          folders:
+            - &used {app: shop/db, host: agent-1, bytes: 41943040, state: in use}
+            - &left {app: shop/db, host: agent-2, bytes: 8192, state: left behind}
+            - {app: shop/files, host: agent-2, bytes: null, state: stopped}
+          unanswered: &silent [{host: agent-3, reason: no connection}]
+    status: 14
+    screen: |
+      application   host      size       state
+      shop/db       agent-1   40.0 MiB   in use
+      shop/db       agent-2   8 KiB      left behind
+      shop/files    agent-2   unknown    stopped
+
+      The folders of these hosts are missing in the list:
+        agent-3: no connection
+
+  - title: data of the application in this folder, for programs
+    command: data list --json
+    file: "{name: db, team: shop}"
+    console: [{GET /v1/apps/shop/db/data: {folders: [], unanswered: []}}]
+    status: 0
+    screen: |
+      {"folders": [], "unanswered": []}
+
+  - title: data is deleted after its name was typed
+    command: data remove -a shop/db
+    typed: [shop/db]
+    console:
+      - GET /v1/apps/shop/db/data: &one {folders: [*left], unanswered: []}
+      - DELETE /v1/apps/shop/db/data/agent-2: {finished: true}
+    status: 0
+    screen: |
+      application   host      size    state
+      shop/db       agent-2   8 KiB   left behind
+
+      Delete this data on prod for good? Type shop/db to go on: shop/db
+      Deleted the data of shop/db on agent-2.
+
+  - title: another answer deletes no data
+    command: data remove -a shop/db
+    typed: ["y"]
+    console: [{GET /v1/apps/shop/db/data: *one}]
+    status: 0
+    screen: |
+      application   host      size    state
+      shop/db       agent-2   8 KiB   left behind
+
+      Delete this data on prod for good? Type shop/db to go on: y
+      Nothing was deleted.
+
+  - title: no data is deleted without a terminal
+    command: data remove -a shop/db
+    console: []
+    status: 2
+    screen: |
+      error: there is no terminal to ask; nothing was deleted
+        next:  run the same command with --yes
+
+  - title: data on two hosts needs a choice
+    command: data remove -a shop/db --yes
+    console: [{GET /v1/apps/shop/db/data: {folders: [*used, *left], unanswered: []}}]
+    status: 2
+    screen: |
+      error: shop/db has data on 2 hosts; nothing was deleted
+        next:  utopia data remove -a shop/db --host agent-1    in use
+               utopia data remove -a shop/db --host agent-2    left behind
+
+  - title: a silent host could have the data that is meant
+    command: data remove -a shop/db --yes
+    console: [{GET /v1/apps/shop/db/data: {folders: [*left], unanswered: *silent}}]
+    status: 7
+    screen: |
+      error: cannot check all hosts for data of shop/db; nothing was deleted
+          agent-3: no connection
+        next:  utopia data remove -a shop/db --host agent-2    left behind

@@ -1,0 +1,114 @@
+"""List and delete the `data` folders of applications."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+from typing import Any
+
+from utopia.cli._parser import common
+from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.screen import layout
+from utopia.screen.output import Screen
+
+HELP = "List or delete data folders, also those of removed applications"
+
+Json = dict[str, Any]
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the actions: `list` and `remove`."""
+    actions = parser.add_subparsers(required=True, metavar="list|remove")
+    listing = actions.add_parser("list", help="show the folders with host, size and state")
+    listing.add_argument("--all", action="store_true", help="those of all applications of your teams")
+    listing.add_argument("--host", default="", help="only on this host")
+    removal = actions.add_parser("remove", help="delete a folder for good")
+    removal.add_argument("--host", default="", help="default: the only host with a folder of the application")
+    removal.add_argument("--yes", action="store_true", help="do not ask")
+    for each, action in ((listing, _list), (removal, _remove)):
+        common(each, below=True)
+        each.set_defaults(action=action)
+
+
+def run(args: argparse.Namespace, screen: Screen) -> int:
+    """Do one action."""
+    return int(args.action(args, screen))
+
+
+def _list(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+    from utopia.console.client import app_path
+
+    chosen = args.app or args.file != "utopia.yaml"
+    if args.all and chosen:
+        raise UsageError("--all cannot be combined with -a or -f", "use one of them")
+    app = _context.app(args) if chosen or (not args.all and Path(args.file).exists()) else ""
+    found = _context.console(args).get(f"{app_path(app) if app else '/v1'}/data", {"host": args.host})
+    screen.json(found)
+    screen.lines(_table(found["folders"]) or [f"Found no data of {app or 'your teams'}."])
+    if not found["unanswered"]:
+        return Exit.OK
+    screen.lines(["", "The folders of these hosts are missing in the list:", *layout.indented(_unanswered(found))])
+    return Exit.PROBLEM
+
+
+def _remove(args: argparse.Namespace, screen: Screen) -> int:
+    from urllib.parse import quote
+
+    from utopia.cli import _context
+    from utopia.console.client import app_path
+
+    if not (args.yes or screen.asks):
+        raise UsageError("there is no terminal to ask; nothing was deleted", "run the same command with --yes")
+    console, app = _context.console(args), _context.app(args)
+    path = f"{app_path(app)}/data"
+    folder = _only_folder(app, console.get(path, {"host": args.host}), args.host)
+    screen.lines(_table([folder]))
+    environment = console.environment.name or console.environment.url
+    if not (args.yes or screen.confirm_name(f"Delete this data on {environment} for good?", app)):
+        screen.line("Nothing was deleted.")
+        return Exit.OK
+    answer = console.delete(f"{path}/{quote(folder['host'], safe='')}")
+    screen.json(answer)
+    screen.gap()
+    if folder["state"] in ("host removed", "missing"):
+        screen.line(f"Gave up the data of {app} on {folder['host']}. No files were deleted.")
+    else:
+        rest = "" if answer["finished"] else " The host is still freeing its disk space."
+        screen.line(f"Deleted the data of {app} on {folder['host']}.{rest}")
+    return Exit.OK
+
+
+def _only_folder(app: str, found: Json, host: str) -> Json:
+    """Return the folder to delete. Raise UtopiaError if a person could mean another one."""
+    choices = [f"utopia data remove -a {app} --host {each['host']}    {each['state']}" for each in found["folders"]]
+    if found["unanswered"]:
+        raise UtopiaError(
+            f"cannot check {host or 'all hosts'} for data of {app}; nothing was deleted",
+            Exit.UNREACHABLE,
+            lines=_unanswered(found),
+            next_steps=choices or ["try again when the host answers"],
+        )
+    if not choices:
+        raise UsageError(f"{app} has no data on {host or 'any host'}", "utopia data list --all")
+    if len(choices) > 1:
+        raise UsageError(f"{app} has data on {len(choices)} hosts; nothing was deleted", *choices)
+    return dict(found["folders"][0])
+
+
+def _table(folders: list[Json]) -> list[str]:
+    rows = [(each["app"], each["host"], _size(each["bytes"]), each["state"]) for each in folders]
+    return layout.table([("application", "host", "size", "state"), *rows]) if rows else []
+
+
+def _unanswered(found: Json) -> list[str]:
+    return [f"{each['host']}: {each['reason']}" for each in found["unanswered"]]
+
+
+def _size(count: int | None) -> str:
+    if count is None:
+        return "unknown"
+    for unit, factor in (("TiB", 1 << 40), ("GiB", 1 << 30), ("MiB", 1 << 20)):
+        if count >= factor:
+            return f"{count / factor:.1f} {unit}"
+    return f"{count / 1024:.0f} KiB"
