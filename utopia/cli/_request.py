@@ -36,7 +36,7 @@ def is_built_here(app: Application, folder: Path) -> bool:
 def _must_build(
     args: argparse.Namespace, screen: Screen, console: Console, app: Application, request: dict[str, Any]
 ) -> bool:
-    folder, wanted = _image.folder_of(args), getattr(args, "build", None)
+    folder, wanted = _image.folder_of(args), args.build
     if wanted and app.image and not is_built_here(app, folder):
         raise UsageError(f"--build contradicts `image: {app.image}` in {args.file}", "leave out one of them")
     if wanted is not None:

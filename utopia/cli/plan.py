@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 
+from utopia.cli._parser import image_options
 from utopia.errors import Exit
 from utopia.screen.output import Screen
 
@@ -12,7 +13,7 @@ HELP = "Show what `deploy` would change, and whether it fits. Change nothing"
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
-    parser.add_argument("--tag", default="", help="the image's tag; default: the one in the file, or the live one")
+    image_options(parser)
     parser.add_argument("--overwrite", action="store_true", help="undo changes that were made outside `utopia`")
     parser.add_argument("--out", metavar="PLAN", help="save the plan for `utopia deploy --plan PLAN`")
 
@@ -30,6 +31,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         screen.line(f"{plan['running']['by']} is deploying release {plan['running']['release']}.")
     check_capacity(plan)
     if args.out:
-        _plan_file.write(args.out, app.id, {**request, "base": plan["base"]})
+        image = plan.get("image") or request.get("image", "")  # the tag may move until the plan is deployed
+        _plan_file.write(args.out, app.id, {**request, "image": image, "base": plan["base"]})
         screen.lines(["", f"next: utopia deploy --plan {args.out}"])
     return Exit.OK
