@@ -35,6 +35,9 @@ def wrong_line(error: Any, text: str) -> tuple[int, str]:
     mark = next((mark for mark in (reversed(marks) if unfinished else marks) if mark), None)
     lines = text.splitlines()
     number = mark.line + 1 if mark else 0
+    if "mapping values" in str(getattr(error, "problem", "")):  # an earlier key may have been read as a text
+        odd = (index for index, line in enumerate(lines[:number], 1) if has_odd_space(line.partition(":")[2][:1]))
+        number = max(odd, default=number)
     return number, lines[number - 1] if 0 < number <= len(lines) else ""
 
 

@@ -10,7 +10,7 @@ import re
 import tempfile
 import uuid
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -84,8 +84,8 @@ def build(folder: Path, registry: Registry = NO_REGISTRY, settings: Build = _DEF
 
 def pull(image: str, registry: Registry = NO_REGISTRY, show: Show = silent) -> bool:
     """Pull an image. Return False if that fails and this machine has an earlier copy; else raise UtopiaError."""
-    is_ours = image.startswith(f"{registry.address}/")
-    with registry.login() if is_ours else nullcontext({}) as login:
+    with ExitStack() as stack:
+        login = stack.enter_context(registry.login()) if image.startswith(f"{registry.address}/") else {}
         try:
             what = f"the image {image} cannot be pulled"
             docker.watch(["pull", *_platform(), image], show, what=what, environment=login)

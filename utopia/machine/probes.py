@@ -30,7 +30,7 @@ def request(port: int, path: str, host: str, seconds: float = ANSWER_SECONDS) ->
     except TimeoutError:
         return Answer(is_late=True)
     except http.client.BadStatusLine as error:
-        is_protected = error.line.startswith("-DENIED")
+        is_protected = str(error).startswith("-DENIED")
         return Answer(hint="Redis is in protected mode and rejects all clients: set a password" if is_protected else "")
     except (OSError, http.client.HTTPException):
         return Answer()

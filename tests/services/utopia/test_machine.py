@@ -14,7 +14,8 @@ from free_ports import free_port
 from waiting import eventually
 
 from bootstrap.base import engine, paths
-from utopia.definition import Application
+from utopia import cli
+from utopia.definition import Application, Health
 from utopia.errors import UtopiaError
 from utopia.machine import container, detection, images, local
 
@@ -127,3 +128,26 @@ def test_an_application_finds_its_database_by_name(folder):
     )
     with container.started(server, local.options(database)), container.started(BASE, local.options(client)) as running:
         eventually(lambda: running.last_lines() == ["17 rows"], 60, lambda: str(running.last_lines()))
+
+
+def test_init_finds_a_server_without_cat_that_is_built_from_a_wider_context(folder, tmp_path, monkeypatch):
+    made = folder("true")
+    (tmp_path / "shared").write_text("fine")
+    label = (made / "Dockerfile").read_text().splitlines()[1]
+    lines = ["FROM scratch", label, f"COPY --from={BASE} /bin/busybox /httpd", "COPY shared /www/ping", "VOLUME /www"]
+    (made / "Dockerfile").write_text("\n".join([*lines, "EXPOSE 80", 'CMD ["/httpd", "-f", "-h", "/www"]']))
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
+    monkeypatch.setattr(container, "Path", lambda _process: tmp_path)  # as with Docker Desktop, /proc is elsewhere
+    assert cli.main(["init", "-a", "shop/cart", "-f", str(made / "utopia.yaml"), "--context=..", "--config=A=b"]) == 0
+    given = "name: cart\nteam: shop\nbuild: ..\nconfig:\n  A: b\n"
+    assert (made / "utopia.yaml").read_text() == f"{given}port: 80\nhealth: /ping\ndata: /www\nmemory: 64\n"
+
+
+def test_a_server_on_loopback_fails_although_its_own_check_passes():
+    health = Health("command", command="true", start=0)
+    app = Application("cart", "shop", command="httpd -f -p 127.0.0.1:$PORT", port=free_port(), health=health)
+    with container.started(BASE, local.options(app)) as running:
+        eventually(lambda: running.listening() == ([], [app.port]), 60, lambda: str(running.last_lines()))
+        with pytest.raises(UtopiaError, match="NOT healthy") as error:
+            local.wait_until_healthy(running, app)
+    assert f"listens on 127.0.0.1:{app.port}" in error.value.cause

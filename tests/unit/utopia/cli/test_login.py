@@ -60,3 +60,15 @@ def test_without_a_terminal_nothing_is_asked(console, prod, typed, capsys):
     typed("")
     assert cli.main(["login", console.url]) == 2
     assert "--password-stdin" in capsys.readouterr().err
+
+
+def test_the_advice_for_an_unknown_ca_keeps_the_invitation(console, settings, capsys):
+    link = f"{console.url}/welcome/dev1.code"
+    assert cli.main(["login", link]) == 7
+    assert f"utopia login {link} --ca FILE" in capsys.readouterr().err
+
+
+def test_a_ca_file_without_certificates(console, settings, tmp_path, capsys):
+    (tmp_path / "ca").write_text("<html>")
+    assert cli.main(["login", console.url, "--ca", str(tmp_path / "ca")]) == 2
+    assert "PEM format" in capsys.readouterr().err

@@ -8,7 +8,7 @@ import yaml
 from misread_scalars import FLAGS, NUMBERS, OTHERS, SAME
 
 from utopia import definition
-from utopia.definition import Application, DefinitionError, Health, Place, Update
+from utopia.definition import Application, Build, BuildSecret, DefinitionError, Health, Place, Update
 
 WRONG = yaml.safe_load(Path(__file__).with_name("wrong_files.yaml").read_text())
 HEAD = "name: cart\nteam: shop\n"
@@ -129,3 +129,64 @@ def test_a_file_of_something_else_takes_little_time():
     with pytest.raises(DefinitionError) as error:
         read("".join(f"k{number}: 1\n" for number in range(5000)))
     assert len(error.value.findings) == 50
+
+
+def findings(settings):
+    with pytest.raises(DefinitionError) as error:
+        read(settings)
+    return error.value.findings
+
+
+def test_an_environment_changes_parts_of_a_build():
+    text = """
+build: {dockerfile: a, target: web, args: {V: 1.10}, secrets: {npm: {file: ~/.npmrc}}}
+labels: {build: a, health: a}
+environments:
+  prod: {build: {context: .., secrets: {npm: {env: NPM}}}, labels: {build: b, health: b}}
+"""
+    assert read(text).build == Build("..", "a", "web", {"V": "1.10"}, {"npm": BuildSecret(env="NPM")})
+    assert read(text).labels == {"build": "b", "health": "b"}
+
+
+@pytest.mark.parametrize("secrets", ["hush-1", "[hush-1]", "{a: hush-1}", "{a: {value: hush-1}}", "{a: {env: hush-1}}"])
+def test_a_secret_in_the_file_is_rejected_and_not_shown(secrets):
+    assert "hush" not in repr(findings(f"build: {{secrets: {secrets}}}"))
+
+
+@pytest.mark.parametrize(
+    ("one", "other"),
+    [
+        ("build: ..", "build: {context: ..}"),
+        ("uses: db", "uses: [shop/db, db]"),
+        ("place: {apart: host, only: {host: a}}", "place: {apart: hostname, only: {hostname: a}}"),
+        ("health: /", "health: {path: /}"),
+        ("health: {command: [a, b c]}", "health: {command: a 'b c'}"),
+        ("health: {tcp: true}", ""),
+        ("update: {watch: 0, stop: 1m}", "update: {watch: 0s, stop: 60s}"),
+        ("data: /d/", "data: /d"),
+    ],
+)
+def test_two_spellings_give_one_value(one, other):
+    assert read(f"port: 80\n{one}") == read(f"port: 80\n{other}")
+
+
+def test_contradictions_are_reported_together():
+    found = findings("image: a\nbuild: .\ndata: /d\ninstances: 2\nroutes: a.example.com")
+    assert [each.key for each in found] == ["image", "instances", "routes"]
+
+
+def test_a_wrong_port_is_not_called_missing():
+    assert [each.key for each in findings("port: x\nhealth: /\ntcp: 15000")] == ["port"]
+
+
+def test_messages_name_the_cause_and_no_harmful_fix():
+    unknown, timeout = findings("zzzzzz: 1\nport: 80\nhealth: {path: /, timeout: 5s}")
+    assert (unknown.needs.count("team"), timeout.fix) == (1, "")
+    (tab,) = findings("config:\n\tA: b")
+    assert (tab.line, tab.why) == (4, "the line is indented with a tab; YAML needs spaces")
+
+
+def test_a_no_break_space_in_the_first_line_is_found():
+    with pytest.raises(DefinitionError) as error:
+        definition.read("name:\u00a0cart\nteam: shop\n", "u", "")
+    assert [(each.line, "no-break" in each.why) for each in error.value.findings] == [(1, True)]

@@ -1,0 +1,27 @@
+"""An option without an effect causes a warning."""
+
+import pytest
+
+from utopia import cli
+from utopia.cli import _parser
+from utopia.screen.output import Screen
+
+
+@pytest.mark.parametrize(
+    ("command", "warning"),
+    [
+        ("deploy --plan p --tag 1", "--tag has no effect with --plan"),
+        ("deploy --detach --timeout 1m", "--timeout has no effect with --detach"),
+        ("run --build --tag 1", "--tag has no effect with --build"),
+        ("logs -a a/b --file c", "--file has no effect with --app"),
+        ("status --all -a a/b", "--all has no effect with --app"),
+        ("login --token-stdin --user a", "--user has no effect with --token-stdin"),
+        ("admin people list -a a/b", "--app has no effect on `utopia admin`"),
+        ("deploy -a a/b -f c --tag 1 --build", ""),
+        ("logs -f -a a/b", ""),
+    ],
+)
+def test_warning(command, warning, capsys):
+    name, *words = command.split()
+    _parser.parse(cli.parser_of(name), words, Screen())
+    assert capsys.readouterr().err == (warning and f"warning: {warning}\n")

@@ -1,0 +1,31 @@
+"""Application -> utopia.yaml loses no setting."""
+
+import dataclasses
+import random
+
+from utopia import definition
+
+CHOICES = (
+    ["owner: Zoë"],
+    ["image: redis:7", "build: ..", "build: {dockerfile: a, target: b, args: {A: ''}, secrets: {s: {env: S}}}"],
+    ["command: 'a: \"b\" # c'", "command: [a, '', 1.10]"],
+    ["port: 80\nhealth: /\nroutes: a.example.com", "port: 80\ntcp: 15000\nhealth: {every: 1m}", "health: {command: a}"],
+    ["ports: {metrics: 9000}"],
+    ["cpu: 0.1", "cpu: 2"],
+    ["memory: 64\ndisk: 5"],
+    ["instances: 0", "data: /d"],
+    ["place: {apart: rack, only: {zone: 1.10}}"],
+    ["update: {extra: 1}", "update: {extra: 0, watch: 0}", "update: {patience: 5m, stop: 1s, watch: 2m}"],
+    ["uses: [db, pay/api]"],
+    ["config: {A: NO, B: ''}\nlabels: {a: b}"],
+)
+
+
+def test_random_applications_are_read_as_they_were_written():
+    chance, apps = random.Random(27), []
+    for _ in range(100):
+        lines = [chance.choice(["", *each]) for each in CHOICES]
+        apps.append(definition.read("\n".join(["name: cart", "team: shop", *lines]), "u", ""))
+        assert definition.read(definition.file_text(definition.settings_of(apps[-1])), "u", "") == apps[-1]
+    names = [field.name for field in dataclasses.fields(definition.Application)]
+    assert [name for name in names if len({repr(getattr(app, name)) for app in apps}) == 1] == ["name", "team"]

@@ -1,0 +1,75 @@
+"""`utopia` uses nothing that macOS or Windows lack, unless an `if` on `sys.platform` guards it."""
+
+import ast
+import fcntl
+import io
+import os
+import re
+import sys
+from pathlib import Path
+
+import pytest
+
+import utopia
+from utopia import atomic
+from utopia.screen.output import Screen
+
+# Before you add a name, check its "Availability" in Python's documentation.
+EVERYWHERE = {
+    "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path",
+    "signal": r"SIGINT|SIGTERM|signal",
+    "socket": r"IPPROTO_TCP|SOCK_STREAM|TCP_NODELAY|create_connection|getaddrinfo|socket",
+    "time": r"gmtime|localtime|monotonic|sleep|strftime|time",
+}
+UNIX = {"curses", "fcntl", "grp", "pty", "pwd", "readline", "resource", "select", "syslog", "termios", "tty"}
+
+
+def is_unportable(node):
+    match node:
+        case ast.Import(names=names):
+            return any(each.name in UNIX for each in names)
+        case ast.ImportFrom(module=module):
+            return module in UNIX or module in EVERYWHERE
+        case ast.Attribute(value=ast.Name(id=module), attr=name) if module in EVERYWHERE:
+            return not re.fullmatch(EVERYWHERE[module], name)
+        case ast.Call(func=ast.Attribute(attr=name), keywords=keywords):
+            given = {each.arg for each in keywords}
+            is_text = name in ("read_text", "write_text") or (name in ("run", "Popen") and "text" in given)
+            is_gnu = name == "strftime" and "%-" in ast.unparse(node)
+            return is_gnu or (is_text and "encoding" not in given) or bool(given & {"preexec_fn", "pass_fds", "dir_fd"})
+    return False
+
+
+def unportable(node):
+    if is_unportable(node):
+        yield ast.unparse(node)
+    if not (isinstance(node, ast.If) and "sys.platform" in ast.unparse(node.test)):
+        for child in ast.iter_child_nodes(node):
+            yield from unportable(child)
+
+
+def test_the_package_is_portable():
+    files = Path(utopia.__file__).parent.rglob("*.py")
+    assert [(file.name, code) for file in files for code in unportable(ast.parse(file.read_bytes()))] == []
+
+
+@pytest.mark.parametrize("code", ["import pwd", "from os import fork", "os.fchmod", "signal.SIGHUP", "a.read_text()"])
+def test_the_guard_finds_such_calls(code):
+    assert list(unportable(ast.parse(code))) == [code]
+
+
+def test_a_file_is_saved_with_the_calls_of_windows(tmp_path, monkeypatch):
+    modes = []
+    with monkeypatch.context() as patch:
+        patch.setattr(sys, "platform", "win32")
+        patch.delattr(os, "fchmod")
+        patch.setattr(os, "fsync", lambda file: modes.append(fcntl.fcntl(file, fcntl.F_GETFL) & os.O_ACCMODE))
+        atomic.write(tmp_path / "logins", "new")
+    assert (modes, (tmp_path / "logins").read_text()) == ([os.O_RDWR], "new")
+
+
+def test_a_character_that_the_terminal_lacks_is_escaped(monkeypatch):
+    output = io.TextIOWrapper(io.BytesIO(), encoding="ascii")
+    monkeypatch.setattr(sys, "stdout", output)
+    Screen().line("Zoë")
+    assert output.buffer.getvalue() == b"Zo\\xeb\n"
