@@ -41,10 +41,7 @@ class Facts:
     def data_host(self) -> str:
         """Return the host that keeps the application's data, in use or not, or an empty text."""
         spec, host = self.spec, ""
-        record = self.record
-        # `utopia data remove` frees a stopped application from its host.
-        is_free = self.live and not self.live.wanted and record and record.spec and not record.host
-        if self.live and spec and spec.application.data and not is_free:
+        if self.live and spec and spec.application.data:
             host = spec.host or next((instance.host for instance in self.live.instances), "")
         return host or data_hosts.remembered(self.releases)
 

@@ -58,16 +58,6 @@ def test_the_host_outlasts_the_records_that_used_it(monkeypatch):
     assert platform.host == "agent-3"
 
 
-def test_a_stopped_application_leaves_a_forgotten_host():
-    platform = Planning()
-    run(platform.deploy(**on("agent-4")))
-    run(platform.do("scale", instances=0))
-    platform.answers["/master/slaves"]["slaves"].pop()
-    run(data_hosts.forget(platform.console.store, APP, "agent-4"))
-    run(platform.deploy(data="/data"))
-    assert platform.host not in ("", "agent-4")
-
-
 def test_data_always_gets_a_host():
     platform = Planning()
     agents = platform.answers.pop("/master/slaves")
