@@ -1,0 +1,13 @@
+"""What `utopia releases` adds below its table."""
+
+from utopia.cli import releases
+
+
+def test_reasons_are_listed_once_with_their_releases():
+    rows = [
+        {"release": 3, "no_rollback": "", "verdict": {"error": {"cause": "it crashed"}}},
+        {"release": 2, "no_rollback": "it was never started", "verdict": {"error": None}},
+        {"release": 1, "no_rollback": "it was never started", "verdict": None},
+    ]
+    assert releases._remarks(rows) == ["", "release 3 failed: it crashed", "no rollback to 2, 1: it was never started"]
+    assert releases._remarks([{"release": 1}]) == []  # from a console of 0.2.0
