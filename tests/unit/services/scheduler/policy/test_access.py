@@ -67,7 +67,7 @@ CHANGES: list[tuple[str, str, Any]] = [
     ("DELETE", "/v2/apps/{}/web", None),
     ("DELETE", "/v2/groups/{}", None),
 ]
-OF_THE_SCHEDULER = {("DELETE", "/v2/leader"), ("POST", "/logging")}
+OF_THE_SCHEDULER = {("DELETE", "/v2/leader"), ("POST", "/logging"), ("POST", "/v2/edges")}
 
 
 def _filled(value: Any, **words: str) -> Any:
