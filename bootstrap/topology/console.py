@@ -29,6 +29,7 @@ _SERVICES = {
     "mesos": _Used("mesos-master", "http", "mesos-reader", "reader"),
     "index": _Used("elasticsearch", "http", "elasticsearch-reader", "reader", "https"),
     "metrics": _Used("alerts", "prometheus", "prometheus-operator", scheme="https"),
+    "images": _Used("registry", "https", "registry-pull", "agent", "https"),
 }
 
 
