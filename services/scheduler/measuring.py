@@ -50,6 +50,10 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
     metrics.count("marathon.mesos.offer-operations.launch.counter", lambda: engine.mesos.calls["ACCEPT"])
     metrics.count("marathon.mesos.calls.revive.counter", lambda: engine.mesos.calls["REVIVE"])
     metrics.count("marathon.mesos.calls.suppress.counter", lambda: engine.mesos.calls["SUPPRESS"])
+    # Each counter starts at 0, or Prometheus would miss its first increase.
+    metrics.count_by_app(
+        "utopia_app_crashes_total", lambda: {app: engine.failures.crashes[app] for app in root.group.all_apps()}
+    )
     metrics.counter("marathon.mesos.offers.incoming.counter")
     for name in (*_NEVER, *_OUT_OF_MEMORY.values()):
         metrics.counter(name)

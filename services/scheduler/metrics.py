@@ -17,7 +17,7 @@ import re
 import statistics
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 
@@ -124,6 +124,7 @@ class Metrics:
     def __init__(self) -> None:
         self._counters: dict[str, Counter] = {}
         self._counted: dict[str, Callable[[], int]] = {}
+        self._by_app: dict[str, Callable[[], Mapping[str, int]]] = {}
         self._gauges: dict[str, Callable[[], float]] = {}
         self._meters: dict[str, Meter] = {}
         self._timers: dict[str, Timer] = {}
@@ -135,6 +136,10 @@ class Metrics:
     def count(self, name: str, read: Callable[[], int]) -> None:
         """Add a counter that another object keeps. `read` is called on each request."""
         self._counted[name] = read
+
+    def count_by_app(self, name: str, read: Callable[[], Mapping[str, int]]) -> None:
+        """Add a counter with the label `app`, for Prometheus only. Ids of applications need no escaping."""
+        self._by_app[name] = read
 
     def meter(self, name: str) -> Meter:
         """Return the meter with this name."""
@@ -169,6 +174,8 @@ class Metrics:
         meters = [(f"{name}_total", meter.count) for name, meter in sorted(self._meters.items())]
         for name, number in (*self._counts(), *meters):
             lines += [f"# TYPE {_flat(name)} counter", f"{_flat(name)} {number}"]
+        for name, counts in sorted(self._by_app.items()):
+            lines += [f"# TYPE {name} counter", *(f'{name}{{app="{app}"}} {n}' for app, n in counts().items())]
         for name, timer in sorted(self._timers.items()):
             flat, quantiles = _flat(name), timer.quantiles()
             lines.append(f"# TYPE {flat} summary")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from typing import Any, Protocol
 
@@ -9,6 +10,7 @@ from services.scheduler import clock
 from services.scheduler.instances.instance import Instance
 
 Json = Mapping[str, Any]
+_CRASHED = ("TASK_FAILED", "TASK_ERROR", "TASK_KILLED")  # other states mean a lost host
 
 
 class Store(Protocol):
@@ -26,6 +28,7 @@ class Failures:
         self._failures: dict[str, Json] = dict(stored or {})
         self._unsaved: dict[str, Json] = {}
         self._listeners: list[Callable[[str], None]] = []
+        self.crashes: Counter[str] = Counter()  # by application, since this scheduler leads
 
     def of(self, app_id: str) -> Json | None:
         """Return the document for the API."""
@@ -48,6 +51,7 @@ class Failures:
             "version": instance.version,
         }
         self._failures[instance.app_id] = self._unsaved[instance.app_id] = document
+        self.crashes[instance.app_id] += state in _CRASHED
         for listener in self._listeners:
             listener(instance.app_id)
 
@@ -55,6 +59,7 @@ class Failures:
         """Forget failures of removed applications. The store does the same."""
         for app_id in self._failures.keys() - set(app_ids):
             del self._failures[app_id]
+            self.crashes.pop(app_id, None)
             self._unsaved.pop(app_id, None)
 
     async def flush(self) -> None:

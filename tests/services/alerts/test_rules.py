@@ -190,6 +190,11 @@ MORE: list[tuple[str, Series, Series]] = [
         {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "1x120"},
         {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "0x120"},  # NodeDown reports it
     ),
+    (
+        "ApplicationRestarts",  # during deployments, only crashes count
+        {'utopia_app_crashes_total{app="/x"}': growing(1), "marathon_deployments_counter": growing(1)},
+        {'utopia_app_started_total{app="/x"}': growing(3), "marathon_deployments_counter": growing(1)},
+    ),
     ("LogsWait", {"utopia_log_buffer_full_share": "0.6x120"}, {"utopia_log_buffer_full_share": "0.4x120"}),
 ]
 

@@ -7,6 +7,7 @@ import asyncio
 from unit.services.scheduler.instances.recording import MemoryStore, make_instance
 
 from services.scheduler.instances.failures import Failures
+from services.scheduler.metrics import Metrics
 
 
 def test_the_last_one_counts_and_is_stored() -> None:
@@ -28,3 +29,11 @@ def test_the_last_one_counts_and_is_stored() -> None:
         assert "/gone" not in store.failures
 
     asyncio.run(run())
+
+
+def test_crashes_are_counted_and_lost_hosts_are_not() -> None:
+    failures, metrics = Failures(MemoryStore()), Metrics()
+    metrics.count_by_app("crashes_total", lambda: failures.crashes)
+    for state in ("TASK_FAILED", "TASK_GONE", "TASK_LOST", "TASK_KILLED"):
+        failures.record(make_instance(), state, "")
+    assert metrics.prometheus() == '# TYPE crashes_total counter\ncrashes_total{app="/web"} 2\n'
