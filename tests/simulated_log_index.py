@@ -85,7 +85,8 @@ class _Matches:
             return any(fnmatch.fnmatchcase(word, wanted["value"]) for word in value.lower().split())
         if kind == "range":
             least = wanted.get("gte", "")
-            return (least.startswith("now") or value >= least) and value < wanted.get("lt", "~")
+            below = value < wanted.get("lt", "~") and value <= wanted.get("lte", "~")
+            return (least.startswith("now") or value >= least) and below
         if kind == "terms":
             return value in wanted
         return value.startswith(wanted) if kind == "prefix" else value == wanted

@@ -63,16 +63,23 @@ class Line:
 
 
 def query(
-    wanted: Wanted, *, since: str, versions: Collection[str] | None = None, size: int = PAGE, newest: bool = False
+    wanted: Wanted,
+    *,
+    since: str,
+    versions: Collection[str] | None = None,
+    size: int = PAGE,
+    newest: bool = False,
+    until: str = "",
 ) -> Json:
     """Return the search for lines from a moment on, in their order. `newest`: the last ones, in reverse order."""
+    end = [{"range": {"@timestamp": {"lte": until}}}] if until else []
     order = {"order": "desc" if newest else "asc", "format": _PRECISE}
     return {
         "size": size,
         "track_total_hits": False,
         "_source": ["message", "task", "version"],
         "sort": [{"@timestamp": order}],
-        "query": {"bool": {"filter": filters(wanted, since, versions)}},
+        "query": {"bool": {"filter": [*filters(wanted, since, versions), *end]}},
     }
 
 

@@ -14,6 +14,7 @@ from services.console.platform.context import Console
 Json = dict[str, Any]
 NEWEST = 100  # lines that are shown if no time is given
 OLDEST = "now-30d"  # for these lines
+MOST_PAGES = 20  # that are searched for them
 OVERLAP = 10.0  # seconds that are read again, because lines of some hosts arrive later
 LONG = 9.0  # seconds that a search for a text may take
 
@@ -42,12 +43,34 @@ class Viewer:
 
     async def _last(self) -> list[Json]:
         """Return the newest lines. Older ones do not matter from now on."""
-        versions = await self._versions(OLDEST)
-        query = lines.query(self._wanted, since=OLDEST, versions=versions, size=NEWEST, newest=True)
-        found = list(reversed(await self._search(query)))
+        found, ended = await self._search_back(await self._versions(OLDEST))
         if found:
             self._begin = self._marked = found[0].at
-        return await self._documents(self._new(found))
+        documents = await self._documents(self._new(found))
+        if ended:
+            when = f"{ended[:19].replace('T', ' ')} UTC"
+            documents.append({"note": f"Lines before {when} were not searched. `--since 24h` searches a whole day."})
+        return documents
+
+    async def _search_back(self, versions: list[str] | None) -> tuple[list[Line], str]:
+        """Return the newest matching lines in their order, and the moment where the search gave up, if it did.
+
+        The index finds only lines that may contain the text, so one page may have no match at all.
+        """
+        size = PAGE if self._wanted.grep else NEWEST
+        found: dict[str, Line] = {}
+        until = ""
+        for _ in range(MOST_PAGES):
+            query = lines.query(self._wanted, since=OLDEST, versions=versions, size=size, newest=True, until=until)
+            page = await self._search(query)
+            found.update((line.id, line) for line in page if self._wanted.matches(line.text))
+            if len(found) >= NEWEST or len(page) < size:
+                until = ""
+                break
+            if page[-1].moment == until:
+                break
+            until = page[-1].moment  # other lines may have the same time
+        return list(found.values())[:NEWEST][::-1], until
 
     async def later(self, at: float, now: float) -> list[Json]:
         """Return new lines, and marks up to `now`. `at`: when lines were read before."""

@@ -13,7 +13,7 @@ from simulated_log_index import SimulatedLogIndex
 from small_console import small_console
 
 from services.console.errors import AwayError
-from services.console.logs import ends, stream
+from services.console.logs import ends, stream, viewer
 from services.console.logs.lines import Wanted
 from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
@@ -218,5 +218,18 @@ def test_an_index_that_does_not_answer_is_an_error() -> None:
         lab.index.away = True
         with pytest.raises(AwayError, match="The log index does not answer"):
             await lab.shown()
+
+    run(body)
+
+
+@pytest.mark.parametrize("wanted", ["user 7", "ошибка", "错误"])
+def test_grep_pages_back_or_says_where_it_ended(wanted: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    async def body(lab: Lab) -> None:
+        lab.line(5000, wanted, **OLD)
+        for ago in range(1, 1200):
+            lab.line(ago, "user 8", **OLD)
+        assert (await lab.shown(replace(CART, grep=wanted), None))[:-1] == [f"91ac {wanted}"]
+        monkeypatch.setattr(viewer, "MOST_PAGES", 1)
+        assert "UTC were not searched" in (await lab.shown(replace(CART, grep=wanted), None))[0]
 
     run(body)
