@@ -146,6 +146,11 @@ class Client:
                 if event := json.loads(line):
                     yield event
 
+    def verdict(self, app: str, release: int) -> Json:
+        """Wait for the end of a release's watch, and return it."""
+        with self._send("GET", f"/v1/apps/{app}/releases/{release}/verdict", None) as response:
+            return json.loads(response.read().splitlines()[-1])["end"]
+
     def follow(self, app: str, release: int | str = "current") -> tuple[list[str], Json]:
         """Return the texts of all events, and the end."""
         found = list(self.events(app, release))

@@ -54,6 +54,8 @@ class Deployment:
         asked = question and (plan["production"] or plan.get("stops")) and self.screen.asks
         if not (agree(plan) if agree else not asked or self.screen.confirm(question)):
             return Exit.OK
+        if request["do"] == "deploy" and plan.get("image"):  # a tag may move between the plan and the start
+            request = {**request, "image": plan["image"]}
         return self.start({**request, "base": plan["base"]})
 
     def start(self, request: Mapping[str, Any]) -> int:

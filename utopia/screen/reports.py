@@ -18,7 +18,7 @@ def apps(documents: Sequence[Json]) -> list[str]:
         own = [app for app in documents if app["team"] == team]
         number = max(len(str(app["release"] or "-")) for app in own)
         rows = [(team, "healthy", "release", "age", "")]
-        rows += [(f"  {app['name']}", healthy(app), _release(app, number), app["age"], _remark(app)) for app in own]
+        rows += [(f"  {app['name']}", _health(app), _release(app, number), app["age"], _remark(app)) for app in own]
         lines += ["", *layout.table(rows)]
     return lines[1:]
 
@@ -26,6 +26,10 @@ def apps(documents: Sequence[Json]) -> list[str]:
 def healthy(app: Json) -> str:
     """Return `5 of 6`."""
     return f"{app['healthy']} of {app['instances']}"
+
+
+def _health(app: Json) -> str:
+    return f"no: {app['failing']}" if app.get("failing") else healthy(app)
 
 
 def _release(app: Json, width: int) -> str:
@@ -45,8 +49,11 @@ def _remark(app: Json) -> str:
 def one_app(environment: str, app: Json) -> list[str]:
     """Return an application with its metrics and instances."""
     name = f"{app['team']}/{app['name']}"
-    title = layout.heading(name, environment, f"{healthy(app)} healthy")
-    lines = [f"{title}      {app['url']}".rstrip()]
+    state = f"{healthy(app)} {'running' if app.get('failing') else 'healthy'}"
+    if remark := app.get("failing") or (app["healthy"] == app["instances"] and app["problem"]):
+        state += f", {remark}"
+    title = layout.heading(name, environment, state)
+    lines = [f"{title}      {app['url'] or app.get('address', '')}".rstrip()]
     if app["release"]:
         why = f": {app['why']}" if app["why"] else ""
         lines.append(f"release {app['release']} by {app['by']}, {app['age']} ago{why}")
@@ -66,7 +73,7 @@ def one_app(environment: str, app: Json) -> list[str]:
 def why(app: str, environment: str, document: Json) -> list[str]:
     """Return each problem with its facts and the next steps."""
     lines = [layout.heading(app, environment, document["title"])]
-    for problem in document["problems"]:
+    for problem in (*document["problems"], *document.get("risks", ())):
         lines += ["", problem["text"]]
         lines += [layout.fact(fact["name"], fact["text"], indent=2) for fact in problem["facts"]]
         lines += layout.indented(problem["lines"])
@@ -96,11 +103,11 @@ def releases(documents: Sequence[Json]) -> list[str]:
 
 def _image(name: str) -> tuple[str, str]:
     """Return the repository and the version of an image. A digest is shortened."""
-    repository, _, digest = name.partition("@sha256:")
-    if digest:
-        return repository, digest[:12]
+    name, _, digest = name.partition("@sha256:")
     before, _, tag = name.rpartition(":")
-    return (before, tag) if before and "/" not in tag else (name, "")
+    if not before or "/" in tag:
+        return name, digest[:12]
+    return before, f"{tag}@{digest[:12]}" if digest else tag
 
 
 def changes(documents: Iterable[Json]) -> list[str]:

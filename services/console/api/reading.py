@@ -17,6 +17,7 @@ from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.records import history, specs
 from services.console.records.facts import RELEASE
+from services.console.releases.stream import verdict as verdict_events
 from services.console.rules import way_back
 
 _APP = "/v1/apps/{team}/{name}"
@@ -62,6 +63,12 @@ async def releases(request: web.Request) -> web.Response:
     return web.json_response({"releases": rows})
 
 
+async def verdict(request: web.Request) -> web.StreamResponse:
+    """Send the verdict on a release when its watch is over."""
+    release, after = int(request.match_info["release"]), _number(request.query, "after") or 0
+    return await streams.send(request, verdict_events(request.app[CONSOLE], app_of(request), release, after))
+
+
 async def logs(request: web.Request) -> web.StreamResponse:
     """Send log lines, and new ones with `follow=1`. `after`: the time of the last line that the client has."""
     console, name, query = request.app[CONSOLE], app_of(request), request.query
@@ -99,5 +106,6 @@ ROUTES = (
     web.get(_APP, app),
     web.get(f"{_APP}/why", explanation),
     web.get(f"{_APP}/releases", releases),
+    web.get(_APP + r"/releases/{release:\d{1,9}}/verdict", verdict),
     web.get(f"{_APP}/logs", logs),
 )

@@ -8,15 +8,15 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import situation, status, trends, usage, why
+from services.console.explain import evidence, situation, status, trends, usage, why
 from services.console.explain.trends import Trend
 from services.console.logs.attribution import Attribution
-from services.console.platform import marathon, marathon_lists
+from services.console.platform import marathon_lists
 from services.console.platform.context import Console
-from services.console.records import history, recent, running
-from services.console.records.addresses import address
-from services.console.records.changes import changes
+from services.console.records import changes, history, recent, running, specs
+from services.console.records.addresses import address, tcp_address
 from services.console.records.documents import LIVE, Release
+from services.console.records.spec import Spec
 
 Json = dict[str, Any]
 MOST = 50  # applications whose deployments in Marathon are explained
@@ -29,7 +29,12 @@ async def applications(console: Console) -> list[Json]:
 
 
 async def _rows(console: Console) -> list[Json]:
-    documents, deploying = await asyncio.gather(marathon_lists.apps(console), running.apps(console.store))
+    documents, deploying, unreached, failing = await asyncio.gather(
+        marathon_lists.apps(console),
+        running.apps(console.store),
+        evidence.unreached(console),
+        evidence.failing(console),
+    )
     changing = {str(each["id"]).strip("/"): each["deployments"] for each in documents if each.get("deployments")}
     others = [name for name in changing if name not in deploying][:MOST]
     latest = await asyncio.gather(*(recent.read(console, name) for name in others))
@@ -38,7 +43,7 @@ async def _rows(console: Console) -> list[Json]:
         for name, releases in zip(others, latest, strict=True)
         if _failed(releases, [str(each["id"]) for each in changing[name]])
     ]
-    return status.rows(documents, deploying, time.time(), failed)
+    return status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
 
 
 def _failed(releases: Sequence[Release], deployments: Collection[str]) -> bool:
@@ -54,7 +59,9 @@ async def application(console: Console, name: str) -> Json:
 
 async def use(console: Console, name: str) -> dict[str, str] | None:
     """Return requests, CPU and memory of TEAM/NAME, or None if nothing is known. Raise ConsoleError."""
-    return await usage.measure(console, await situation.existing(console, name))
+    app, releases = await asyncio.gather(situation.existing(console, name), recent.read(console, name))
+    spec = await specs.live(console, app, situation.live_release(app, releases))
+    return await usage.measure(console, app, capped=spec.application.cpu_capped)
 
 
 async def day(console: Console, name: str) -> list[Trend]:
@@ -64,19 +71,29 @@ async def day(console: Console, name: str) -> list[Trend]:
 
 async def state(console: Console, name: str) -> Json:
     """Return TEAM/NAME with its instances. Raise ConsoleError."""
-    found, releases, job = await asyncio.gather(
-        situation.existing(console, name), recent.read(console, name), running.job_of(console.store, name)
+    found, releases, job, failing = await asyncio.gather(
+        situation.observed(console, name),
+        recent.read(console, name),
+        running.job_of(console.store, name),
+        evidence.failing(console),
     )
     attribution = Attribution(console, name)
     numbers = {each.version: await attribution.release(each.version) for each in found.instances}
     live = situation.live_release(found, releases)
+    settings = (await specs.live(console, found, live)).application
     now = time.time()
     return {
-        **status.one(found, job is not None, now, failed=_failed(releases, found.deployments)),
+        **status.one(
+            found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name)
+        ),
+        "address": tcp_address(settings),
         "url": address(console.settings, name, live.routes) if live else "",
         "version": found.version,
-        "image": found.definition.get("container", {}).get("docker", {}).get("image", ""),
-        "instances_list": status.instances(found, numbers, now),
+        "image": settings.image,
+        "memory": settings.memory,
+        "cpu": settings.cpu,
+        "cpu_capped": settings.cpu_capped,
+        "instances_list": status.instances(found, numbers, now, failing=name in failing),
         "definition": found.definition,
     }
 
@@ -88,32 +105,33 @@ async def explanation(console: Console, name: str) -> Json:
 
 async def differences(console: Console, name: str, before: int, after: int) -> list[Json]:
     """Return the changes between two releases. Raise ConsoleError."""
-    older, newer = await asyncio.gather(*(_definition(console, name, number) for number in (before, after)))
-    return [change.document() for change in changes(older, newer)]
+    older, newer = await asyncio.gather(*(_spec(console, name, number) for number in (before, after)))
+    return [change.document() for change in changes.differences(older, newer)]
 
 
 async def changes_of(console: Console, name: str, number: int) -> list[Json]:
     """Return what a release changes, compared with the one that was live before. Raise AwayError.
 
-    The list is empty for the first release, and if Marathon has dropped the definitions.
+    The list is empty for the first release, and if the settings of one are not known.
     """
     job = await running.job_of(console.store, name)
     if job and job.release == number:
-        before = await marathon.version(console.marathon, f"/{name}", job.base) if job.base else None
-        return [change.document() for change in changes(before, job.definition)] if before and job.definition else []
-    previous = [each for each in await recent.read(console, name) if each.release < number and each.result == LIVE]
+        previous = job.previous if job.makes_release else None
+    else:
+        good = (each.release for each in await recent.read(console, name) if each.result == LIVE)
+        previous = next((each for each in good if each < number), None)
     try:
-        return await differences(console, name, previous[0].release, number) if previous else []
+        return await differences(console, name, previous, number) if previous else []
     except AwayError:
         raise
     except ConsoleError:  # one of them is too old to compare
         return []
 
 
-async def _definition(console: Console, name: str, number: int) -> Json:
-    """Return what Marathon ran for a release. Raise ConsoleError."""
+async def _spec(console: Console, name: str, number: int) -> Spec:
+    """Return the value of a release. Raise ConsoleError."""
     release = await history.read(console.store, name, number)
-    found = await marathon.version(console.marathon, f"/{name}", release.version) if release else None
+    found = await specs.of_release(console, name, release) if release else None
     if found is None:
         what = f"{name} has no release {number}" if release is None else f"release {number} is too old to compare"
         raise ConsoleError(what, status=Exit.INVALID, http=404, next_steps=("utopia releases",))

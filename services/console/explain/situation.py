@@ -8,15 +8,17 @@ from collections.abc import Awaitable
 from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import usage
+from services.console.explain import evidence, usage
 from services.console.explain.why import Situation
-from services.console.platform import marathon, marathon_lists, mesos
+from services.console.platform import marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import recent, running
-from services.console.records.changes import Change, changes
+from services.console.records import recent, running, specs
+from services.console.records.changes import Change, differences
 from services.console.records.documents import LIVE, Release
 from services.console.records.facts import RELEASE
+from services.console.records.spec import Spec
+from services.console.rules import way_back
 
 T = TypeVar("T")
 
@@ -45,27 +47,39 @@ async def existing(console: Console, name: str) -> App:
     return app
 
 
+async def observed(console: Console, name: str) -> App:
+    """Return the application with what the edges know about its instances. Raise what `existing` does."""
+    return await evidence.seen(console, await existing(console, name))
+
+
 async def gather(console: Console, name: str) -> Situation:
     """Return the situation of TEAM/NAME. Raise ConsoleError. Sources that only help may be away."""
-    app, queue, releases, job, starts = await asyncio.gather(
-        existing(console, name),
+    app, queue, releases, job, starts, failing = await asyncio.gather(
+        observed(console, name),
         marathon_lists.queue(console, f"/{name}"),
         recent.read(console, name),
         running.job_of(console.store, name),
         usage.starts(console, f"/{name}"),
+        evidence.failing(console),
     )
     live = live_release(app, releases)
-    previous = next((each for each in releases if live and each.release < live.release and each.result == LIVE), None)
+    newest = (live.copy_of or live.release) if live else 0  # as `rollback` does: never forward to what was left
+    previous = next((each for each in releases if each.release < newest and each.result == LIVE), None)
+    spec = await specs.live(console, app, live)
+    # With `replaced`, other registries are not queried: pages request this every second.
+    obstacles = await way_back.obstacles_from(console, spec, [previous], replaced=spec) if previous else {}
     return Situation(
+        may_return=not obstacles,
         app=app,
         now=time.time(),
         queue=queue,
         agents=await _optional(mesos.usable(console, app.definition)) if queue else None,
         release=live,
         previous=previous,
-        changes=await _changes(console, app, previous) if previous else (),
+        changes=await _changes(console, spec, previous) if previous else (),
         deploying=job.release if job else None,
         starts=starts,
+        failing=failing.get(name),
     )
 
 
@@ -74,9 +88,9 @@ def live_release(app: App, releases: list[Release]) -> Release | None:
     return next((each for each in releases if str(each.release) == app.labels.get(RELEASE)), None)
 
 
-async def _changes(console: Console, app: App, previous: Release) -> list[Change]:
-    definition = await _optional(marathon.version(console.marathon, app.id, previous.version))
-    return changes(definition, app.definition) if definition else []
+async def _changes(console: Console, live: Spec, previous: Release) -> list[Change]:
+    before = await _optional(specs.of_release(console, live.application.id, previous))
+    return differences(before, live) if before else []
 
 
 async def _optional(answer: Awaitable[T]) -> T | None:

@@ -6,7 +6,8 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from services.common.numbers import whole
-from services.console.explain import restarts
+from services.console.explain import restarts, risks
+from services.console.explain.error_rates import Requests
 from services.console.phrases import age, short_duration
 from services.console.platform import marathon
 from services.console.platform.marathon import App, Instance, short_id
@@ -17,11 +18,18 @@ Json = dict[str, Any]
 
 
 def rows(
-    documents: Iterable[Mapping[str, Any]], deploying: Iterable[str], now: float, failed: Collection[str] = ()
+    documents: Iterable[Mapping[str, Any]],
+    deploying: Iterable[str],
+    now: float,
+    failed: Collection[str] = (),
+    *,
+    unreached: Mapping[str, Collection[str]] | None = None,
+    failing: Mapping[str, Requests] | None = None,
 ) -> list[Json]:
     """Return a row for each application TEAM/NAME. `documents` have Marathon's counts; `deploying`: TEAM/NAME.
 
-    `failed`: Marathon still tries to start a release that has failed.
+    `failed`: Marathon still tries to start a release that has failed. `unreached`: tasks by Marathon's id, and
+    `failing`: requests by TEAM/NAME, both from the edges.
     """
     active = set(deploying)
     found = []
@@ -29,18 +37,21 @@ def rows(
         app = marathon.parse(document)
         if app.id.count("/") == 2:
             serving = document.get("tasksHealthy" if app.checked else "tasksRunning", 0)
+            serving = max(0, serving - len((unreached or {}).get(app.id, ())))
             name = app.id.strip("/")
-            found.append(_row(app, serving, name in active or (bool(app.deployments) and name not in failed), now))
+            changing = name in active or (bool(app.deployments) and name not in failed)
+            found.append(_row(app, serving, changing, now, (failing or {}).get(name)))
     return found
 
 
-def one(app: App, deploying: bool, now: float, *, failed: bool = False) -> Json:
+def one(app: App, deploying: bool, now: float, *, failed: bool = False, failing: Requests | None = None) -> Json:
     """Return the row of an application whose instances are known."""
     serving = sum(serves(app, instance) for instance in app.instances)
-    return _row(app, serving, deploying or (bool(app.deployments) and not failed), now)
+    return _row(app, serving, deploying or (bool(app.deployments) and not failed), now, failing)
 
 
-def _row(app: App, serving: int, deploying: bool, now: float) -> Json:
+def _row(app: App, serving: int, deploying: bool, now: float, failing: Requests | None) -> Json:
+    failures = str(failing) if failing and app.wanted else ""
     team, name = app.id.strip("/").split("/")
     since = age(app.config_version, now)
     return {
@@ -53,26 +64,34 @@ def _row(app: App, serving: int, deploying: bool, now: float) -> Json:
         "why": app.labels.get("UTOPIA_WHY", ""),
         "age": "" if since is None else short_duration(since),
         "deploying": deploying,
-        "problem": "" if deploying else _problem(app, serving, now),
+        "problem": "" if deploying else _problem(app, serving, now, failures),
+        "failing": failures,
     }
 
 
-def _problem(app: App, serving: int, now: float) -> str:
+def _problem(app: App, serving: int, now: float, failures: str) -> str:
+    if writers := risks.writers(app):
+        return f"{writers} instances write to one data folder"
     if serving < app.wanted:
         return f"{app.wanted - serving} of {app.wanted} not {'healthy' if app.checked else 'running'}"
+    if failures:
+        return failures
     ended = restarts.recent(app, now) if app.wanted else None
     return "" if ended is None else f"restarted {short_duration(ended)} ago"
 
 
-def instances(app: App, releases: Mapping[str, int | None], now: float) -> list[Json]:
-    """Return a row for each instance, the newest first. `releases`: version -> its release."""
+def instances(app: App, releases: Mapping[str, int | None], now: float, *, failing: bool = False) -> list[Json]:
+    """Return a row for each instance, the newest first. `releases`: version -> its release.
+
+    `failing`: many requests fail, so no instance is called healthy.
+    """
     ordered = sorted(app.instances, key=lambda each: each.staged_at, reverse=True)
     return [
         {
             "id": short_id(each.id),
             "host": each.host,
             "age": "" if (since := age(each.started_at or each.staged_at, now)) is None else short_duration(since),
-            "state": state(app, each),
+            "state": "running" if failing and serves(app, each) else state(app, each),
             "release": releases.get(each.version),
         }
         for each in ordered
@@ -87,5 +106,7 @@ def state(app: App, instance: Instance) -> str:
         return "starting"
     if serves(app, instance):
         return "healthy" if app.checked else "running"
+    if instance.unreached:
+        return f"not healthy: {instance.unreached}"
     cause = instance.cause.partition("\n")[0]
     return f"not healthy: {cause}" if cause else "not healthy yet"

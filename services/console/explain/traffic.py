@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from services.console.errors import AwayError
+from services.console.explain.error_rates import Requests
 from services.console.logs.lines import moment
 from services.console.phrases import count
 from services.console.platform import log_index
@@ -18,11 +19,28 @@ _FAILED = {"range": {"json.st": {"gte": "500", "lt": "600"}}}  # compared as tex
 
 async def of_all(console: Console) -> dict[str, str]:
     """Return the requests of the last MINUTES by TEAM/NAME. Others had none. Raise AwayError."""
+    found = await console.shared.get("requests of all", lambda: _by_app(console, f"now-{MINUTES}m"))
+    return {name: _text(*requests) for name, requests in found.items()}
+
+
+async def by_app(console: Console, since: float) -> dict[str, Requests]:
+    """Return the requests since a time by TEAM/NAME. Raise AwayError."""
+    return await _by_app(console, moment(since))
+
+
+async def _by_app(console: Console, since: str) -> dict[str, Requests]:
     terms = {"field": "app", "size": _MOST_APPS}
-    query = _query(f"now-{MINUTES}m", aggs={"apps": {"terms": terms, "aggs": {"failed": {"filter": _FAILED}}}})
-    answer = await console.shared.get("requests of all", lambda: log_index.search(console, query))
-    buckets = answer["aggregations"]["apps"]["buckets"]
-    return {each["key"].strip("/"): _text(each["doc_count"], each["failed"]["doc_count"]) for each in buckets}
+    query = _query(since, aggs={"apps": {"terms": terms, "aggs": {"failed": {"filter": _FAILED}}}})
+    answer = await log_index.search(console, query)
+    buckets = answer["aggregations"]["apps"]["buckets"] if "aggregations" in answer else ()  # no index exists yet
+    return {each["key"].strip("/"): Requests(each["doc_count"], each["failed"]["doc_count"]) for each in buckets}
+
+
+async def between(console: Console, app: str, since: float, until: float) -> Requests:
+    """Return the requests to TEAM/NAME between two times. Raise AwayError."""
+    query = _query(moment(since), f"/{app}")
+    query["query"]["bool"]["filter"].append({"range": {"@timestamp": {"lt": moment(until)}}})
+    return Requests(*_counts(await log_index.search(console, query)))
 
 
 async def of_app(console: Console, app_id: str) -> str | None:
@@ -60,6 +78,8 @@ def _query(since: str, app_id: str = "", aggs: Mapping[str, Any] | None = None) 
 
 
 def _counts(answer: Mapping[str, Any]) -> tuple[int, int]:
+    if "aggregations" not in answer:  # no index exists yet
+        return 0, 0
     return answer["hits"]["total"]["value"], answer["aggregations"]["failed"]["doc_count"]
 
 

@@ -14,7 +14,7 @@ _STARTS = 'sum(increase(utopia_app_started_total{{app="{app}"}}[1h]))'
 _MEMORY = 'max(utopia_app_memory_share{{app="{app}"}})'
 
 
-async def measure(console: Console, app: App) -> dict[str, str] | None:
+async def measure(console: Console, app: App, *, capped: bool = True) -> dict[str, str] | None:
     """Return texts for people by name, or None if nothing is known."""
     requests, cpu, memory = await asyncio.gather(
         traffic.of_app(console, app.id),
@@ -25,7 +25,7 @@ async def measure(console: Console, app: App) -> dict[str, str] | None:
     if requests is not None:
         texts["requests"] = requests
     if cpu is not None:
-        texts["cpu"] = f"{cpu:.1f} of {cpu_limit(app):.1f} cores"
+        texts["cpu"] = f"{cpu:.1f} of {cpu_limit(app):.1f} cores" if capped else f"{cpu:.1f} cores (no limit)"
     if memory is not None:
         texts["memory"] = f"{memory:.0%} of the limit (highest instance)"
     return texts or None

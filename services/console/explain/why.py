@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from services.console.explain import restarts, waiting
+from services.console.explain import restarts, risks, waiting
+from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.phrases import age, count, duration, either, joined
 from services.console.platform.marathon import App, Failure, Instance, short_id
@@ -15,6 +16,7 @@ from services.console.platform.mesos import Agent
 from services.console.records import failures
 from services.console.records.changes import Change
 from services.console.records.documents import Release
+from services.console.records.failures import LISTEN
 from services.console.records.progress import serves
 
 Json = dict[str, Any]
@@ -27,7 +29,7 @@ class Situation:
 
     `queue`: its entry in Marathon's queue, if instances wait. `agents` is None if Mesos does not answer. `changes`:
     between `previous` (the release that was live before) and `release`. `deploying`: the release in progress.
-    `starts`: the number of instances that were started in the last hour.
+    `starts`: the number of instances that were started in the last hour. `failing`: the latest requests, if many fail.
     """
 
     app: App
@@ -39,6 +41,8 @@ class Situation:
     changes: Sequence[Change] = field(default=())
     deploying: int | None = None
     starts: int | None = None
+    failing: Requests | None = None
+    may_return: bool = True  # the checks would accept a rollback to `previous`
 
 
 def explain(situation: Situation) -> Json:
@@ -49,21 +53,28 @@ def explain(situation: Situation) -> Json:
     if app.wanted:
         problems = _ended(situation)
     if len(serving) < app.wanted:
-        problems += [*_unhealthy(situation), *_lost(situation), *_waiting(situation)]
+        problems += [*_unreached(situation), *_unhealthy(situation), *_lost(situation), *_waiting(situation)]
         problems = problems or [_unexplained(situation, len(serving))]
-    return {"title": _title(situation, len(serving)), "problems": [problem.document() for problem in problems]}
+    problems = [*risks.shared_data(app), *problems, *_requests(situation)]
+    return {
+        "title": _title(situation, len(serving)),
+        "problems": [problem.document() for problem in problems],
+        "risks": [risk.document() for risk in risks.one_host(app)],
+    }
 
 
 def _title(situation: Situation, serving: int) -> str:
     app = situation.app
     if not app.wanted:
         return "stopped (0 instances are wanted)"
-    parts = [f"{serving} of {app.wanted} {'healthy' if app.checked else 'running'}"]
+    parts = [f"{serving} of {app.wanted} {'healthy' if app.checked and not situation.failing else 'running'}"]
     since = _since(situation)
     if serving < app.wanted and since is not None and since >= 1:
         parts[0] += f" for {duration(since)}"
     if serving >= app.wanted and (ended := restarts.recent(app, situation.now)) is not None:
         parts.append(f"restarted {duration(ended)} ago")
+    if situation.failing:
+        parts.append(str(situation.failing))
     if situation.queue and serving:
         parts.append(f"{situation.queue.get('count', 0)} waiting")
     if situation.deploying:
@@ -77,6 +88,28 @@ def _since(situation: Situation) -> float | None:
     moments += [instance.failing_since for instance in situation.app.instances]
     known = [seconds for moment in moments if (seconds := age(moment, situation.now)) is not None]
     return max(known, default=None)
+
+
+def _requests(situation: Situation) -> list[Problem]:
+    """Explain that users get errors, whatever the health checks report."""
+    if not situation.failing or not situation.app.wanted:
+        return []
+    text = f"Users get errors: {situation.failing} at the edges within the last minute."
+    return [Problem(text, facts=_changed(situation), next=["utopia logs    show what it logs", *_back(situation)])]
+
+
+def _unreached(situation: Situation) -> list[Problem]:
+    """Explain running instances that an edge cannot connect to."""
+    app = situation.app
+    found = [each for each in app.instances if each.running and each.unreached]
+    if not found:
+        return []
+    hosts = joined(sorted({each.host for each in found}))
+    steps = [f"ask an operator about {hosts}"]
+    if len(found) == len(app.instances):  # else the same release is reached elsewhere
+        steps = [LISTEN, f"if it does, {steps[0]}", *_back(situation)]
+    facts = [(short_id(each.id), each.unreached) for each in found[:5]]
+    return [Problem(f"The edge cannot reach {count(len(found), 'instance')} on {hosts}.", facts=facts, next=steps)]
 
 
 def _unhealthy(situation: Situation) -> list[Problem]:
@@ -98,10 +131,16 @@ def _failing(situation: Situation, cause: str, instances: Sequence[Instance]) ->
     example = instances[0]
     return Problem(
         text,
-        facts=_changed(situation),
+        facts=[*_where(situation.app, instances), *_changed(situation)],
         lines=example.cause.splitlines()[1:],
         next=[f"utopia logs --instance {short_id(example.id)}    show what it logs", *_back(situation)],
     )
+
+
+def _where(app: App, sick: Sequence[Instance]) -> list[tuple[str, str]]:
+    """Name the hosts if instances only serve elsewhere: a dead host looks like this before Mesos notices it."""
+    hosts, good = {each.host for each in sick}, {each.host for each in app.instances if serves(app, each)}
+    return [("only on", joined(sorted(hosts)))] if good and not good & hosts else []
 
 
 def _ended(situation: Situation) -> list[Problem]:
@@ -184,6 +223,6 @@ def _changed(situation: Situation) -> list[tuple[str, str]]:
 
 
 def _back(situation: Situation) -> list[str]:
-    if not situation.previous:
+    if not situation.previous or not situation.may_return:
         return []
     return [f"utopia rollback    return to release {situation.previous.release}"]

@@ -64,7 +64,8 @@ def marks_of(release: Release) -> list[Mark]:
     """Return the beginning of a release, and its end if it was rolled back."""
     begin = Mark(release.at, describe(release), release.release)
     if release.result in (ROLLED_BACK, STOPPED):
-        return [begin, Mark(release.at + release.seconds, f"release {release.release} was rolled back")]
+        seconds = release.verdict["seconds"] if release.verdict else release.seconds
+        return [begin, Mark(release.at + seconds, f"release {release.release} was rolled back")]
     return [begin]
 
 

@@ -21,10 +21,12 @@ from services.console.pages.sections import SECTIONS, Section
 from services.console.platform.context import Console
 from services.console.records import history, recent
 from services.console.records.documents import Release
+from services.console.rules import way_back
 
 APP = "/apps/{team}/{name}"
 LINES = 20
 DAY_EVERY = 30.0  # s
+OBSTACLES_EVERY = 30.0  # they need queries to registries
 
 
 async def application(request: web.Request) -> web.Response:
@@ -38,13 +40,18 @@ async def application(request: web.Request) -> web.Response:
 async def _application(request: web.Request) -> web.Response:
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
     all_releases = request.query.get("releases") == "all"
-    app, use, day, why, releases, lines = await asyncio.gather(
+    app, use, day, why, releases, lines, obstacles = await asyncio.gather(
         sections.get(("app", name), lambda: reports.state(console, name)),
         sections.get(("use", name), lambda: reports.use(console, name)),
         sections.get(("day", name), lambda: reports.day(console, name), every=DAY_EVERY),
         sections.get(("why", name), lambda: reports.explanation(console, name)),
         sections.get(("releases", name, all_releases), lambda: _releases(console, name, every=all_releases)),
         sections.get(("lines", name), lambda: _last_lines(console, name)),
+        sections.get(
+            ("obstacles", name, all_releases),
+            lambda: _obstacles(console, name, every=all_releases),
+            every=OBSTACLES_EVERY,
+        ),
     )
     return page(
         request,
@@ -59,6 +66,7 @@ async def _application(request: web.Request) -> web.Response:
         releases=releases,
         more_releases=not all_releases and len(releases.data or ()) == recent.NUMBER,
         lines=lines,
+        obstacles=obstacles.data or {},
         instances=cut(request, (app.data or {}).get("instances_list", [])),
     )
 
@@ -83,6 +91,11 @@ def visible(request: web.Request, changes: Section) -> Section:
 async def _releases(console: Console, name: str, *, every: bool) -> list[Release]:
     """Return the latest releases, or all that are kept."""
     return await (history.latest(console.store, name) if every else recent.read(console, name))
+
+
+async def _obstacles(console: Console, name: str, *, every: bool) -> dict[int, str]:
+    """Return why a rollback to each listed release would be refused."""
+    return await way_back.obstacles(console, name, await _releases(console, name, every=every))
 
 
 async def _last_lines(console: Console, name: str) -> list[dict[str, Any]]:

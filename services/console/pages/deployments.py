@@ -41,6 +41,8 @@ async def deployment(request: web.Request) -> web.Response:
         sections.get(("changes", name, number), lambda: reports.changes_of(console, name, number), every=CHANGES_EVERY),
     )
     over = events.data is not None and events.data.over
+    end = events.data.list[-1]["end"] if over else None
+    verdict = record.data.verdict if record.data else None
     return page(
         request,
         "deployment.html",
@@ -52,7 +54,8 @@ async def deployment(request: web.Request) -> web.Response:
         record=record.data,
         job=job.data,
         changes=visible(request, changes),
-        end=events.data.list[-1]["end"] if over else None,
+        end=verdict if end and verdict and verdict["error"] else end,
+        watch=verdict or (end or {}).get("watch"),
     )
 
 

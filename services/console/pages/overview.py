@@ -61,7 +61,7 @@ async def overview(request: web.Request) -> web.StreamResponse:
         "overview.html",
         refresh=5,
         apps=apps,
-        healthy=all(row["healthy"] == row["instances"] > 0 for row in rows),
+        healthy=all(row["healthy"] == row["instances"] > 0 and not row["failing"] for row in rows),
         requests=requests,
         minutes=traffic.MINUTES,
         problems=problems,

@@ -3,14 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import aiohttp
 
 SECONDS = 10.0  # at most, until all edges have the route
 PAUSE = 0.2
 NO_ROUTE = frozenset({404, 502, 503, 504})
+_UNKNOWN_HOST = b"No application answers for this host name"  # the page of our router
+
+
+class Probe(NamedTuple):
+    """The edges that lead to the application, and the last answer of each that does not. Others are away."""
+
+    serving: list[str]
+    failing: dict[str, str]
 
 
 async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any]) -> bool:
@@ -18,25 +27,38 @@ async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any])
 
     Without an HTTP health check, only a missing server counts: the application itself may answer with any status.
     """
+    return not (await probe(edges, host, definition)).failing
+
+
+async def probe(edges: Sequence[str], host: str, definition: Mapping[str, Any]) -> Probe:
+    """Request the application through each edge until it answers, for 10 s at most."""
     checks = definition.get("healthChecks") or ()
     path = next((str(check["path"]) for check in checks if check.get("path")), "")
-    async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=2.0)) as session:
-        try:
+    found = Probe([], {})
+    async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(sock_connect=2.0)) as session:
+        with contextlib.suppress(TimeoutError):  # `found` has the last answers
             async with asyncio.timeout(SECONDS):
-                await asyncio.gather(*(_until_routed(session, edge, host, path) for edge in edges))
-        except TimeoutError:
-            return False
-    return True
+                await asyncio.gather(*(_until_routed(session, edge, host, path, found) for edge in edges))
+    return found
 
 
-async def _until_routed(session: aiohttp.ClientSession, edge: str, host: str, path: str) -> None:
+async def _until_routed(session: aiohttp.ClientSession, edge: str, host: str, path: str, found: Probe) -> None:
     failing = NO_ROUTE if path else frozenset({503})
+    request = f"GET http://{host}{path or '/'} at the edge {edge}"
+    if path:  # any other page may be slow, or never end
+        found.failing[edge] = f"{request} got no answer"
     while True:
         try:
             url = f"http://{edge}{path or '/'}"
             async with session.get(url, headers={"Host": host}, allow_redirects=False) as answer:
-                if answer.status not in failing:
-                    return
-        except (aiohttp.ClientError, TimeoutError):  # an edge that is away serves no one
-            return
+                unknown = answer.status == 404 and _UNKNOWN_HOST in await answer.content.read(4096)
+                if answer.status not in failing and not unknown:
+                    found.serving.append(edge)
+                    break
+                found.failing[edge] = f"{request} returned {answer.status}"
+        except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError):  # an edge that is away serves no one
+            break
+        except aiohttp.ClientError:
+            found.failing[edge] = f"{request} got no valid answer"
         await asyncio.sleep(PAUSE)
+    found.failing.pop(edge, None)

@@ -58,6 +58,7 @@ class Instance:
     state: str = ""  # of the task in Mesos
     staged_at: str = ""
     failing_since: str = ""  # time of the last failed health check that Marathon knows
+    unreached: str = ""  # which address an edge cannot connect to, and why
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,6 +97,17 @@ class App:
     def checked(self) -> bool:
         """Return whether instances have a health check."""
         return bool(self.definition.get("healthChecks"))
+
+    @property
+    def start_seconds(self) -> float:
+        """Return how long the health checks of a new instance may fail."""
+        checks = self.definition.get("healthChecks") or ()
+        return float(max((check.get("gracePeriodSeconds", 0) for check in checks), default=0))
+
+
+def stop_seconds(definition: Mapping[str, Any]) -> float:
+    """Return how long an instance of this definition may take to stop."""
+    return float(definition.get("taskKillGracePeriodSeconds") or 0)
 
 
 def short_id(task: str) -> str:
@@ -195,6 +207,7 @@ def _instance(task: Mapping[str, Any]) -> Instance:
         cause=next((str(cause) for cause in causes if cause), ""),
         started_at=task.get("startedAt") or "",
         state=task.get("state") or "",
+        unreached=task.get("unreached") or "",
         staged_at=task.get("stagedAt") or "",
         failing_since=next((str(each["lastFailure"]) for each in results if each.get("lastFailure")), ""),
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -76,6 +77,30 @@ async def slaves(console: Console) -> list[Json]:
     if answer.status != 200 or not isinstance(answer.document, dict):
         raise AwayError("Mesos", f"it answered with status {answer.status}")
     return list(answer.document.get("slaves", ()))
+
+
+async def silent(console: Console, hosts: Collection[str]) -> list[str]:
+    """Return those of the hosts that are lost. Without Mesos, none is known to be.
+
+    The master needs over a minute to notice a host without power, so query each agent, too.
+    """
+    mesos = console.mesos
+    try:
+        known = {each["hostname"]: each for each in await slaves(console) if each.get("active")}
+    except AwayError:
+        return []
+
+    async def answers(host: str) -> bool:
+        if mesos is None or host not in known:
+            return False
+        try:
+            await mesos.request("GET", "/health", seconds=2, at=address(known[host]))
+        except AwayError:
+            return False
+        return True
+
+    found = await asyncio.gather(*map(answers, hosts))
+    return [host for host, answered in zip(hosts, found, strict=True) if not answered]
 
 
 async def usable(console: Console, definition: Json) -> list[Agent]:

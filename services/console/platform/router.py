@@ -52,6 +52,22 @@ async def problems(router: Service) -> list[dict[str, str]]:
     return list(answer.document["problems"])
 
 
+async def unreached(router: Service) -> dict[str, dict[str, str]]:
+    """Return Marathon's id -> task -> its address, and why this edge cannot connect to it. Raise AwayError.
+
+    Bamboo has no such list.
+    """
+    answer = await router.request("GET", "/api/unreached")
+    if answer.status == 404:
+        return {}
+    if answer.status != 200 or not isinstance(answer.document, dict):
+        raise _away(router, answer)
+    return {
+        app_id: {each["task"]: f"the edge cannot reach {each['address']} ({each['reason']})" for each in servers}
+        for app_id, servers in answer.document.items()
+    }
+
+
 async def set_routes(router: Service, app_id: str, hosts: Sequence[str]) -> None:
     """Lead exactly these host names to the application. Raise RouteError and AwayError.
 

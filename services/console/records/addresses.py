@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from services.console.settings import Settings
+from utopia.definition import Application, internal_name
 
 
 def address(settings: Settings, app: str, routes: list[str]) -> str:
@@ -13,3 +14,8 @@ def address(settings: Settings, app: str, routes: list[str]) -> str:
     if routes[0] in [f"{name}.{domain}" for domain in settings.app_domains]:
         return settings.apps_url.format(name=name)
     return f"{settings.apps_url.partition('://')[0]}://{routes[0]}"
+
+
+def tcp_address(application: Application) -> str:
+    """Return where other applications reach one with `tcp`, or an empty text."""
+    return f"{internal_name(application.id)}:{application.tcp}" if application.tcp else ""

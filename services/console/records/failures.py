@@ -12,6 +12,8 @@ _STDERR = re.compile(r"stderr='(.*?)'?\s*$", re.DOTALL)
 _PREFIX = re.compile(r"^(Error response from daemon: |Failed to launch container: )+")
 _EXIT = re.compile(r"exited with status (\d+)|terminated with signal (\S+)")
 
+_OF_THE_HOST = ("Failed to launch", "Executor", "Abnormal executor")
+
 # How messages of our executor begin.
 _UNHEALTHY = "health check failed"
 _LIMITS = (
@@ -29,6 +31,7 @@ _LIMITS = (
     ),
 )
 
+LISTEN = "make the application listen on all addresses (0.0.0.0) at its `port`, not only on 127.0.0.1"
 PUSH = "push the image, then run the same command again"
 # Errors of a registry that waiting cannot fix. The first match counts.
 _CERTAIN = (
@@ -84,12 +87,31 @@ def explain(failure: Failure) -> Cause:
         known = message.removeprefix(_UNHEALTHY).strip(": ") if message.startswith(_UNHEALTHY) else ""
         reason, *answer = known.splitlines() or [""]
         text = f"{name} on {failure.host} was stopped because it is not healthy"
-        return Cause(f"{text}: {reason}" if reason else text, tuple(answer[:5]), "the health check failed")
+        return Cause(f"{text}: {reason}" if reason else text, tuple(answer[:5]), *unhealthy(reason))
     if found:
         status = f"exited with status {found[1]}" if found[1] else f"ended with signal {found[2]}"
         return Cause(f"{name} on {failure.host} {status}", (), f"the application {status}")
     lines = tuple(message.splitlines()[:5])
     return Cause(f"{name} on {failure.host} ended", lines, lines[0] if lines else "the instance ended")
+
+
+def unhealthy(reason: str) -> tuple[str, str]:
+    """Return cause and advice for a failed health check. The cause names a port that is closed to the outside."""
+    first = reason.partition("\n")[0]
+    if "outside the container" in first:  # the words of our scheduler
+        return f"the health check failed: {first}", LISTEN
+    return "the health check failed", ""
+
+
+def is_crash(failure: Failure) -> bool:
+    """Return whether the application ended the instance, and not its host, the agent or a registry."""
+    message = failure.message.strip()
+    if failure.state == "TASK_KILLED":  # only recorded after failed health checks
+        return True
+    if failure.state != "TASK_FAILED" or message.startswith(_OF_THE_HOST) or _PULL.match(message):
+        return False
+    own = (_UNHEALTHY, *(limit[0] for limit in _LIMITS))
+    return bool(_EXIT.search(message)) or message.startswith(own) or "emory limit" in message or "OOM" in message
 
 
 def _pull(host: str, message: str) -> Cause:

@@ -14,6 +14,7 @@ from services.console.records.documents import load
 MOST_EXITS = 3  # of new instances, before the deployment has failed
 STEADY_SECONDS = 5.0  # that instances without a health check must run
 STARTING_SECONDS = 10.0  # before failing health checks are reported
+DRAIN_SECONDS = 10.0  # that an instance may need beyond `update.stop`: the edges let go of it first
 MOST_LINES = 5  # of the answer to a health check
 
 
@@ -47,6 +48,8 @@ class Progress:
     healthy: int = 0  # as last reported
     exits: list[str] = field(default_factory=list)  # new instances that ended by themselves
     failing: dict[str, float] = field(default_factory=dict)  # instance -> seconds of failing health checks
+    starting: dict[str, float] = field(default_factory=dict)  # instance -> seconds that it runs without serving
+    stopping: dict[str, float] = field(default_factory=dict)  # instance -> seconds since it was asked to stop
     reported: list[str] = field(default_factory=list)  # causes of failing health checks, and why instances wait
 
 
@@ -78,14 +81,17 @@ def elapsed(progress: Progress, now: float) -> float:
 
 
 def serves(app: App, instance: Instance) -> bool:
-    """Return whether an instance runs and passes its health check, if it has one."""
-    return instance.running and (instance.healthy is True or not app.checked)
+    """Return whether an instance runs and passes its health check, if it has one, and no edge fails to reach it."""
+    return instance.running and not instance.unreached and (instance.healthy is True or not app.checked)
 
 
-def look(app: App, before: Progress, *, version: str, seconds: float, patience: float, replaces: bool) -> Look:
+def look(
+    app: App, before: Progress, *, version: str, seconds: float, patience: float, replaces: bool, stop: float = 0.0
+) -> Look:
     """Check once, `seconds` after the last time.
 
-    `version`: what was sent to Marathon. `replaces`: old instances ran before.
+    `version`: what was sent to Marathon. `replaces`: old instances ran before. `stop`: seconds that they may take
+    to stop.
     """
     new = [instance for instance in app.instances if instance.version >= app.config_version]
     old = len(app.instances) - len(new)
@@ -94,10 +100,15 @@ def look(app: App, before: Progress, *, version: str, seconds: float, patience: 
     running = sum(instance.running for instance in new)
     steps = min(len(new), app.wanted) + min(running, app.wanted) + 2 * healthy - old
     best = steps - 1 if before.best is None else before.best
+    starting = [each.id for each in new if each.running and not serves(app, each)]
+    stopping = {task: before.stopping.get(task, 0.0) + seconds for task in app.leaving}
+    excused = stop > 0 and any(spent <= stop + DRAIN_SECONDS for spent in stopping.values())
     now = replace(
         before,
+        starting={task: before.starting.get(task, 0.0) + seconds for task in starting},
+        stopping=stopping,
         best=max(best, steps),
-        waited=0.0 if steps > best else before.waited + seconds,
+        waited=0.0 if steps > best else before.waited + (0.0 if excused else seconds),
         steady=before.steady + seconds if complete else 0.0,
         healthy=healthy,
         started=before.started or running > 0,
@@ -112,9 +123,15 @@ def look(app: App, before: Progress, *, version: str, seconds: float, patience: 
         events.append(Event(_all(app, replaces)))
     elif healthy != before.healthy and 0 < app.wanted >= healthy:
         events.append(Event(_some(app, healthy, old)))
-    if failed is None and not live and now.waited >= patience:
+    if failed is None and not live and overdue(app, now, patience):
         failed = _impatient(app, new, now.exits, patience)
     return Look(now, tuple(events), live, None if live else failed)
+
+
+def overdue(app: App | None, now: Progress, patience: float) -> bool:
+    """Return whether the patience is used up, and no instance is still within the time for its start."""
+    allowed = app.start_seconds if app else 0.0
+    return now.waited >= patience and all(spent >= allowed for spent in now.starting.values())
 
 
 def _started(running: Sequence[Instance], wanted: int) -> Event:
@@ -160,11 +177,11 @@ def _exit(app: App, version: str, now: Progress, events: list[Event]) -> tuple[P
 
 def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: list[Event]) -> Progress:
     """Report why health checks fail, once for each cause. A start may take some seconds."""
-    sick = [instance for instance in new if instance.running and instance.healthy is False]
+    sick = [instance for instance in new if instance.running and (instance.healthy is False or instance.unreached)]
     failing = {instance.id: now.failing.get(instance.id, -seconds) + seconds for instance in sick}
     reported = list(now.reported)
     for instance in sick:
-        first, *more = instance.cause.splitlines() or [""]
+        first, *more = instance.cause.splitlines() or [instance.unreached]
         if failing[instance.id] >= STARTING_SECONDS and first not in reported:
             reported.append(first)
             text = f"{short_id(instance.id)} is not healthy"
@@ -174,10 +191,16 @@ def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: l
 
 def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience: float) -> Failed:
     """Return why there is no progress: first what is certain."""
-    text = f"no progress for {exact_duration(patience)}"
+    text = f"no progress for {exact_duration(patience)} (`update.patience`)"
     waiting = [instance for instance in new if not serves(app, instance)]
     if sick := next((instance for instance in waiting if instance.running), None):
-        return Failed(text, "the health check failed", "", sick.id)
+        if sick.unreached:
+            return Failed(
+                text, f"{short_id(sick.id)} runs on {sick.host}, but {sick.unreached}", failures.LISTEN, sick.id
+            )
+        if app.start_seconds > patience:
+            text = f"not healthy after {exact_duration(app.start_seconds)} (`health.start`), and {text}"
+        return Failed(text, *failures.unhealthy(sick.cause), sick.id)
     if app.failure and app.failure.task in exits:
         cause = failures.explain(app.failure)
         return Failed(text, cause.cause, cause.advice, app.failure.task)

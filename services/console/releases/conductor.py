@@ -1,15 +1,17 @@
-"""Conduct all deployments in progress. Only the leading console does."""
+"""Conduct all deployments in progress, and the watches after them. Only the leading console does."""
 
 from __future__ import annotations
 
 import asyncio
 import contextlib
 import logging
+import time
 
 from services.console.errors import AwayError
 from services.console.platform.context import Console
-from services.console.records import running
+from services.console.records import running, watches
 from services.console.records.journals import ReplacedError
+from services.console.releases import watching
 from services.console.releases.deployment import Deployment
 from services.console.releases.recorder import Recorder
 
@@ -26,12 +28,16 @@ async def run(console: Console) -> None:
         while True:
             try:
                 apps = await running.apps(console.store)
+                watched = await watches.active(console.store)
             except AwayError as error:
                 log.warning("deployments wait: %s", error)
-                apps = []
+                apps, watched = [], []
             for app in apps:
                 if app not in tasks or tasks[app].done():
                     tasks[app] = asyncio.create_task(_conduct(console, app), name=f"deployment of {app}")
+            for app, release in watched:
+                if (name := f"watch of {app}, release {release}") not in tasks:
+                    tasks[name] = asyncio.create_task(_watch(console, app, release), name=name)
             tasks = {app: task for app, task in tasks.items() if not task.done()}
             await asyncio.sleep(LIST_SECONDS)
     finally:
@@ -67,3 +73,17 @@ async def _conduct(console: Console, app: str) -> None:
             await asyncio.sleep(10 * LOOK_SECONDS)
             return
         await asyncio.sleep(LOOK_SECONDS)
+
+
+async def _watch(console: Console, app: str, release: int) -> None:
+    """Check a release until its watch is over. After an error, `run` starts this again."""
+    try:
+        while watch := await watches.read(console.store, app, release):
+            await watching.check(console, watch, time.time())
+            await asyncio.sleep(LOOK_SECONDS)
+    except AwayError as error:
+        log.warning("%s: the watch waits: %s: %s", app, error, "; ".join(error.lines))
+        await asyncio.sleep(LOOK_SECONDS)
+    except Exception:
+        log.exception("%s: the watch cannot go on", app)
+        await asyncio.sleep(10 * LOOK_SECONDS)

@@ -13,15 +13,18 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from services.console.errors import AwayError, Exit
-from services.console.explain import traffic
+from services.console.explain import evidence, traffic
 from services.console.phrases import exact_duration
 from services.console.platform import edge, marathon, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
-from services.console.records import documents, history, progress
+from services.console.records import documents, history, progress, specs
+from services.console.records.addresses import tcp_address
 from services.console.records.documents import Job
+from services.console.records.failures import LISTEN
 from services.console.records.progress import Event
-from services.console.releases import ends, waits
+from services.console.records.watches import PLATFORM
+from services.console.releases import ends, waits, watching
 from services.console.releases.recorder import BACK, ENDED, REVERTING, SENDING, WATCHING, Recorder
 
 log = logging.getLogger(__name__)
@@ -29,6 +32,7 @@ log = logging.getLogger(__name__)
 RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
 
 BACK_SECONDS = 120.0  # that a rollback may take at least without progress
+PROBES = 3  # of 10 s each through the edges, before a healthy release counts as unreachable
 MISSED = 3  # checks without an answer, before people see it
 
 
@@ -38,11 +42,18 @@ class Deployment:
     def __init__(self, console: Console, recorder: Recorder) -> None:
         self._console, self._record = console, recorder
         self._missed = 0  # checks in a row without an answer
+        self._probes = 0  # that no edge has passed
+        self._stop: float | None = None
 
     @property
     def job(self) -> Job:
         """Return what was requested."""
         return self._record.job
+
+    @property
+    def _stopped(self) -> bool:
+        """Return whether a person has stopped it. `rollback` during the platform's rollback wants the same result."""
+        return bool(self.job.stopped_by) and self.job.by != PLATFORM
 
     async def wait(self, error: AwayError) -> None:
         """Report a service that does not answer at the third check in a row. Raise AwayError and ReplacedError."""
@@ -76,7 +87,7 @@ class Deployment:
 
     async def _start(self, app: App | None) -> None:
         job = self.job
-        if job.stopped_by:
+        if self._stopped:
             await self._record.end(documents.STOPPED, ends.stopped(job))
         elif (app.version if app else "") != job.base:
             what = f"{job.app} was changed in the meantime"
@@ -142,7 +153,7 @@ class Deployment:
 
     async def _watch(self, app: App | None) -> None:
         journal, job = self._record.journal, self.job
-        if job.stopped_by:
+        if self._stopped:
             await self._record.save([Event(f"stopped by {job.stopped_by}, rolling back")], step=REVERTING)
             return
         if job.do == "remove":
@@ -153,6 +164,7 @@ class Deployment:
             reason = f"{job.app} was {state} outside `utopia` during the deployment"
             await self._record.end(documents.FAILED, ends.not_rolled_back(job, "", "", reason))
             return
+        app = await evidence.seen(self._console, app)
         scaled_from = job.instances_before if job.do == "scale" else None
         before, at = progress.start(journal.progress, scaled_from), time.time()
         found = progress.look(
@@ -162,19 +174,14 @@ class Deployment:
             seconds=progress.elapsed(before, at),
             patience=job.patience,
             replaces=job.do != "scale" and job.instances_before > 0,
+            stop=await self._stop_seconds(app),
         )
         events = list(found.events)
         if not found.live and not found.failed:
             events += await waits.reason(self._console, app, before, found.progress)
         now = progress.document(replace(found.progress, at=at))
         if found.live:
-            if job.routes is not None:
-                await self._route(job.routes)
-            if job.url and app.wanted and not await edge.routed(self._console.settings.edges, job.host, app.definition):
-                events.append(Event("the edges do not lead to the application yet"))
-            seconds = time.time() - job.at
-            requests = await traffic.during_deployment(self._console, job.app, job.at) if job.instances_before else ""
-            await self._record.end(documents.LIVE, ends.live(job, seconds, requests), events)
+            await self._live(app, events)
         elif found.failed is None:
             if events or found.progress.best != before.best:
                 await self._record.save(events, progress=now)
@@ -182,6 +189,32 @@ class Deployment:
                 self._record.remember(now)
         else:
             await self._failed(found.failed, events)
+
+    async def _live(self, app: App, events: list[Event]) -> None:
+        """End a deployment that is complete in Marathon, if a request through the edges confirms it."""
+        console, job = self._console, self.job
+        if job.url and app.wanted and console.settings.edges:
+            found = await edge.probe(console.settings.edges, job.host, app.definition)
+            if found.failing and not found.serving:
+                self._probes += 1
+                if self._probes >= PROBES:
+                    cause = next(iter(found.failing.values()))
+                    failed = progress.Failed("no edge reaches it", cause, LISTEN, app.instances[0].id)
+                    await self._failed(failed, [], replaced=job.makes_release)
+                return
+            events += [Event(f"{text}; other edges serve it, so inform an operator") for text in found.failing.values()]
+            if not found.serving:
+                events.append(Event(f"no edge answers the console, so {job.url} is not checked"))
+        if job.routes is not None:
+            await self._route(job.routes)
+        now = time.time()
+        requests = await traffic.during_deployment(console, job.app, job.at) if job.instances_before else ""
+        record = await history.read(console.store, job.app, job.release)
+        spec = await specs.live(console, app, record)
+        end = ends.live(job, now - job.at, requests, tcp_address(spec.application))
+        if watch := await watching.begin(console, job, app, now):
+            end["watch"] = watch
+        await self._record.end(documents.LIVE, end, events)
 
     async def _watch_removal(self, app: App | None) -> None:
         """Wait until all instances have stopped. Then the host names lead nowhere."""
@@ -194,8 +227,8 @@ class Deployment:
             reason = f"{self.job.app} was created again outside `utopia`"
             await self._record.end(documents.FAILED, ends.not_rolled_back(self.job, "", "", reason))
 
-    async def _failed(self, failed: progress.Failed, events: list[Event]) -> None:
-        failure = {"cause": failed.cause, "advice": failed.advice, "instance": failed.instance}
+    async def _failed(self, failed: progress.Failed, events: list[Event], *, replaced: bool = False) -> None:
+        failure = {"cause": failed.cause, "advice": failed.advice, "instance": failed.instance, "replaced": replaced}
         if self.job.rolls_back:
             await self._record.save([*events, Event(f"{failed.text}, rolling back")], step=REVERTING, failure=failure)
             return
@@ -248,17 +281,19 @@ class Deployment:
         if journal.failure is None:
             await self._record.end(documents.STOPPED, ends.stopped(job))
         else:
-            end = ends.rolled_back(job, journal.failure["cause"], journal.failure["advice"])
+            failure = journal.failure
+            end = ends.rolled_back(job, failure["cause"], failure["advice"], replaced=bool(failure.get("replaced")))
             await self._record.end(documents.ROLLED_BACK, end)
 
     async def _wait_for_marathon(self, app: App | None, what: str) -> None:
         """Give up if Marathon's deployment makes no progress."""
         journal, patience = self._record.journal, max(self.job.patience, BACK_SECONDS)
+        stop = await self._stop_seconds(app)
         now = self._back_progress(app)
         self._record.remember(progress.document(now))
-        if now.waited >= patience:
+        if progress.overdue(app, now, patience + stop):
             failure = journal.failure or {"cause": "", "advice": ""}
-            reason = f"{what} makes no progress for {exact_duration(patience)}"
+            reason = f"{what} makes no progress for {exact_duration(patience)} (`update.patience`)"
             end = ends.not_rolled_back(self.job, failure["cause"], failure["advice"], reason)
             await self._record.end(documents.FAILED, end, left=journal.back or journal.deployment)
 
@@ -272,6 +307,16 @@ class Deployment:
         return progress.look(app, before, version=app.version, seconds=seconds, patience=never, replaces=True).progress
 
     # -- parts -------------------------------------------------------------------------------------------------
+
+    async def _stop_seconds(self, app: App | None) -> float:
+        """Return how long an instance may take to stop. Old instances keep the time of their own definition."""
+        job = self.job
+        if self._stop is None:
+            before = await marathon.version(self._console.marathon, job.app_id, job.base) if job.base else None
+            self._stop = max(
+                marathon.stop_seconds(each or {}) for each in (before, job.definition, app and app.definition)
+            )
+        return self._stop
 
     async def _route_back(self) -> None:
         """Restore the host names from before. A removal changes them only at its end."""

@@ -8,40 +8,45 @@ from services.console.errors import Exit
 from services.console.records.documents import Job, Json
 
 
-def live(job: Job, seconds: float, requests: str = "") -> Json:
-    """Return the end of a successful deployment. `requests`: a sentence about those during the deployment."""
+def live(job: Job, seconds: float, requests: str = "", address: str = "") -> Json:
+    """Return the end of a successful deployment. `requests`: a sentence about those during the deployment.
+
+    `address`: NAME.TEAM:PORT of an application with `tcp`.
+    """
     after = f"after {seconds:.0f} s"
     if job.do == "scale":
         text = "Deployments keep this number until you change `instances` in utopia.yaml."
         if not job.instances:
             text = f"{job.app} is stopped, and deployments keep it stopped. `utopia scale file` starts it."
-        return _end(Exit.OK, text, undo=f"utopia scale {job.instances_before}")
+        return document(Exit.OK, text, undo=f"utopia scale {job.instances_before}" if job.undoable else "")
     if job.do == "remove":
-        return _end(Exit.OK, f"{job.app} was removed {after}.")
+        return document(Exit.OK, f"{job.app} was removed {after}.")
     undo = ""
     if not job.instances:
         text = f"Release {job.release} is ready, but {job.app} is stopped. `utopia scale file` starts it."
     elif job.do == "restart":
         text = f"All instances were restarted {after}."
     else:
-        text = f"Release {job.release} is live {after}{f': {job.url}' if job.url else '.'}"
-    if job.previous and job.makes_release:
+        where = job.url or address
+        text = f"Release {job.release} is live {after}{f': {where}' if where else '.'}"
+    if job.previous and job.makes_release and job.undoable:
         undo = f"utopia rollback {job.previous}" if job.do == "rollback" else "utopia rollback"
     url = job.url if job.instances else ""
-    return _end(Exit.OK, "\n".join(filter(None, (text, requests))), url=url, undo=undo)
+    return document(Exit.OK, "\n".join(filter(None, (text, requests))), url=url, undo=undo)
 
 
-def rolled_back(job: Job, cause: str, advice: str) -> Json:
-    """Return the end of a failed deployment. The application is as before."""
-    return _end(
-        Exit.ROLLED_BACK, stayed(job), error=_error(f"{_name(job)} failed and was rolled back", job, cause, advice)
+def rolled_back(job: Job, cause: str, advice: str, *, replaced: bool = False) -> Json:
+    """Return the end of a failed deployment. The application is as before. `replaced`: no old instance was left."""
+    text = f"rolled back, release {job.previous} is live again" if replaced and job.previous else stayed(job)
+    return document(
+        Exit.ROLLED_BACK, text, error=_error(f"{_name(job)} failed and was rolled back", job, cause, advice)
     )
 
 
 def stopped(job: Job) -> Json:
     """Return the end of a deployment that a person stopped."""
     what = f"{_name(job)} was stopped by {job.stopped_by} and rolled back"
-    return {**_end(Exit.ROLLED_BACK, stayed(job), error=_error(what)), "stopped": job.stopped_by}
+    return {**document(Exit.ROLLED_BACK, stayed(job), error=_error(what)), "stopped": job.stopped_by}
 
 
 def not_rolled_back(job: Job, cause: str, advice: str, reason: str) -> Json:
@@ -51,12 +56,12 @@ def not_rolled_back(job: Job, cause: str, advice: str, reason: str) -> Json:
         "utopia why        see the state of each instance",
         "utopia rollback   return to the last good release",
     ]
-    return _end(Exit.NOT_ROLLED_BACK, "", error=error)
+    return document(Exit.NOT_ROLLED_BACK, "", error=error)
 
 
 def not_started(status: Exit, what: str, cause: str = "", advice: Sequence[str] = ()) -> Json:
     """Return the end of a deployment that changed nothing."""
-    return _end(status, "", error={"what": f"{what}; nothing was changed", "cause": cause, "next": list(advice)})
+    return document(status, "", error={"what": f"{what}; nothing was changed", "cause": cause, "next": list(advice)})
 
 
 def stayed(job: Job) -> str:
@@ -89,5 +94,6 @@ def _error(what: str, job: Job | None = None, cause: str = "", advice: str = "")
     return {"what": what, "cause": cause, "next": steps}
 
 
-def _end(status: Exit, text: str, *, url: str = "", undo: str = "", error: Json | None = None) -> Json:
+def document(status: Exit, text: str, *, url: str = "", undo: str = "", error: Json | None = None) -> Json:
+    """Return an end with all its keys."""
     return {"status": int(status), "text": text, "url": url, "undo": undo, "log": [], "log_of": "", "error": error}

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
-from services.console.records import journals, running
+from services.console.records import history, journals, running, watches
 from services.console.records.documents import Journal, Json
 
 SECONDS = 0.4  # between two checks
@@ -38,6 +38,22 @@ async def events(console: Console, app: str, release: int | None, after: int = 0
         if found.over:
             return
         await asyncio.sleep(SECONDS)
+
+
+async def verdict(console: Console, app: str, release: int, after: int = 0) -> AsyncGenerator[Json, None]:
+    """Yield the failure that a release's watch finds, then the verdict as `end`. Raise ConsoleError and AwayError."""
+    while watch := await watches.read(console.store, app, release):
+        if watch.failure and not after:
+            text = watch.failure["text"] + ("" if watch.stays else ", rolling back")
+            after = 1
+            yield {"n": 1, "at": round(watch.failure["at"] - watch.began, 1), "text": text, "lines": []}
+        await asyncio.sleep(SECONDS)
+    record = await history.read(console.store, app, release)
+    if record is None or record.verdict is None:
+        what = f"release {release} of {app} was not watched"
+        raise ConsoleError(what, status=Exit.INVALID, http=404, next_steps=("utopia releases",))
+    end = record.verdict
+    yield {"n": after + 1, "at": end["seconds"], "text": end["text"], "lines": [], "end": end}
 
 
 async def known(console: Console, app: str, release: int | None) -> Events:

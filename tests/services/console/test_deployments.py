@@ -49,6 +49,11 @@ def running(lab: ConsoleLab, app: str) -> list[str]:
     return [task["id"] for task in lab.marathon(f"/v2/apps/{app}/tasks")["tasks"] if task["state"] == "TASK_RUNNING"]
 
 
+def lines(plan: dict[str, Any]) -> list[dict[str, str]]:
+    """Return the changes as people see them."""
+    return [{"name": each["name"], "text": each["text"]} for each in plan["changes"]]
+
+
 def test_two_releases(lab: ConsoleLab, app: str) -> None:
     client, (team, name) = lab.client(), app.split("/")
     plan = client.deploy(app, utopia_yaml(app), why="the first one")
@@ -58,11 +63,11 @@ def test_two_releases(lab: ConsoleLab, app: str) -> None:
     assert end["url"] == f"http://{name}.localhost:10080"
     assert lab.rules()[f"/{app}"]["Acl"] == f"hdr(host) -i {name}.localhost {name}.{team}"
     labels = lab.marathon(f"/v2/apps/{app}")["app"]["labels"]
-    assert labels == {"UTOPIA_RELEASE": "1", "UTOPIA_BY": "dev1", "UTOPIA_WHY": "the first one"}
+    assert labels.items() >= {"UTOPIA_RELEASE": "1", "UTOPIA_BY": "dev1", "UTOPIA_WHY": "the first one"}.items()
 
     assert client.deploy(app, utopia_yaml(app))["changed"] is False
     plan = client.deploy(app, utopia_yaml(app, 2))
-    assert (plan["title"], plan["changes"]) == ("release 1 -> 2", [{"name": "image", "text": "1 -> 2"}])
+    assert (plan["title"], lines(plan)) == ("release 1 -> 2", [{"name": "image", "text": "1 -> 2"}])
     texts, end = client.follow(app, 2)
     assert texts[-2] == "2 of 2 healthy, all old instances stopped"
     assert end["undo"] == "utopia rollback"
@@ -103,7 +108,7 @@ def test_a_failing_health_check(lab: ConsoleLab, app: str) -> None:
         client.deploy(each, file, rollback=each == apps[0])
 
     texts, end = client.follow(apps[0], 2)
-    assert f"no progress for {PATIENCE} seconds, rolling back" in texts
+    assert f"no progress for {PATIENCE} seconds (`update.patience`), rolling back" in texts
     assert end["status"] == 21
     assert end["error"]["cause"] == "the health check failed; this release changed image"
     assert image(lab, apps[0]) == "example/cart:1"
@@ -143,7 +148,7 @@ def test_the_scaled_number_stays_until_the_file_changes(lab: ConsoleLab, app: st
     assert (texts[-2], end["undo"]) == ("3 of 3 healthy", "utopia scale 2")
     assert set(before) < set(running(lab, app))
     plan = client.deploy(app, utopia_yaml(app, 2))
-    assert {"name": "instances", "text": "3 (scaled by dev1 today; utopia.yaml says 2)"} in plan["changes"]
+    assert {"name": "instances", "text": "3 (scaled by dev1 today; utopia.yaml says 2)"} in lines(plan)
     assert client.follow(app, 2)[1]["status"] == 0
     assert len(running(lab, app)) == 3
     live(client, app, 2, instances=1)
@@ -164,7 +169,7 @@ def test_an_application_is_removed(lab: ConsoleLab, app: str) -> None:
     live(client, app)
     plan = client.act(app, "remove")
     assert plan["title"] == "removal"
-    assert plan["changes"] == [
+    assert lines(plan) == [
         {"name": "instances", "text": "2 -> 0"},
         {"name": "routes", "text": f"{name}.localhost -> none"},
     ]

@@ -42,6 +42,7 @@ def test_all_applications() -> None:
         "age": "2 h",
         "deploying": False,
         "problem": "1 of 2 not healthy",
+        "failing": "",
     }
     assert (mail["healthy"], mail["release"], mail["problem"]) == (1, None, "")
     assert (backup["healthy"], backup["deploying"], backup["problem"]) == (0, True, "")

@@ -81,7 +81,7 @@ the health check returns an error:
   problems:
     - text: "0001 runs, but its health check fails: GET /health returned 500"
       lines: ["{\"database\": \"password authentication failed\"}"]
-      facts: {changed: release 42 changed image and config; release 41 worked}
+      facts: {only on: b, changed: release 42 changed image and config; release 41 worked}
       next:
         - utopia logs --instance 0001    show what it logs
         - utopia rollback    return to release 41

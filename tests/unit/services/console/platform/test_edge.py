@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+from pathlib import Path
 from typing import Any
 
 import pytest
 from aiohttp import web
+from aiohttp.test_utils import RawTestServer
 
 from services.console.platform import edge
+from services.router import haproxy
 
 CHECKED = {"healthChecks": [{"path": "/health"}]}
 
@@ -46,3 +49,19 @@ def test_the_route_is_there(statuses: list[int], definition: dict[str, Any], num
 def test_patience_ends(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(edge, "SECONDS", 0.5)
     assert asyncio.run(requests_until_routed([503], CHECKED))[0] is False
+
+
+def test_an_unknown_host_name_is_no_answer_of_the_application() -> None:
+    pages = [f"<p>{edge._UNKNOWN_HOST.decode()}.</p>", "no such page"]
+    template = Path(haproxy.__file__).with_name("files") / "haproxy.cfg.j2"
+    assert edge._UNKNOWN_HOST in template.read_bytes()
+
+    async def answer(_request: web.BaseRequest) -> web.Response:
+        return web.Response(status=404, text=pages.pop(0))
+
+    async def probe() -> edge.Probe:
+        async with RawTestServer(answer) as server:
+            return await edge.probe([f"{server.host}:{server.port}"], "cart.example.com", {})
+
+    found = asyncio.run(probe())
+    assert (len(found.serving), found.failing, pages) == (1, {}, [])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -9,7 +10,7 @@ from release_documents import V1, V2, live, sent
 
 from services.console.records.progress import Look, look, start
 
-NEW = sent() | {"instances": 2}
+NEW = sent() | {"instances": 2, "healthChecks": [{"gracePeriodSeconds": 1}]}
 
 
 def task(name: str, version: str = V2, *, healthy: bool | None = True, cause: str = "", **more: Any) -> dict[str, Any]:
@@ -31,12 +32,13 @@ def watch(
     definition: dict[str, Any] = NEW,
     patience: float = 5,
     scaled_from: int | None = None,
+    stop: float = 0,
 ) -> tuple[list[str], Look]:
     """Return the texts of all events, and the last check."""
     progress, texts, found = start({}, scaled_from), [], None
     for state in states:
         app = live(definition, version=V2, config=V2, **state)
-        found = look(app, progress, version=V2, seconds=1, patience=patience, replaces=scaled_from is None)
+        found = look(app, progress, version=V2, seconds=1, patience=patience, replaces=scaled_from is None, stop=stop)
         progress = found.progress
         texts += [event.text for event in found.events]
         if found.live or found.failed:
@@ -113,7 +115,10 @@ def test_no_progress() -> None:
     texts, found = watch([{"tasks": OLD, **BUSY}, *[waiting] * 20], patience=15)
     assert texts[1:] == ["cccc is not healthy: GET /health returned 500"]
     assert found.failed is not None
-    assert (found.failed.text, found.failed.cause) == ("no progress for 15 seconds", "the health check failed")
+    assert (found.failed.text, found.failed.cause) == (
+        "no progress for 15 seconds (`update.patience`)",
+        "the health check failed",
+    )
     assert "cccc" in found.failed.instance
 
 
@@ -154,3 +159,44 @@ def test_failures_of_the_old_release_do_not_count() -> None:
 def test_no_instances_are_wanted() -> None:
     texts, found = watch([{"tasks": [], **BUSY}, {"tasks": []}], definition=NEW | {"instances": 0})
     assert (texts, found.live) == (["all instances stopped"], True)
+
+
+DONE = {"tasks": [task("cccc"), task("dddd")]}
+
+
+def test_the_time_for_a_start_is_no_lack_of_progress() -> None:
+    slow = NEW | {"healthChecks": [{"gracePeriodSeconds": 300}]}
+    starting = {"tasks": [*OLD, task("cccc", healthy=False)], **BUSY}
+    assert watch([*[starting] * 140, DONE], definition=slow, patience=120)[1].live
+    failed = watch([starting] * 301, definition=slow, patience=120)[1].failed
+    assert failed is not None
+    assert (
+        failed.text == "not healthy after 5 minutes (`health.start`), and no progress for 2 minutes (`update.patience`)"
+    )
+
+
+def test_the_time_for_a_stop_is_no_lack_of_progress() -> None:
+    stopping = {"tasks": [task("aaaa", V1, state="TASK_KILLING"), *DONE["tasks"]], **BUSY}
+    assert watch([*[stopping] * 50, DONE | BUSY, DONE], patience=30, stop=90)[1].live
+    failed = watch([stopping] * 140, patience=30, stop=90)[1].failed
+    assert failed is not None
+    assert failed.cause == "an old one does not stop"
+
+
+def test_an_instance_that_the_edge_does_not_reach_is_not_live() -> None:
+    app = live(NEW, version=V2, config=V2, **DONE)
+    app = replace(app, instances=tuple(replace(each, unreached="no way to 10.0.0.5:31000") for each in app.instances))
+    found = Look(start({}))
+    for _ in range(2):
+        found = look(app, found.progress, version=V2, seconds=5, patience=5, replaces=True)
+    assert not found.live
+    assert found.failed is not None
+    assert found.failed.cause == "cccc runs on agent-1, but no way to 10.0.0.5:31000"
+    assert "127.0.0.1" in found.failed.advice
+
+
+def test_a_server_on_loopback_is_told_the_address() -> None:
+    cause = "GET /: nothing listens on port 8080 for connections from outside the container"
+    failed = watch([{"tasks": [*OLD, task("cccc", healthy=False, cause=cause)], **BUSY}] * 7)[1].failed
+    assert failed is not None
+    assert (failed.cause, "127.0.0.1" in failed.advice) == (f"the health check failed: {cause}", True)

@@ -1,0 +1,60 @@
+"""Add what the edges see to what Marathon reports. A source that does not answer gives no evidence."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Mapping
+from dataclasses import replace
+
+from services.console.errors import AwayError
+from services.console.explain import error_rates, traffic
+from services.console.explain.error_rates import Requests
+from services.console.platform import router
+from services.console.platform.context import Console
+from services.console.platform.marathon import App
+from services.console.records import recent
+
+SECONDS = 1.0  # for each source: `status` must answer without them
+WINDOW = 60  # s of requests that describe the present
+_MOST = 50  # applications whose failed requests are counted exactly
+
+
+async def unreached(console: Console) -> Mapping[str, Mapping[str, str]]:
+    """Return Marathon's id -> task -> its address, and why an edge cannot connect to it."""
+    try:
+        async with asyncio.timeout(SECONDS):
+            return await console.shared.get("unreached", lambda: router.unreached(console.router))
+    except (AwayError, TimeoutError):
+        return {}
+
+
+async def seen(console: Console, app: App) -> App:
+    """Return the application with `unreached` for each instance that an edge cannot connect to."""
+    found = (await unreached(console)).get(app.id, {})
+    instances = (replace(each, unreached=found[each.id]) if each.id in found else each for each in app.instances)
+    return replace(app, instances=tuple(instances))
+
+
+async def failing(console: Console) -> dict[str, Requests]:
+    """Return TEAM/NAME and the latest requests of each application that fails many of them."""
+    try:
+        async with asyncio.timeout(SECONDS):
+            return await console.shared.get("failing", lambda: _failing(console))
+    except (AwayError, TimeoutError):
+        return {}
+
+
+async def _failing(console: Console) -> dict[str, Requests]:
+    now = time.time()
+    counted = await traffic.by_app(console, now - WINDOW)
+    found = {name: each for name, each in counted.items() if name.count("/") == 1 and error_rates.grave(each)}
+
+    async def recount(name: str) -> None:
+        """Leave out the requests before the end of the last deployment: it may have been the repair."""
+        ends = [each.at + each.seconds for each in await recent.read(console, name) if each.result]
+        if ends and ends[0] > now - WINDOW:
+            found[name] = await traffic.between(console, name, ends[0], now)
+
+    await asyncio.gather(*map(recount, list(found)[:_MOST]))
+    return {name: each for name, each in found.items() if error_rates.grave(each)}

@@ -1,0 +1,68 @@
+"""Find evidence against a release that is watched: a crash, or a jump in failed requests."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from services.console.errors import AwayError
+from services.console.explain import error_rates, traffic
+from services.console.explain.error_rates import Requests
+from services.console.logs.attribution import Attribution
+from services.console.phrases import joined
+from services.console.platform import mesos
+from services.console.platform.context import Console
+from services.console.platform.marathon import App
+from services.console.records import failures, history
+from services.console.records.documents import LIVE
+from services.console.records.progress import Failed
+from services.console.records.watches import Watch
+
+BEFORE = 300.0  # s before the deployment, whose requests are the measure
+EARLIEST = 10.0  # s of requests for a verdict before the end, so that one burst does not decide
+
+
+class Traffic(NamedTuple):
+    """What is known about the requests, and the failure that they prove."""
+
+    text: str = ""
+    failed: Failed | None = None
+
+
+async def crash(console: Console, watch: Watch, app: App) -> Failed | None:
+    """Return the failure if an instance of the release has ended by its own fault."""
+    last = app.failure
+    if last is None or last.task == watch.known_exit or not failures.is_crash(last):
+        return None
+    if await Attribution(console, watch.app).release(last.version) != watch.release:
+        return None
+    if last.state == "TASK_KILLED" and await mesos.silent(console, [last.host]):  # checks fail on a dead host, too
+        return None
+    cause = failures.explain(last)
+    return Failed(cause.text, cause.cause, cause.advice, last.task)
+
+
+async def requests(console: Console, watch: Watch, now: float) -> Traffic:
+    """Compare the requests since the release is live with those before its deployment."""
+    over = now >= watch.until
+    if not over and now < watch.since + EARLIEST:
+        return Traffic()
+    try:
+        since = await traffic.between(console, watch.app, watch.since, watch.until)
+        before = await _before(console, watch) if since.failed else Requests()
+    except AwayError:
+        return Traffic("requests were not checked (the log index does not answer)")
+    if not error_rates.jumped(before, since, error_rates.SLIGHT if over else error_rates.GRAVE):
+        return Traffic(str(since) if since.total else "no requests")
+    if lost := await mesos.silent(console, watch.hosts):
+        return Traffic(f"{since} while the platform had no contact with {joined(lost)}")
+    cause = f"{since}; before the deployment, {before}" if before.total else str(since)
+    return Traffic(str(since), Failed(str(since), cause))
+
+
+async def _before(console: Console, watch: Watch) -> Requests:
+    """Return the last requests of the previous release. A failed one is no measure: a second attempt would pass."""
+    previous = await history.read(console.store, watch.app, watch.previous) if watch.previous else None
+    if previous is None or previous.result != LIVE:
+        return Requests()
+    since = max(watch.began - BEFORE, previous.at + previous.seconds)
+    return await traffic.between(console, watch.app, since, watch.began)

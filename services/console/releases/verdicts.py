@@ -1,0 +1,56 @@
+"""Write the result of a watch. It has the form of a deployment's end. Pure."""
+
+from __future__ import annotations
+
+from services.console.errors import Exit
+from services.console.phrases import exact_duration
+from services.console.records.documents import Json
+from services.console.records.watches import Watch
+from services.console.releases.ends import document
+
+_WHY = "utopia why        see the state of each instance"
+
+
+def announced(watch: Watch) -> Json:
+    """Return the `watch` in the end of a deployment."""
+    then = "is marked as failed" if watch.stays else "is rolled back"
+    text = f"The platform watches it for {exact_duration(watch.seconds)}. If it crashes or fails requests, it {then}."
+    return {"seconds": watch.seconds, "text": text}
+
+
+def passed(watch: Watch, requests: str) -> Json:
+    """Return the verdict on a good release. `requests`: what is known about them."""
+    return document(Exit.OK, f"Release {watch.release} ran for {exact_duration(watch.seconds)}: no crash, {requests}.")
+
+
+def undecided(watch: Watch, reason: str) -> Json:
+    """Return the end of a watch that could not be finished."""
+    return document(Exit.OK, f"The watch of release {watch.release} ended without a verdict: {reason}.")
+
+
+def down(watch: Watch, requests: str) -> Json:
+    """Return the verdict on an outage that the release may not have caused."""
+    what = f"no instance of {watch.app} serves; release {watch.release} was not rolled back"
+    return document(Exit.PROBLEM, "", error={"what": what, "cause": f"no crash, {requests}", "next": [_WHY]})
+
+
+def rolled_back(watch: Watch, copy: int, *, data: bool) -> Json:
+    """Return the verdict on a failed release. `copy`: the release that repeats the previous one."""
+    text = f"rolled back, release {watch.previous} is live again as release {copy}"
+    if data:
+        text += f"; the data folder stays as release {watch.release} left it"
+    return document(Exit.ROLLED_BACK, text, error=_error(watch, "was rolled back"))
+
+
+def not_rolled_back(watch: Watch, reason: str) -> Json:
+    """Return the verdict on a failed release that the platform has not replaced."""
+    return document(Exit.NOT_ROLLED_BACK, "", error=_error(watch, f"was NOT rolled back: {reason}", _WHY))
+
+
+def _error(watch: Watch, result: str, *steps: str) -> Json:
+    failure = watch.failure or {}
+    return {
+        "what": f"release {watch.release} failed after it was live and {result}",
+        "cause": failure["cause"],
+        "next": [failure["advice"] or f"utopia logs --release {watch.release}", *steps],
+    }

@@ -1,0 +1,153 @@
+"""Watch a release after its deployment. If it fails, correct its record and roll it back.
+
+Each check starts from ZooKeeper, Marathon and the log index, so any leader can do the next one. The rollback is an
+ordinary one: it passes the same checks, and keeps the number of instances.
+"""
+
+from __future__ import annotations
+
+import logging
+from dataclasses import asdict, replace
+
+from services.console import audit
+from services.console.errors import AwayError, ConsoleError, Exit
+from services.console.explain import evidence, risks
+from services.console.logs.last import last_lines
+from services.console.platform import marathon
+from services.console.platform.context import Console
+from services.console.platform.marathon import App, short_id
+from services.console.records import history, running, watches
+from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Job, Json
+from services.console.records.facts import RELEASE
+from services.console.records.progress import serves
+from services.console.records.watches import PLATFORM, Watch
+from services.console.releases import blame, requests, verdicts
+from services.console.releases.request import Request
+
+log = logging.getLogger(__name__)
+
+LATE = 600.0  # s after the end of a watch. Later, a rollback would be a surprise
+
+
+async def begin(console: Console, job: Job, app: App, now: float) -> Json | None:
+    """Start the watch of a release that is live now, and return its announcement, if it has one. Raise AwayError."""
+    if not (job.makes_release and job.watch and app.wanted):
+        return None
+    watch = Watch(
+        app=job.app,
+        release=job.release,
+        began=job.at,
+        since=now,
+        seconds=job.watch,
+        previous=job.previous,
+        stays=await _stays(console, job),
+        known_exit=app.failure.task if app.failure else "",
+        hosts=sorted({each.host for each in app.instances}),
+    )
+    await watches.save(console.store, watch)
+    return verdicts.announced(watch)
+
+
+async def _stays(console: Console, job: Job) -> str:
+    """Return why a failure must not roll this release back, or an empty text."""
+    if not job.rolls_back:
+        return "you asked for that"
+    if job.do == "rollback":
+        return "it is a rollback itself"
+    previous = await history.read(console.store, job.app, job.previous) if job.previous else None
+    if previous is None:
+        return "there is no earlier release"
+    return "" if previous.result == LIVE else f"release {previous.release} before it has failed, too"
+
+
+async def check(console: Console, watch: Watch, now: float) -> None:
+    """Do the next step of a watch. The last one deletes it. Raise AwayError."""
+    store = console.store
+    job = await running.job_of(store, watch.app)
+    if job and job.makes_release and job.release == watch.release:  # its deployment has not stored its result yet
+        return
+    record = await history.read(store, watch.app, watch.release)
+    if record is None or record.verdict or (record.result != LIVE and watch.failure is None):
+        await watches.finish(store, watch)
+        return
+    app = await marathon.read(console.marathon, f"/{watch.app}")
+    if watch.failure is None:
+        verdict = await _judge(console, watch, app, now, busy=job is not None)
+    else:
+        if record.result == LIVE:
+            await history.change(store, watch.app, watch.release, result=FAILED)
+        verdict = None if job else await _roll_back(console, watch, app)
+    if verdict:
+        await _end(console, watch, verdict, now)
+
+
+def _runs(app: App, watch: Watch) -> bool:
+    """Return whether the watched release is still the one that should run."""
+    return app.labels.get(RELEASE) == str(watch.release) and app.wanted > 0
+
+
+async def _judge(console: Console, watch: Watch, app: App | None, now: float, *, busy: bool) -> Json | None:
+    """Store a failure, or return the verdict when it is due. `busy`: a person changes the application."""
+    if now > watch.until + LATE:
+        return verdicts.undecided(watch, "the platform could not check it in time")
+    if app is None:
+        return verdicts.undecided(watch, f"{watch.app} was removed")
+    # Requests can also fail because of a later change, for example while an application with `data` restarts.
+    alone = _runs(app, watch) and not await _replaced_instances(console, watch, app)
+    traffic = await blame.requests(console, watch, now) if alone else blame.Traffic("requests were not compared")
+    if failed := await blame.crash(console, watch, app) or traffic.failed:
+        await watches.save(console.store, replace(watch, failure={**asdict(failed), "at": now}))
+        return None
+    if now < watch.until and (busy or _runs(app, watch)):  # the next release may fail, and this one return
+        return None
+    if not _runs(app, watch):
+        return verdicts.undecided(watch, "another release follows it" if app.wanted else f"{watch.app} was stopped")
+    app = await evidence.seen(console, app)
+    serving = busy or any(serves(app, each) for each in app.instances)
+    return verdicts.passed(watch, traffic.text) if serving else verdicts.down(watch, traffic.text)
+
+
+async def _replaced_instances(console: Console, watch: Watch, app: App) -> bool:
+    """Return whether a restart or another deployment has followed the release's own."""
+    newest = (await history.latest(console.store, watch.app, 1))[0]
+    return newest.release != watch.release or app.config_version > newest.version
+
+
+async def _roll_back(console: Console, watch: Watch, app: App | None) -> Json | None:
+    """Start the rollback, or return the verdict if it is over or impossible."""
+    why = f"release {watch.release} failed after it was live"
+    for each in await history.latest(console.store, watch.app):
+        if (each.by, each.why) == (PLATFORM, why) and each.result:  # without a result, it never got the lock
+            if each.result == LIVE:
+                return verdicts.rolled_back(watch, each.release, data=app is not None and risks.has_data(app))
+            return verdicts.not_rolled_back(watch, f"the return to release {watch.previous} has failed")
+    if app is None or not _runs(app, watch):
+        return verdicts.not_rolled_back(watch, "it was replaced, stopped or removed in the meantime")
+    if watch.stays:
+        return verdicts.not_rolled_back(watch, watch.stays)
+    request = Request(do="rollback", release=watch.previous, why=why, base=app.version)
+    try:
+        started = await requests.start(console, watch.app, request, PLATFORM, may_stop=False)
+    except AwayError:
+        raise
+    except ConsoleError as error:
+        busy = error.status == Exit.IN_PROGRESS or await running.job_of(console.store, watch.app)
+        return None if busy else verdicts.not_rolled_back(watch, error.what)
+    return None if started.started else verdicts.not_rolled_back(watch, f"release {watch.previous} is the same")
+
+
+async def _end(console: Console, watch: Watch, verdict: Json, now: float) -> None:
+    result = LIVE
+    if watch.failure:
+        result = ROLLED_BACK if verdict["status"] == Exit.ROLLED_BACK else FAILED
+        if task := watch.failure["instance"]:
+            verdict = {**verdict, "log": await last_lines(console, watch.app, task), "log_of": short_id(task)}
+    verdict = {**verdict, "result": result, "seconds": round(now - watch.began, 1)}
+    await history.change(console.store, watch.app, watch.release, result=result, verdict=verdict)
+    if watch.failure:
+        cause = watch.failure["cause"]
+        audit.record(
+            PLATFORM, "deploy", result, app=watch.app, release=watch.release, why=cause, seconds=verdict["seconds"]
+        )
+    await watches.finish(console.store, watch)
+    log.info("%s: watch of release %d: %s", watch.app, watch.release, result)

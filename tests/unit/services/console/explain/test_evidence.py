@@ -1,0 +1,82 @@
+"""`status`, `why` and the lists believe the edge more than Marathon."""
+
+import asyncio
+import time
+from dataclasses import replace
+
+import shop_console
+from shop_console import CART, MARATHON, Answers, task
+
+from services.console.explain import reports
+from services.console.records import history
+from utopia.names import data_folder
+from utopia.screen import reports as screen
+
+SPREAD = ("agent-1", "agent-2")
+
+
+def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, **more):
+    """Return the row in the list, the lines of `status`, and the document of `why`. Marathon reports no problem."""
+    tasks = [task(f"000{number}", host=host) for number, host in enumerate(hosts)]
+    app = {**CART, "instances": len(tasks), "tasksHealthy": len(tasks), **more}
+    marathon = {**MARATHON, "/v2/apps": {"apps": [app]}, "/v2/apps/shop/cart": {"app": {**app, "tasks": tasks}}}
+    down = [
+        {"task": each["id"], "address": "10.0.0.5:31000", "reason": "timeout"} for each in tasks if each["host"] == dead
+    ]
+
+    async def ask():
+        router = Answers({"/api/unreached": {"/shop/cart": down}})
+        console = replace(await shop_console.console(), marathon=Answers(marathon), router=router)
+        await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago)
+        for _ in range(errors):
+            console.index.add(time.time() - 10, "", stream="access", **{"json.st": "503"})
+        (row,) = await reports.applications(console)
+        status = screen.one_app("prod", await reports.application(console, "shop/cart"))
+        return row, "\n".join(status), await reports.explanation(console, "shop/cart")
+
+    return asyncio.run(ask())
+
+
+def test_a_dead_agent():
+    row, status, why = shown(["agent-1"] * 3 + ["agent-2"], dead="agent-1")
+    assert (row["healthy"], row["problem"]) == (1, "3 of 4 not healthy")
+    assert "1 of 4 healthy" in status
+    assert status.count("the edge cannot reach 10.0.0.5:31000 (timeout)") == 3
+    assert why["title"] == "1 of 4 healthy"
+    assert [each["text"] for each in why["problems"]] == ["The edge cannot reach 3 instances on agent-1."]
+
+
+def test_failing_requests_are_not_healthy():
+    row, status, why = shown(errors=95)
+    assert row["problem"] == "96 of 98 requests failed"
+    assert "no: 96 of 98 requests failed" in screen.apps([row])[1]
+    assert "healthy" not in status
+    assert why["title"] == "2 of 2 running, 96 of 98 requests failed"
+    assert why["problems"][0]["text"].startswith("Users get errors")
+
+
+def test_stray_errors_and_those_before_a_repair_do_not_count():
+    for row, status, why in (shown(errors=2), shown(errors=95, deployed_ago=5)):
+        assert (row["problem"], why["problems"], why["risks"]) == ("", [], [])
+        assert "2 of 2 healthy" in status
+
+
+def test_one_host_is_a_risk_and_no_problem():
+    _, _, why = shown(["agent-2"] * 3)
+    assert why["problems"] == []
+    assert screen.why("shop/cart", "prod", why)[2].startswith("All 3 instances run on agent-2.")
+
+
+def test_several_instances_on_one_data_folder():
+    volume = {"containerPath": "/data", "hostPath": data_folder("shop/cart"), "mode": "RW"}
+    row, status, why = shown(["agent-1"] * 2, container={**CART["container"], "volumes": [volume]})
+    for text in (row["problem"], status, why["problems"][0]["text"]):
+        assert "2 instances write to one data folder" in text
+
+
+def test_the_address_of_a_database():
+    ports = [{"containerPort": 5432, "hostPort": 0, "protocol": "tcp"}]
+    _, status, _ = shown(
+        env={"BAMBOO_TCP_PORT": "15432"}, labels={}, container={**CART["container"], "portMappings": ports}
+    )
+    assert status.splitlines()[0].endswith("cart.shop:15432")

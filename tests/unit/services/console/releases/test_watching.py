@@ -1,0 +1,234 @@
+"""From "complete in Marathon" to the verdict. Each check of a watch starts from the store, as a new leader does."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+from release_documents import FILE, V1, V2, released, sent
+from shop_console import Answers, task
+from simulated_log_index import SimulatedLogIndex
+from small_console import small_console
+
+from services.console.explain import reports
+from services.console.platform import edge, marathon
+from services.console.platform.shared import Shared
+from services.console.records import history, running, watches
+from services.console.records.documents import Job
+from services.console.releases import deployment, requests, stream, watching
+from services.console.releases.recorder import Recorder
+from services.console.releases.request import Request
+
+APP, PATH = "shop/cart", "/v2/apps/shop/cart"
+LIVE_AT = 1797595200.0
+NEW = sent(FILE.replace("1.4.2", "1.5.0"), labels={"UTOPIA_RELEASE": "2"})
+JOB = Job(
+    id="job-2",
+    app=APP,
+    do="deploy",
+    release=2,
+    by="dev1",
+    at=LIVE_AT - 20,
+    base=V1,
+    definition=NEW,
+    previous=1,
+    watch=30,
+)
+
+
+class Platform:
+    """Release 2 has replaced release 1."""
+
+    def __init__(self, **job):
+        self.job = replace(JOB, **job)
+        self.app = {**NEW, "version": V2, "tasks": [task(f"000{n}", version=V2) for n in range(3)]}
+        versions = {f"{PATH}/versions/{V1}": sent(), f"{PATH}/versions/{V2}": NEW}
+        lists = {"/v2/queue": {"queue": []}, "/v2/apps": {"apps": [self.app]}}
+        self.console = replace(
+            small_console(app_domains=("example.com",)),
+            marathon=Answers({PATH: {"app": self.app}, **versions, **lists}),
+            router=Answers({"/api/services": {}}),
+            index=SimulatedLogIndex(),
+            shared=Shared(0),
+        )
+        self.store = self.console.store
+        for record in (released(1), released(2, version=V2, image="example/cart:1.5.0", spec=None)):
+            asyncio.run(history.create(self.store, APP, record))
+        self.announced = asyncio.run(watching.begin(self.console, self.job, marathon.parse(self.app), LIVE_AT))
+
+    def ends(self, message="Container exited with status 1", state="TASK_FAILED", version=V2):
+        self.app["lastTaskFailure"] = {
+            "taskId": "t",
+            "host": "agent-1",
+            "state": state,
+            "message": message,
+            "version": version,
+        }
+
+    def requests(self, second, good, bad):
+        for status in ["200"] * good + ["500"] * bad:
+            self.console.index.add(LIVE_AT + second, "", stream="access", **{"json.st": status})
+
+    def at(self, second):
+        """Return the record of release 2 after the checks of that moment."""
+        for _ in range(3):
+            if watch := asyncio.run(watches.read(self.store, APP, 2)):
+                asyncio.run(watching.check(self.console, watch, LIVE_AT + second))
+        return asyncio.run(history.read(self.store, APP, 2))
+
+    def deploying(self):
+        return asyncio.run(running.job_of(self.store, APP))
+
+    def finish(self, result):
+        job = self.deploying()
+        if job.makes_release:
+            asyncio.run(history.change(self.store, APP, job.release, result=result))
+        asyncio.run(running.finish(self.store, job))
+
+
+def test_a_good_release_with_stray_errors():
+    platform = Platform()
+    platform.requests(-5, 0, 50)  # during the deployment, as with `data`
+    platform.requests(5, 57, 3)
+    assert platform.at(29).verdict is None
+    record = platform.at(30)
+    assert (record.result, record.verdict["status"]) == ("live", 0)
+    assert record.verdict["text"] == "Release 2 ran for 30 seconds: no crash, 3 of 60 requests failed."
+    assert asyncio.run(watches.active(platform.store)) == []
+    assert asyncio.run(anext(stream.verdict(platform.console, APP, 2)))["end"] == record.verdict
+
+
+@pytest.mark.parametrize("job", [{"watch": 0}, {"do": "scale", "definition": None}])
+def test_no_watch(job):
+    platform = Platform(**job)
+    assert (platform.announced, asyncio.run(watches.active(platform.store))) == (None, [])
+
+
+@pytest.mark.parametrize(("back", "result", "status"), [("live", "rolled back", 21), ("rolled back", "failed", 22)])
+def test_a_crash_corrects_the_record_and_rolls_back_once(back, result, status):
+    platform = Platform()
+    platform.ends()
+    assert platform.at(12).result == "failed"
+    job = platform.deploying()
+    assert (job.do, job.by, job.release) == ("rollback", "the platform", 3)
+    assert job.definition["container"]["docker"]["image"] == "example/cart:1.4.2"
+    platform.finish(back)
+    record = platform.at(50)
+    assert (record.result, record.verdict["status"], platform.deploying()) == (result, status, None)
+    assert record.verdict["error"]["cause"] == "the application exited with status 1"
+
+
+def test_why_does_not_offer_the_release_that_crashed():
+    platform = Platform(rolls_back=False)
+    platform.ends()
+    platform.at(12)
+    asyncio.run(history.create(platform.store, APP, released(3, version=V2)))
+    platform.app.update(labels={"UTOPIA_RELEASE": "3"}, tasks=[])
+    why = asyncio.run(reports.explanation(platform.console, APP))
+    assert why["problems"][0]["next"][-1].endswith("return to release 1")
+
+
+@pytest.mark.parametrize(
+    ("job", "reason"),
+    [
+        ({"previous": None, "base": ""}, "there is no earlier release"),
+        ({"rolls_back": False}, "you asked for that"),
+        ({"do": "rollback"}, "it is a rollback itself"),
+    ],
+)
+def test_a_failed_release_that_stays(job, reason):
+    platform = Platform(**job)
+    platform.ends()
+    record = platform.at(12)
+    assert (record.result, record.verdict["status"], platform.deploying()) == ("failed", 22, None)
+    assert record.verdict["error"]["what"].endswith(reason)
+
+
+@pytest.mark.parametrize(
+    "end",
+    [
+        {"state": "TASK_GONE", "message": "Agent removed"},
+        {"message": "Executor exited with status 1"},
+        {"message": "Failed to launch container: docker pull x: exited with status 1"},
+        {"version": V1},
+    ],
+)
+def test_ends_that_are_not_the_fault_of_the_release(end):
+    platform = Platform()
+    platform.ends(**end)
+    assert platform.at(30).verdict["status"] == 0
+
+
+@pytest.mark.parametrize(
+    ("before", "bad", "results"), [(0, 80, "failed failed"), (0, 20, "live failed"), (80, 80, "live live")]
+)
+def test_failed_requests_are_compared_with_the_time_before(before, bad, results):
+    platform = Platform()
+    platform.requests(-60, 100, before)
+    platform.requests(2, 100, bad)
+    assert [platform.at(second).result for second in (3, 10, 30)] == ["live", *results.split()]
+
+
+def test_the_errors_of_a_failed_release_do_not_excuse_the_next_one():
+    platform = Platform()
+    asyncio.run(history.change(platform.store, APP, 1, result="failed"))
+    for second in (-60, 2):
+        platform.requests(second, 100, 80)
+    assert platform.at(30).result == "failed"
+
+
+def test_a_lost_host_is_an_outage_but_does_not_blame_the_release():
+    platform = Platform()
+    platform.console = replace(platform.console, mesos=Answers({"/master/slaves": {"slaves": []}}))
+    platform.requests(2, 0, 50)
+    platform.ends("health check failed: no answer", "TASK_KILLED")
+    platform.app["tasks"] = []
+    record = platform.at(30)
+    assert (record.result, record.verdict["status"]) == ("live", 14)
+    assert "no contact with agent-1" in record.verdict["error"]["cause"]
+
+
+def test_the_verdict_says_that_the_index_is_away():
+    platform = Platform()
+    platform.console.index.away = True
+    assert "requests were not checked" in platform.at(30).verdict["text"]
+
+
+@pytest.mark.parametrize(
+    "asked", [{"do": "scale", "instances": 5}, {"do": "rollback"}, {"do": "remove"}, {"do": "restart"}]
+)
+def test_people_come_first(asked):
+    platform = Platform()
+    assert asyncio.run(requests.start(platform.console, APP, Request(**asked), "dev2")).started
+    platform.ends()
+    assert platform.at(12).result == "failed"
+    assert (platform.deploying().by, platform.deploying().stopped_by) == ("dev2", "")
+
+
+def test_the_next_release_ends_the_watch():
+    platform = Platform()
+    platform.app["labels"] = {"UTOPIA_RELEASE": "3"}
+    assert platform.at(5).verdict["text"].endswith("without a verdict: another release follows it.")
+
+
+@pytest.mark.parametrize(("statuses", "step"), [([503], "reverting"), ([200], "ended"), ([200, 503], "ended")])
+def test_a_release_that_no_edge_reaches_is_not_live(statuses, step, monkeypatch):
+    platform = Platform(url="https://cart.example.com")
+
+    async def probe(edges, host, _definition):
+        return edge.Probe([each for each in edges if each == "200"], {each: host for each in edges if each != "200"})
+
+    async def conduct():
+        console = replace(
+            platform.console, settings=replace(platform.console.settings, edges=tuple(map(str, statuses)))
+        )
+        recorder = await Recorder.begin(console, platform.job)
+        await recorder.save(step="watching", version=V2)
+        conducted = deployment.Deployment(console, recorder)
+        for _ in range(deployment.PROBES):
+            await conducted.advance()
+        return recorder.journal
+
+    monkeypatch.setattr(edge, "probe", probe)
+    journal = asyncio.run(conduct())
+    assert journal.step == step
+    assert journal.end["watch"]["seconds"] == 30 if journal.end else journal.failure["cause"] == "cart.example.com"
