@@ -189,10 +189,12 @@ groups:
     for: 10s
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.app }} was started {{ printf \"%.3g\" $value }} times in ten minutes"
+      summary: "{{ $labels.app }} was restarted {{ printf \"%.3g\" $value }} times in ten minutes"
       runbook: "GET /v2/apps/<id>?embed=lastTaskFailure has the reason; its log is in Elasticsearch"
     expr: >-
-      sum by (app) (increase(utopia_app_started_total[10m])) > 5
+      round(sum by (app) (increase(utopia_app_crashes_total[10m]))) > 5
+      or (round(sum by (app) (increase(utopia_app_started_total[10m]))) > 5
+      unless on () (changes(marathon_deployments_counter[15m]) > 0 or max_over_time(marathon_deployments_active_gauge[15m]) > 0))
   - alert: ApplicationMemory
     for: 10s
     labels: {severity: warning}
