@@ -14,6 +14,7 @@ from bootstrap.contracts.node_facts import SECONDS, Facts
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get
+from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.catalogue import Entry
 from bootstrap.topology.model import Cluster, Node
@@ -80,6 +81,13 @@ def test_authentication(node: Node, port: int) -> None:
     ]
     assert not open_to_all, f"answered without a login: {', '.join(open_to_all)}"
     assert get(address, port, "/health").status == 200
+
+
+def test_data_folders(node: Node, cluster: Cluster) -> None:
+    """Requests about data folders need the certificate of a console"""
+    ca = Authority(cluster.env).ca_path
+    answer = get(str(node.address), cluster.port(ROLE, "data"), "/v1/data", ca=ca, seconds=SECONDS)
+    assert answer.status == 403, f"a request without a certificate is answered with {answer.status}"
 
 
 def test_forged_messages(node: Node, port: int) -> None:

@@ -97,11 +97,11 @@ def _our_master(env: str) -> str:
 
 def _refused(fleet: Fleet) -> bool:
     return any(
-        subject.facts.reached.get(f"{fleet.subjects[way.target].node.address}:{way.port.number}")
-        in ("refused", "silent")
-        and way.port.number in fleet.subjects[way.target].facts.bound
+        (answer == "silent" and way.port.number in target.facts.bound)
+        or (answer == "refused" and target.should_accept(way.port.number))
         for way in fleet.ways
-        if (subject := fleet.subjects.get(way.source)) and way.target in fleet.subjects
+        if (subject := fleet.subjects.get(way.source)) and (target := fleet.subjects.get(way.target))
+        if (answer := subject.facts.reached.get(f"{target.node.address}:{way.port.number}"))
     )
 
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from bootstrap.preflight.facts import NodeFacts
 from bootstrap.preflight.finding import ERROR, WARNING, HostFinding
 from bootstrap.preflight.needs import Needs, Way
+from bootstrap.topology import firewall
 from bootstrap.topology.model import Cluster, Node
 
 
@@ -25,6 +26,13 @@ class Subject:
     owned: frozenset[str] = frozenset()
     trusts_us: bool = False
     lab: bool = False
+
+    def should_accept(self, port: int) -> bool:
+        """Return whether the probe listened on a port, and our own packet filter cannot be in the way.
+
+        That filter opens the port of a new release or role only in its phase, after preflight.
+        """
+        return port in self.facts.bound and not (self.owned and self.node.name in firewall.filtered(self.cluster))
 
     def error(self, found: str, wanted: str, why: str, fix: str) -> HostFinding:
         """Return a finding that stops a run."""

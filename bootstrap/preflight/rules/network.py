@@ -75,7 +75,7 @@ def _failures(fleet: Fleet, *, artifacts: bool) -> Iterator[HostFinding]:
         answer = source.facts.reached.get(f"{target.node.address}:{way.port.number}", "open")
         # A slow node may listen when the others have stopped trying.
         in_time = target.facts.since < source.facts.tried_until
-        certain = fleet.exact and in_time and way.port.number in target.facts.bound
+        certain = fleet.exact and in_time and target.should_accept(way.port.number)
         if answer in ("silent", "unreachable") or (answer == "refused" and certain):
             failed[(way.target, way.role, answer, way.port.number)].append(way.source)
         elif artifacts and answer == "refused" and ADMIN_ROLE in target.owned:

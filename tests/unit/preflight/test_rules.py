@@ -242,6 +242,13 @@ def test_with_too_many_nodes_to_listen_together_a_refusal_proves_nothing():
     assert judged(changes, exact=False) == []
 
 
+def test_our_own_filter_may_still_reject_a_new_port():
+    changes = {"agent-1": {"reached": {"10.1.0.11:5050": "refused"}}, "control-1": {"bound": frozenset({5050})}}
+    assert judged(changes, owned=True) == []
+    unfiltered = replace(CLUSTER, settings={**CLUSTER.settings, "firewall": {"except": ["control-1"]}})
+    assert [one.rule for one in judged(changes, owned=True, cluster=unfiltered)] == ["reachability"]
+
+
 def test_a_node_that_listens_too_late_is_not_behind_a_firewall():
     late = {"bound": frozenset({5050}), "since": 9.0}
     assert judged({"agent-1": {"reached": {"10.1.0.11:5050": "refused"}}, "control-1": late}) == []
