@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 import socket
 import socketserver
 import sys
@@ -50,7 +51,10 @@ def running(pem: Path, ca: Path) -> Iterator[Agent]:
         settings = data_server.Settings(
             str(pem), str(pem), str(ca), [CONSOLE], str(agent.docker_socket), str(agent.root)
         )
-        data_server.serve(connection, settings)
+        try:
+            data_server.serve(connection, settings)
+        except OSError as error:  # the program writes it into the journal
+            logging.getLogger(__name__).info("%s", error)
 
     with TemporaryDirectory() as folder:  # short enough for the path of a socket
         agent = Agent(Path(folder, "data"), Path(folder, "docker"))

@@ -7,19 +7,20 @@ from services.console.errors import ConsoleError, Exit
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.service import Answer
-from services.console.records import data_hosts, running
+from services.console.records import data_hosts, running, watches
 
 
 async def remove(console: Console, app: str, host: str) -> bool:
     """Delete the folder. Return False if the host is still freeing its disk space. Raise ConsoleError."""
     job = await running.job_of(console.store, app)
+    watched = any(each == app for each, _ in await watches.active(console.store))
     live = await marathon.read(console.marathon, f"/{app}")
     state = claims.state(app, host, live.definition if live else None)
     if state == claims.IN_USE:
         raise _in_use(app, host, "", f"utopia scale 0 -a {app}", f"or: utopia remove -a {app}")
-    if job:  # its rollback could return to this folder
+    if job or (watched and live and state == claims.LEFT):  # its rollback could return to this folder
         raise ConsoleError(
-            f"a deployment of {app} is in progress; nothing was deleted",
+            f"a deployment of {app} is in progress, or can still be rolled back; nothing was deleted",
             status=Exit.IN_PROGRESS,
             http=409,
             next_steps=(f"wait for its end: utopia status -w -a {app}",),

@@ -19,7 +19,7 @@ from services.common.accounts.robots import Owner, Robots
 from services.console import audit
 from services.console.api import limits
 from services.console.data import agents
-from services.console.records import data_hosts, history, running
+from services.console.records import data_hosts, history, running, watches
 from services.console.records.documents import LIVE, Job, Release
 from services.console.settings import Agents
 from utopia.names import data_folder
@@ -62,7 +62,7 @@ class Platform:
             "version": "v1",
             "instances": instances,
             "constraints": [["hostname", "IS", host]] if host else [],
-            "container": {"volumes": [{"hostPath": data_folder("shop/db")}]},
+            "container": {"volumes": [{"containerPath": "/data", "mode": "RW", "hostPath": data_folder("shop/db")}]},
         }
         self.console.marathon.documents = {"/v2/apps": {"apps": [app]}, "/v2/apps/shop/db": {"app": app}}
 
@@ -155,6 +155,14 @@ def test_in_doubt_nothing_is_deleted(platform, obstacle, status):
         "no Marathon": lambda: setattr(platform.console.marathon, "away", True),
     }[obstacle]()
     assert (platform.send("DELETE", f"{DB}/one")[0], folder.exists()) == (status, True)
+
+
+def test_the_old_folder_stays_while_a_move_is_watched(platform):
+    folder = platform.one.store("shop/db")
+    platform.define("two")
+    watch = watches.Watch(app="shop/db", release=2, began=0, since=0, seconds=30)
+    asyncio.run(watches.save(platform.console.store, watch))
+    assert (platform.send("DELETE", f"{DB}/one")[1]["error"]["status"], folder.exists()) == (15, True)
 
 
 def test_other_teams_and_ci_tokens_delete_nothing(platform):
