@@ -71,7 +71,6 @@ def checked(args: argparse.Namespace, screen: Screen, text: str, environment: st
     except DefinitionError as error:
         raise invalid(error) from error
     found = application(text, args.file, environment)
-    check_app(args, args.file, found.id)
     explain_environment(screen, args.file, definition.environment_names(text, args.file), environment)
     return found
 
@@ -95,6 +94,12 @@ def check_app(args: argparse.Namespace, path: str, described: str) -> None:
     """Raise UsageError if `-a` names another application than the file."""
     if args.app not in ("", described):
         raise UsageError(f"{path} describes {described}, not {args.app}", "leave out `-a`, or choose another file")
+
+
+def warn_of_app(args: argparse.Namespace, screen: Screen, described: str) -> None:
+    """Like `check_app`, but only warn: the command deploys nothing, and scripts may pass such an option."""
+    if args.app not in ("", described):
+        screen.warn(f"-a {args.app} has no effect: {args.file} describes {described}")
 
 
 def invalid(error: DefinitionError) -> UtopiaError:

@@ -22,6 +22,7 @@ def deploy(args: argparse.Namespace, screen: Screen, console: Console) -> tuple[
     text = _context.text(args)
     about = console.get("/v1/about")
     app = _context.checked(args, screen, text, about["environment"])
+    _context.check_app(args, args.file, app.id)
     request = {"do": "deploy", "file": text, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
     if _must_build(args, screen, console, app, request):
         request["image"] = _pushed(args, screen, console, about, app)

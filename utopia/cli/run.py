@@ -31,6 +31,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     saved = _context.environment(args)
     app = _context.checked(args, screen, _context.text(args), saved.name)
+    _context.warn_of_app(args, screen, app.id)
     image = _chosen(args, screen, app, saved)
     _image.check_volumes(screen, app, image)
     screen.line(local.summary(app, saved.name))

@@ -27,7 +27,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     except DefinitionError as error:
         raise _context.invalid(error) from error
     app = definition.identity(text, args.file)
-    _context.check_app(args, args.file, app)
+    _context.warn_of_app(args, screen, app)
     if args.env and "://" not in args.env:
         _context.explain_environment(screen, args.file, names, args.env)
     screen.json({"app": app, "environments": names, "warnings": [each.document() for each in warnings]})

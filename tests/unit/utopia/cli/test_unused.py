@@ -25,3 +25,9 @@ def test_warning(command, warning, capsys):
     name, *words = command.split()
     _parser.parse(cli.parser_of(name), words, Screen())
     assert capsys.readouterr().err == (warning and f"warning: {warning}\n")
+
+
+def test_validate_warns_of_another_application_and_passes(tmp_path, capsys):
+    (tmp_path / "utopia.yaml").write_text("name: cart\nteam: shop\n")
+    assert cli.main(["validate", "-a", "shop/mail", "-f", str(tmp_path / "utopia.yaml")]) == 0
+    assert "-a shop/mail has no effect" in capsys.readouterr().err
