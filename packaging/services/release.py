@@ -20,8 +20,13 @@ from bootstrap.base import paths
 FILE = "utopia-services_1.tar"
 SCRIPT = "package/dist/htmx.min.js"
 SHARED = ("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/suggestions.py")  # used by all services
+DEFINITION = ("utopia/definition/", "utopia/yaml_file.py")
 # Used by one service, besides its own folder.
-MORE = {"console": ("utopia/", "wheels/", "scripts/"), "router": ("utopia/atomic.py",)}
+MORE = {
+    "console": ("utopia/", "wheels/", "scripts/"),
+    "router": ("utopia/atomic.py", *DEFINITION),
+    "scheduler": DEFINITION,
+}
 PYTHON = "/opt/utopia/services/python/bin/python"
 # -P and a path relative to the program: no other Python files can be imported, and `current` may change.
 LAUNCHER = f"""\
