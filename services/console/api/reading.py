@@ -16,7 +16,6 @@ from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.records import history, specs
-from services.console.records.facts import RELEASE
 from services.console.releases.stream import verdict as verdict_events
 from services.console.rules import way_back
 
@@ -34,8 +33,7 @@ async def app(request: web.Request) -> web.Response:
     """Show one application with its instances."""
     console, name = request.app[CONSOLE], app_of(request)
     document, found = await reports.application(console, name), await situation.existing(console, name)
-    release = await history.read(console.store, name, whole(found.labels.get(RELEASE, "")) or 0)
-    spec = await specs.live(console, found, release)
+    spec = await specs.of_app(console, found)
     private = {
         "definition": shown_definition(request, document["definition"]),
         "application": shown_application(request, spec.application),

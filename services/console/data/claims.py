@@ -5,19 +5,17 @@ The scheduler's definition counts, not a release: people can also create and sca
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
-from services.console.records import migration
+from services.console.platform.marathon import App
+from services.console.records import specs
 
 IN_USE, STOPPED, LEFT = "in use", "stopped", "left behind"
 
 
-def state(app: str, host: str, definition: Mapping[str, Any] | None) -> str:
+def state(host: str, live: App | None) -> str:
     """Return IN_USE if an instance can start on the folder, STOPPED if it can after `scale`, else LEFT."""
-    if definition is None:
+    if live is None:
         return LEFT
-    spec = migration.read(app, definition)
+    spec = specs.unrecorded(live)
     if not spec.application.data or spec.host not in ("", host):
         return LEFT
     return IN_USE if spec.application.instances else STOPPED

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from services.console.data import agents, claims
 from services.console.errors import ConsoleError, Exit
-from services.console.platform import marathon_lists
+from services.console.platform import marathon, marathon_lists
 from services.console.platform.context import Console
 from services.console.records import data_hosts
 from services.console.records.documents import Json
@@ -20,7 +20,7 @@ async def folders(console: Console, wanted: Sequence[str], only_host: str = "") 
 
     `wanted`: each a TEAM or TEAM/NAME; none for all.
     """
-    definitions = {app["id"][1:]: app for app in await marathon_lists.apps(console)}
+    live = {app["id"][1:]: marathon.parse(app) for app in await marathon_lists.apps(console)}
     found: list[Json] = []
     unanswered: dict[str, str] = {}
 
@@ -32,7 +32,7 @@ async def folders(console: Console, wanted: Sequence[str], only_host: str = "") 
             return
         for each in answer.document["folders"]:
             app = each["app"]
-            state = claims.IN_USE if each["in_use"] else claims.state(app, host, definitions.get(app))
+            state = claims.IN_USE if each["in_use"] else claims.state(host, live.get(app))
             found.append({"app": app, "host": host, "bytes": each["bytes"], "state": state})
 
     async with agents.connected(console.settings) as known:
@@ -41,7 +41,7 @@ async def folders(console: Console, wanted: Sequence[str], only_host: str = "") 
     for app in (each for each in wanted if "/" in each):
         host = await data_hosts.read(console.store, app)
         shown = {*unanswered, *(each["host"] for each in found if each["app"] == app)}
-        is_left = claims.state(app, host, definitions.get(app)) == claims.LEFT
+        is_left = claims.state(host, live.get(app)) == claims.LEFT
         if host and host not in shown and only_host in ("", host) and (is_left or host not in known.urls):
             found.append({"app": app, "host": host, "bytes": None, "state": MISSING if host in known.urls else GONE})
     if only_host and only_host not in known.urls and not found:

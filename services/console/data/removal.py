@@ -15,7 +15,7 @@ async def remove(console: Console, app: str, host: str) -> bool:
     job = await running.job_of(console.store, app)
     watched = any(each == app for each, _ in await watches.active(console.store))
     live = await marathon.read(console.marathon, f"/{app}")
-    state = claims.state(app, host, live.definition if live else None)
+    state = claims.state(host, live)
     if state == claims.IN_USE:
         raise _in_use(app, host, "", f"utopia scale 0 -a {app}", f"or: utopia remove -a {app}")
     if job or (watched and live and state == claims.LEFT):  # its rollback could return to this folder

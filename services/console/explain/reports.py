@@ -13,10 +13,12 @@ from services.console.explain.trends import Trend
 from services.console.logs.attribution import Attribution
 from services.console.platform import marathon_lists
 from services.console.platform.context import Console
+from services.console.platform.marathon import App
 from services.console.records import changes, history, recent, running, specs
 from services.console.records.addresses import address, tcp_address
 from services.console.records.documents import LIVE, Release
 from services.console.records.spec import Spec
+from utopia.definition import Application
 
 Json = dict[str, Any]
 MOST = 50  # applications whose deployments in Marathon are explained
@@ -59,14 +61,17 @@ async def application(console: Console, name: str) -> Json:
 
 async def use(console: Console, name: str) -> dict[str, str] | None:
     """Return requests, CPU and memory of TEAM/NAME, or None if nothing is known. Raise ConsoleError."""
-    app, releases = await asyncio.gather(situation.existing(console, name), recent.read(console, name))
-    spec = await specs.live(console, app, situation.live_release(app, releases))
-    return await usage.measure(console, app, capped=spec.application.cpu_capped)
+    return await usage.measure(console, *await _with_settings(console, name))
 
 
 async def day(console: Console, name: str) -> list[Trend]:
     """Return memory and CPU of TEAM/NAME in the last 24 hours, as far as they are known. Raise ConsoleError."""
-    return await trends.of_day(console, await situation.existing(console, name))
+    return await trends.of_day(console, *await _with_settings(console, name))
+
+
+async def _with_settings(console: Console, name: str) -> tuple[App, Application]:
+    app, releases = await asyncio.gather(situation.existing(console, name), recent.read(console, name))
+    return app, (await specs.live(console, app, situation.live_release(app, releases))).application
 
 
 async def state(console: Console, name: str) -> Json:

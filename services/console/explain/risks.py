@@ -6,22 +6,19 @@ from collections import Counter
 
 from services.console.explain.problem import Problem
 from services.console.platform.marathon import App
+from services.console.records import migration
 from utopia.names import data_folder
 
 
 def has_data(app: App) -> bool:
     """Return whether instances write to the application's data folder. Other tools may have changed this."""
-    volumes = (app.definition.get("container") or {}).get("volumes") or ()
-    folder = data_folder(app.id.strip("/"))
-    return any(each.get("hostPath") == folder and each.get("mode") != "RO" for each in volumes)
+    return migration.writes_data(app.id.strip("/"), app.definition)
 
 
 def writers(app: App) -> int:
     """Return how many instances share one data folder, or 0. Lists of applications have only the wanted number."""
-    if not has_data(app):
-        return 0
     number = max(Counter(each.host for each in app.instances).values(), default=app.wanted)
-    return number if number > 1 else 0
+    return number if number > 1 and has_data(app) else 0
 
 
 def shared_data(app: App) -> list[Problem]:

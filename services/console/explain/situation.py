@@ -71,6 +71,7 @@ async def gather(console: Console, name: str) -> Situation:
     return Situation(
         may_return=not obstacles,
         app=app,
+        settings=spec.application,
         now=time.time(),
         queue=queue,
         agents=await _optional(mesos.usable(console, app.definition)) if queue else None,

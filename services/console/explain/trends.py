@@ -10,6 +10,7 @@ from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.platform.metrics import Point
+from utopia.definition import Application
 
 DAY = 86400
 STEP = 1800  # s between two points
@@ -36,10 +37,10 @@ class Trend:
         return max(self.points, key=lambda point: (point.value, point.at))
 
 
-async def of_day(console: Console, app: App) -> list[Trend]:
+async def of_day(console: Console, app: App, settings: Application | None = None) -> list[Trend]:
     """Return the metrics that are known, each with at least one point. Raise AwayError."""
     memory, cpu = await asyncio.gather(
         *(metrics.series(console, query.format(app=app.id), DAY, STEP) for query in (_MEMORY, _CPU))
     )
-    found = [Trend("Memory", "%", 1.0, memory), Trend("CPU", "cores", cpu_limit(app), cpu)]
+    found = [Trend("Memory", "%", 1.0, memory), Trend("CPU", "cores", cpu_limit(app, settings), cpu)]
     return [trend for trend in found if trend.points]

@@ -8,14 +8,17 @@ from services.console.explain import traffic
 from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
+from services.console.records import specs
+from utopia.definition import Application
 
 _CPU = 'sum(rate(utopia_app_cpu_seconds_total{{app="{app}"}}[5m]))'
 _STARTS = 'sum(increase(utopia_app_started_total{{app="{app}"}}[1h]))'
 _MEMORY = 'max(utopia_app_memory_share{{app="{app}"}})'
 
 
-async def measure(console: Console, app: App, *, capped: bool = True) -> dict[str, str] | None:
+async def measure(console: Console, app: App, settings: Application | None = None) -> dict[str, str] | None:
     """Return texts for people by name, or None if nothing is known."""
+    settings = settings or specs.unrecorded(app).application
     requests, cpu, memory = await asyncio.gather(
         traffic.of_app(console, app.id),
         metrics.value(console, _CPU.format(app=app.id)),
@@ -25,15 +28,16 @@ async def measure(console: Console, app: App, *, capped: bool = True) -> dict[st
     if requests is not None:
         texts["requests"] = requests
     if cpu is not None:
-        texts["cpu"] = f"{cpu:.1f} of {cpu_limit(app):.1f} cores" if capped else f"{cpu:.1f} cores (no limit)"
+        limit = cpu_limit(app, settings)
+        texts["cpu"] = f"{cpu:.1f} of {limit:.1f} cores" if settings.cpu_capped else f"{cpu:.1f} cores (no limit)"
     if memory is not None:
         texts["memory"] = f"{memory:.0%} of the limit (highest instance)"
     return texts or None
 
 
-def cpu_limit(app: App) -> float:
+def cpu_limit(app: App, settings: Application | None = None) -> float:
     """Return the cores of all instances together."""
-    return float(app.definition.get("cpus", 0)) * app.wanted
+    return (settings or specs.unrecorded(app).application).cpu * app.wanted
 
 
 async def starts(console: Console, app_id: str) -> int | None:

@@ -13,11 +13,12 @@ from services.console.explain.problem import Problem
 from services.console.phrases import age, count, duration, either, joined
 from services.console.platform.marathon import App, Failure, Instance, short_id
 from services.console.platform.mesos import Agent
-from services.console.records import failures
+from services.console.records import failures, specs
 from services.console.records.changes import Change
 from services.console.records.documents import Release
 from services.console.records.failures import LISTEN
 from services.console.records.progress import serves
+from utopia.definition import Application
 
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
@@ -43,6 +44,7 @@ class Situation:
     starts: int | None = None
     failing: Requests | None = None
     may_return: bool = True  # the checks would accept a rollback to `previous`
+    settings: Application | None = None  # that run
 
 
 def explain(situation: Situation) -> Json:
@@ -154,8 +156,9 @@ def _ended(situation: Situation) -> list[Problem]:
     cause = failures.explain(failure)
     message = "" if cause.lines else f": {failure.message.strip().partition(chr(10))[0]}"
     facts = [("last exit", f"{_ago(failure, situation.now)}on {failure.host}{message}")]
-    if "memory" in cause.cause:
-        facts.insert(0, ("limit", f"{int(app.definition.get('mem', 0))} MiB"))
+    if cause.out_of_memory:
+        settings = situation.settings or specs.unrecorded(app).application
+        facts.insert(0, ("limit", f"{settings.memory} MiB"))
     if (situation.starts or 0) > app.wanted:
         facts.append(("starts", f"{situation.starts} in the last hour"))
     left = (situation.queue or {}).get("delay", {}).get("timeLeftSeconds", 0)

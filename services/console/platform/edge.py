@@ -26,14 +26,17 @@ async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any])
     """Wait until every edge that answers leads the host name to a healthy instance. Return False after 10 s.
 
     Without an HTTP health check, only a missing server counts: the application itself may answer with any status.
+    Only for callers of 0.2.0.
     """
-    return not (await probe(edges, host, definition)).failing
-
-
-async def probe(edges: Sequence[str], host: str, definition: Mapping[str, Any]) -> Probe:
-    """Request the application through each edge until it answers, for 10 s at most."""
     checks = definition.get("healthChecks") or ()
     path = next((str(check["path"]) for check in checks if check.get("path")), "")
+    return not (await probe(edges, host, path)).failing
+
+
+async def probe(edges: Sequence[str], host: str, path: str) -> Probe:
+    """Request the application through each edge until it answers, for 10 s at most. `path`: of its health check."""
+    if path and not path.startswith("/"):  # Marathon accepts this. It must not become a part of the edge's address
+        path = f"/{path}"
     found = Probe([], {})
     async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(sock_connect=2.0)) as session:
         with contextlib.suppress(TimeoutError):  # `found` has the last answers

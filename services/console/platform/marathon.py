@@ -98,17 +98,6 @@ class App:
         """Return whether instances have a health check."""
         return bool(self.definition.get("healthChecks"))
 
-    @property
-    def start_seconds(self) -> float:
-        """Return how long the health checks of a new instance may fail."""
-        checks = self.definition.get("healthChecks") or ()
-        return float(max((check.get("gracePeriodSeconds", 0) for check in checks), default=0))
-
-
-def stop_seconds(definition: Mapping[str, Any]) -> float:
-    """Return how long an instance of this definition may take to stop."""
-    return float(definition.get("taskKillGracePeriodSeconds") or 0)
-
 
 def short_id(task: str) -> str:
     """Return the short name of an instance: the first four characters of its unique part."""

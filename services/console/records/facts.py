@@ -15,7 +15,7 @@ from services.console.records.documents import Json, Release
 from services.console.records.running import Running
 from services.console.records.spec import Spec
 
-RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
+RELEASE = specs.RELEASE
 
 
 @dataclass(frozen=True, kw_only=True)

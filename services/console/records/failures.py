@@ -68,6 +68,7 @@ class Cause:
     cause: str
     advice: str = ""
     certain: bool = False
+    out_of_memory: bool = False
 
 
 def explain(failure: Failure) -> Cause:
@@ -79,7 +80,8 @@ def explain(failure: Failure) -> Cause:
     found = _EXIT.search(message)
     if "emory limit" in message or "OOM" in message or (found and found[1] == "137"):
         cause = "the application used more memory than its limit"
-        return Cause(f"{name} on {failure.host} ran out of memory", (), cause, "set a higher `memory` in utopia.yaml")
+        advice = "set a higher `memory` in utopia.yaml"
+        return Cause(f"{name} on {failure.host} ran out of memory", (), cause, advice, out_of_memory=True)
     for start, event, cause, advice in _LIMITS:
         if message.startswith(start):
             return Cause(f"{name} on {failure.host} {event}", (), cause, advice)

@@ -79,6 +79,12 @@ def other_folders(spec: Spec) -> list[str]:
     return [path for each in volumes if (path := each.get("hostPath")) and path != data_folder(spec.application.id)]
 
 
+def writes_data(app: str, definition: Mapping[str, Any]) -> bool:
+    """Return whether instances can write to the data folder. `read` is too slow for a list of all applications."""
+    volumes = (definition.get("container") or {}).get("volumes") or ()
+    return any(each.get("hostPath") == data_folder(app) and each.get("mode") != "RO" for each in volumes)
+
+
 def _merged(own: Any, old: Any, new: Any) -> Any:
     """Return `own` with what differs between `old` and `new`."""
     if old == new:
@@ -112,7 +118,7 @@ def _read(app: str, definition: Mapping[str, Any], *, host_is_named: bool) -> Sp
         command=definition.get("cmd") or tuple(definition.get("args") or ()),
         port=port,
         ports=ports,
-        health=next(map(_health, definition.get("healthChecks") or ()), None),
+        health=_health(definition.get("healthChecks") or []),
         cpu=definition.get("cpus", 1.0),
         cpu_capped=(definition.get("resourceLimits") or {}).get("cpus") != "unlimited",
         memory=int(definition.get("mem", 128)),
@@ -149,7 +155,11 @@ def _place(constraints: list[list[str]]) -> tuple[str, dict[str, str]]:
     return apart, {name: rest[0] for name, operator, *rest in named if operator in ("IS", "CLUSTER") and rest}
 
 
-def _health(check: Json) -> Health:
+def _health(checks: list[Json]) -> Health | None:
+    """Of several checks, the first with a path counts, and the longest time for the start."""
+    if not checks:
+        return None
+    check = next((each for each in checks if each.get("path")), checks[0])
     protocol = check.get("protocol", "HTTP")
     kind = "command" if protocol == "COMMAND" else "http" if "HTTP" in protocol else "tcp"
     return Health(
@@ -158,7 +168,7 @@ def _health(check: Json) -> Health:
         command=(check.get("command") or {}).get("value", ""),
         every=check.get("intervalSeconds", 60),
         failures=check.get("maxConsecutiveFailures", 3),
-        start=check.get("gracePeriodSeconds", 300),
+        start=max(each.get("gracePeriodSeconds", 300) for each in checks),
     )
 
 

@@ -8,8 +8,9 @@ from typing import Any
 
 from services.console.phrases import count, exact_duration
 from services.console.platform.marathon import App, Instance, short_id
-from services.console.records import failures
+from services.console.records import failures, specs
 from services.console.records.documents import load
+from utopia.definition import Application
 
 MOST_EXITS = 3  # of new instances, before the deployment has failed
 STEADY_SECONDS = 5.0  # that instances without a health check must run
@@ -86,12 +87,20 @@ def serves(app: App, instance: Instance) -> bool:
 
 
 def look(
-    app: App, before: Progress, *, version: str, seconds: float, patience: float, replaces: bool, stop: float = 0.0
+    app: App,
+    before: Progress,
+    *,
+    version: str,
+    seconds: float,
+    patience: float,
+    replaces: bool,
+    stop: float = 0.0,
+    settings: Application | None = None,
 ) -> Look:
     """Check once, `seconds` after the last time.
 
     `version`: what was sent to Marathon. `replaces`: old instances ran before. `stop`: seconds that they may take
-    to stop.
+    to stop. `settings`: those of the new instances.
     """
     new = [instance for instance in app.instances if instance.version >= app.config_version]
     old = len(app.instances) - len(new)
@@ -123,15 +132,20 @@ def look(
         events.append(Event(_all(app, replaces)))
     elif healthy != before.healthy and 0 < app.wanted >= healthy:
         events.append(Event(_some(app, healthy, old)))
-    if failed is None and not live and overdue(app, now, patience):
-        failed = _impatient(app, new, now.exits, patience)
+    if failed is None and not live and overdue(app, now, patience, settings):
+        failed = _impatient(app, new, now.exits, patience, _start_seconds(app, settings))
     return Look(now, tuple(events), live, None if live else failed)
 
 
-def overdue(app: App | None, now: Progress, patience: float) -> bool:
+def overdue(app: App | None, now: Progress, patience: float, settings: Application | None = None) -> bool:
     """Return whether the patience is used up, and no instance is still within the time for its start."""
-    allowed = app.start_seconds if app else 0.0
+    allowed = _start_seconds(app, settings) if app else 0.0
     return now.waited >= patience and all(spent >= allowed for spent in now.starting.values())
+
+
+def _start_seconds(app: App, settings: Application | None) -> float:
+    health = (settings or specs.unrecorded(app).application).health
+    return health.start if health else 0.0
 
 
 def _started(running: Sequence[Instance], wanted: int) -> Event:
@@ -189,8 +203,8 @@ def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: l
     return replace(now, failing=failing, reported=reported)
 
 
-def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience: float) -> Failed:
-    """Return why there is no progress: first what is certain."""
+def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience: float, allowed: float) -> Failed:
+    """Return why there is no progress: first what is certain. `allowed`: seconds for the start."""
     text = f"no progress for {exact_duration(patience)} (`update.patience`)"
     waiting = [instance for instance in new if not serves(app, instance)]
     if sick := next((instance for instance in waiting if instance.running), None):
@@ -198,8 +212,8 @@ def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience
             return Failed(
                 text, f"{short_id(sick.id)} runs on {sick.host}, but {sick.unreached}", failures.LISTEN, sick.id
             )
-        if app.start_seconds > patience:
-            text = f"not healthy after {exact_duration(app.start_seconds)} (`health.start`), and {text}"
+        if allowed > patience:
+            text = f"not healthy after {exact_duration(allowed)} (`health.start`), and {text}"
         return Failed(text, *failures.unhealthy(sick.cause), sick.id)
     if app.failure and app.failure.task in exits:
         cause = failures.explain(app.failure)

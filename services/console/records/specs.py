@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 import orjson
 
+from services.common.numbers import whole
 from services.common.zookeeper import documents
 from services.console.platform import marathon
 from services.console.platform.context import Console
@@ -15,6 +16,7 @@ from services.console.records import history, migration
 from services.console.records.documents import Json, Release
 from services.console.records.spec import Spec, load
 
+RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
 MOST_BYTES = documents.MOST_BYTES - 32 * 1024  # the other fields of a release or job need the rest
 
 
@@ -42,6 +44,23 @@ def current(app: App, release: Release | None, sent: Json | None) -> Spec:
 async def live(console: Console, app: App, release: Release | None) -> Spec:
     """Return the value that runs. `release`: the live one. Raise AwayError."""
     return current(app, release, await sent_for(console, app, release))
+
+
+async def of_app(console: Console, app: App) -> Spec:
+    """Return the value that runs, from the release that its label names. Raise AwayError."""
+    number = whole(app.labels.get(RELEASE, ""))
+    return await live(console, app, await history.read(console.store, app.id.strip("/"), number) if number else None)
+
+
+async def of_version(console: Console, app_id: str, version: str) -> Spec | None:
+    """Return the value that ran as a version in Marathon, or None if that is dropped. Raise AwayError."""
+    found = await _version(console, app_id, version) if version else None
+    return await of_app(console, marathon.parse({**found, "id": app_id, "version": version})) if found else None
+
+
+def unrecorded(app: App) -> Spec:
+    """Return the value as if another tool had made the application. What guards data must not trust a record."""
+    return current(app, None, None)
 
 
 async def sent_for(console: Console, app: App, release: Release | None) -> Json | None:

@@ -21,15 +21,15 @@ from services.console.platform.marathon import App, RejectedError, Sent
 from services.console.records import documents, history, progress, specs
 from services.console.records.addresses import tcp_address
 from services.console.records.documents import Job
+from services.console.records.facts import RELEASE
 from services.console.records.failures import LISTEN
 from services.console.records.progress import Event
 from services.console.records.watches import PLATFORM
 from services.console.releases import ends, waits, watching
 from services.console.releases.recorder import BACK, ENDED, REVERTING, SENDING, WATCHING, Recorder
+from utopia.definition import Application
 
 log = logging.getLogger(__name__)
-
-RELEASE = "UTOPIA_RELEASE"  # the label with the number of the release
 
 BACK_SECONDS = 120.0  # that a rollback may take at least without progress
 PROBES = 3  # of 10 s each through the edges, before a healthy release counts as unreachable
@@ -44,6 +44,7 @@ class Deployment:
         self._missed = 0  # checks in a row without an answer
         self._probes = 0  # that no edge has passed
         self._stop: float | None = None
+        self._known: dict[str, Application] = {}  # by Marathon's version
 
     @property
     def job(self) -> Job:
@@ -175,6 +176,7 @@ class Deployment:
             patience=job.patience,
             replaces=job.do != "scale" and job.instances_before > 0,
             stop=await self._stop_seconds(app),
+            settings=await self._settings(app),
         )
         events = list(found.events)
         if not found.live and not found.failed:
@@ -192,9 +194,9 @@ class Deployment:
 
     async def _live(self, app: App, events: list[Event]) -> None:
         """End a deployment that is complete in Marathon, if a request through the edges confirms it."""
-        console, job = self._console, self.job
+        console, job, settings = self._console, self.job, await self._settings(app)
         if job.url and app.wanted and console.settings.edges:
-            found = await edge.probe(console.settings.edges, job.host, app.definition)
+            found = await edge.probe(console.settings.edges, job.host, settings.health.path if settings.health else "")
             if found.failing and not found.serving:
                 self._probes += 1
                 if self._probes >= PROBES:
@@ -209,9 +211,7 @@ class Deployment:
             await self._route(job.routes)
         now = time.time()
         requests = await traffic.during_deployment(console, job.app, job.at) if job.instances_before else ""
-        record = await history.read(console.store, job.app, job.release)
-        spec = await specs.live(console, app, record)
-        end = ends.live(job, now - job.at, requests, tcp_address(spec.application))
+        end = ends.live(job, now - job.at, requests, tcp_address(settings))
         if watch := await watching.begin(console, job, app, now):
             end["watch"] = watch
         await self._record.end(documents.LIVE, end, events)
@@ -291,7 +291,7 @@ class Deployment:
         stop = await self._stop_seconds(app)
         now = self._back_progress(app)
         self._record.remember(progress.document(now))
-        if progress.overdue(app, now, patience + stop):
+        if progress.overdue(app, now, patience + stop, await self._settings(app) if app else None):
             failure = journal.failure or {"cause": "", "advice": ""}
             reason = f"{what} makes no progress for {exact_duration(patience)} (`update.patience`)"
             end = ends.not_rolled_back(self.job, failure["cause"], failure["advice"], reason)
@@ -308,14 +308,19 @@ class Deployment:
 
     # -- parts -------------------------------------------------------------------------------------------------
 
+    async def _settings(self, app: App) -> Application:
+        if app.version not in self._known:
+            self._known[app.version] = (await specs.of_app(self._console, app)).application
+        return self._known[app.version]
+
     async def _stop_seconds(self, app: App | None) -> float:
         """Return how long an instance may take to stop. Old instances keep the time of their own definition."""
         job = self.job
         if self._stop is None:
-            before = await marathon.version(self._console.marathon, job.app_id, job.base) if job.base else None
-            self._stop = max(
-                marathon.stop_seconds(each or {}) for each in (before, job.definition, app and app.definition)
-            )
+            versions = (job.base, self._record.journal.version)
+            found = [await specs.of_version(self._console, job.app_id, each) for each in versions]
+            live = (await self._settings(app)).update.stop if app else 0
+            self._stop = max([live, *(each.application.update.stop for each in found if each)])
         return self._stop
 
     async def _route_back(self) -> None:

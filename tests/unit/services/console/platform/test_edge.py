@@ -61,7 +61,23 @@ def test_an_unknown_host_name_is_no_answer_of_the_application() -> None:
 
     async def probe() -> edge.Probe:
         async with RawTestServer(answer) as server:
-            return await edge.probe([f"{server.host}:{server.port}"], "cart.example.com", {})
+            return await edge.probe([f"{server.host}:{server.port}"], "cart.example.com", "")
 
     found = asyncio.run(probe())
     assert (len(found.serving), found.failing, pages) == (1, {}, [])
+
+
+def test_a_health_path_cannot_change_the_address() -> None:
+    async def answer(request: web.BaseRequest) -> web.Response:
+        seen.append(request.path)
+        return web.Response()
+
+    async def probe() -> str:
+        async with RawTestServer(answer) as server:
+            address = f"{server.host}:{server.port}"
+            await edge.probe([address], "cart.example.com", f"@{address}/up")
+            return address
+
+    seen: list[str] = []
+    address = asyncio.run(probe())
+    assert seen == [f"/@{address}/up"]

@@ -214,7 +214,7 @@ def test_the_next_release_ends_the_watch():
 def test_a_release_that_no_edge_reaches_is_not_live(statuses, step, monkeypatch):
     platform = Platform(url="https://cart.example.com")
 
-    async def probe(edges, host, _definition):
+    async def probe(edges, host, _path):
         return edge.Probe([each for each in edges if each == "200"], {each: host for each in edges if each != "200"})
 
     async def conduct():
