@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import ipaddress
 import re
+import socket
 import ssl
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
@@ -73,9 +75,28 @@ async def look_up(settings: Settings, images: Iterable[str]) -> dict[str, Lookup
             found[image] = Lookup(unknown="the registry's address or token is invalid")
 
     if wanted:
-        async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(connect=CONNECT_SECONDS)) as session:
-            await asyncio.gather(*(one(session, image) for image in wanted))
+        timeout = aiohttp.ClientTimeout(connect=CONNECT_SECONDS)
+        async with (
+            aiohttp.ClientSession(timeout=timeout) as own,
+            aiohttp.ClientSession(timeout=timeout, connector=aiohttp.TCPConnector(socket_factory=_socket)) as other,
+        ):
+            await asyncio.gather(*(one(own if is_own(settings, image) else other, image) for image in wanted))
     return found
+
+
+def _socket(target: aiohttp.AddrInfoType) -> socket.socket:
+    """Return a socket for another registry or its token service, after the name lookup. Raise OSError."""
+    family, kind, protocol, _, address = target
+    if _is_local(address[0]):
+        raise PermissionError(f"{address[0]} is a local address")
+    return socket.socket(family, kind, protocol)
+
+
+def _is_local(host: str) -> bool:
+    """Return whether only this machine or its link has the address. Hosts would reach something else there."""
+    address = ipaddress.ip_address(host)
+    address = getattr(address, "ipv4_mapped", None) or address
+    return address.is_loopback or address.is_link_local or address.is_unspecified
 
 
 def location(name: ImageName) -> tuple[str, str]:

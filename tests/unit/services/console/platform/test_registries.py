@@ -15,6 +15,7 @@ from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
 from services.console.settings import Endpoints, Registry
 
+IS_LOCAL = registries._is_local
 DIGEST = "sha256:" + "0" * 64
 LOGIN = "the repository needs a login, or does not exist"
 
@@ -44,6 +45,7 @@ def look_up(tmp_path, monkeypatch):
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
     tls.load_cert_chain(pem)
     monkeypatch.setenv("SSL_CERT_FILE", str(pem))
+    monkeypatch.setattr(registries, "_is_local", lambda _host: False)
     for limit in ("SECONDS", "CONNECT_SECONDS"):
         monkeypatch.setattr(registries, limit, 60)
     registries._trusting.cache_clear()
@@ -85,6 +87,16 @@ def test_answers(look_up, name, expected):
 def test_a_silent_registry(look_up, monkeypatch):
     monkeypatch.setattr(registries, "SECONDS", 0.1)
     assert look_up("silent:200").unknown == "the console cannot reach the registry"
+
+
+def test_an_image_cannot_lead_to_the_loopback_of_the_console(look_up, monkeypatch):
+    monkeypatch.setattr(registries, "_is_local", IS_LOCAL)
+    assert look_up("app:200") == Lookup(unknown="the console cannot reach the registry")
+
+
+def test_local_addresses():
+    assert all(map(IS_LOCAL, ("::1", "::", "::ffff:127.0.0.1", "fe80::1")))
+    assert not IS_LOCAL("10.0.0.1")  # a company's registry
 
 
 def test_an_unknown_certificate(look_up, monkeypatch):
