@@ -25,6 +25,8 @@ class Watch:
     known_exit: str = ""  # the last task that ended before the watch
     hosts: list[str] = field(default_factory=list)  # of its instances
     failure: Json | None = None  # text, cause, advice, instance, at
+    url: str = ""  # of the deployment's end
+    undo: str = ""
 
     @property
     def until(self) -> float:

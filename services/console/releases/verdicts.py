@@ -20,12 +20,13 @@ def announced(watch: Watch) -> Json:
 
 def passed(watch: Watch, requests: str) -> Json:
     """Return the verdict on a good release. `requests`: what is known about them."""
-    return document(Exit.OK, f"Release {watch.release} ran for {exact_duration(watch.seconds)}: no crash, {requests}.")
+    text = f"Release {watch.release} ran for {exact_duration(watch.seconds)}: no crash, {requests}."
+    return document(Exit.OK, text, url=watch.url, undo=watch.undo)
 
 
 def undecided(watch: Watch, reason: str) -> Json:
     """Return the end of a watch that could not be finished."""
-    return document(Exit.OK, f"The watch of release {watch.release} ended without a verdict: {reason}.")
+    return document(Exit.OK, f"The watch of release {watch.release} ended without a verdict: {reason}.", url=watch.url)
 
 
 def down(watch: Watch, requests: str) -> Json:
@@ -34,11 +35,11 @@ def down(watch: Watch, requests: str) -> Json:
     return document(Exit.PROBLEM, "", error={"what": what, "cause": f"no crash, {requests}", "next": [_WHY]})
 
 
-def rolled_back(watch: Watch, copy: int, *, data: bool) -> Json:
-    """Return the verdict on a failed release. `copy`: the release that repeats the previous one."""
+def rolled_back(watch: Watch, copy: int, *, data: str) -> Json:
+    """Return the verdict on a failed release. `copy`: the release that repeats the previous one. `data`: a remark."""
     text = f"rolled back, release {watch.previous} is live again as release {copy}"
     if data:
-        text += f"; the data folder stays as release {watch.release} left it"
+        text += f"; {data}"
     return document(Exit.ROLLED_BACK, text, error=_error(watch, "was rolled back"))
 
 

@@ -11,17 +11,17 @@ from dataclasses import asdict, replace
 
 from services.console import audit
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import evidence, risks
+from services.console.explain import evidence
 from services.console.logs.last import last_lines
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, short_id
-from services.console.records import history, running, watches
-from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Job, Json
+from services.console.records import history, running, specs, watches
+from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Job, Json, Release
 from services.console.records.facts import RELEASE
 from services.console.records.progress import serves
 from services.console.records.watches import PLATFORM, Watch
-from services.console.releases import blame, requests, verdicts
+from services.console.releases import blame, ends, requests, verdicts
 from services.console.releases.request import Request
 
 log = logging.getLogger(__name__)
@@ -33,6 +33,7 @@ async def begin(console: Console, job: Job, app: App, now: float) -> Json | None
     """Start the watch of a release that is live now, and return its announcement, if it has one. Raise AwayError."""
     if not (job.makes_release and job.watch and app.wanted):
         return None
+    end = ends.live(job, now - job.at)
     watch = Watch(
         app=job.app,
         release=job.release,
@@ -43,6 +44,8 @@ async def begin(console: Console, job: Job, app: App, now: float) -> Json | None
         stays=await _stays(console, job),
         known_exit=app.failure.task if app.failure else "",
         hosts=sorted({each.host for each in app.instances}),
+        url=end["url"],
+        undo=end["undo"],
     )
     await watches.save(console.store, watch)
     return verdicts.announced(watch)
@@ -54,7 +57,12 @@ async def _stays(console: Console, job: Job) -> str:
         return "you asked for that"
     if job.do == "rollback":
         return "it is a rollback itself"
-    previous = await history.read(console.store, job.app, job.previous) if job.previous else None
+    return await _no_target(console, job.app, job.previous)
+
+
+async def _no_target(console: Console, app: str, release: int | None) -> str:
+    """Return why the previous release is none to return to, or an empty text."""
+    previous = await history.read(console.store, app, release) if release else None
     if previous is None:
         return "there is no earlier release"
     return "" if previous.result == LIVE else f"release {previous.release} before it has failed, too"
@@ -76,7 +84,7 @@ async def check(console: Console, watch: Watch, now: float) -> None:
     else:
         if record.result == LIVE:
             await history.change(store, watch.app, watch.release, result=FAILED)
-        verdict = None if job else await _roll_back(console, watch, app)
+        verdict = None if job else await _roll_back(console, watch, record, app, now)
     if verdict:
         await _end(console, watch, verdict, now)
 
@@ -109,22 +117,32 @@ async def _judge(console: Console, watch: Watch, app: App | None, now: float, *,
 
 async def _replaced_instances(console: Console, watch: Watch, app: App) -> bool:
     """Return whether a restart or another deployment has followed the release's own."""
-    newest = (await history.latest(console.store, watch.app, 1))[0]
-    return newest.release != watch.release or app.config_version > newest.version
+    record = await history.read(console.store, watch.app, watch.release)
+    later = [number for number in await history.numbers(console.store, watch.app) if number > watch.release]
+    started = any(each.version for each in await history.latest(console.store, watch.app, len(later)))
+    return record is None or started or app.config_version > record.version
 
 
-async def _roll_back(console: Console, watch: Watch, app: App | None) -> Json | None:
+async def _roll_back(console: Console, watch: Watch, record: Release, app: App | None, now: float) -> Json | None:
     """Start the rollback, or return the verdict if it is over or impossible."""
     why = f"release {watch.release} failed after it was live"
     for each in await history.latest(console.store, watch.app):
         if (each.by, each.why) == (PLATFORM, why) and each.result:  # without a result, it never got the lock
             if each.result == LIVE:
-                return verdicts.rolled_back(watch, each.release, data=app is not None and risks.has_data(app))
+                return verdicts.rolled_back(watch, each.release, data=await _data(console, watch.app, record, each))
             return verdicts.not_rolled_back(watch, f"the return to release {watch.previous} has failed")
     if app is None or not _runs(app, watch):
         return verdicts.not_rolled_back(watch, "it was replaced, stopped or removed in the meantime")
-    if watch.stays:
-        return verdicts.not_rolled_back(watch, watch.stays)
+    # The watch of the previous release may have ended after this one began.
+    if stays := watch.stays or await _no_target(console, watch.app, watch.previous):
+        return verdicts.not_rolled_back(watch, stays)
+    if now > watch.until + LATE:
+        return verdicts.not_rolled_back(watch, "the rollback could not start in time")
+    return await _start_rollback(console, watch, app, why)
+
+
+async def _start_rollback(console: Console, watch: Watch, app: App, why: str) -> Json | None:
+    """Return the verdict if the rollback is refused."""
     request = Request(do="rollback", release=watch.previous, why=why, base=app.version)
     try:
         started = await requests.start(console, watch.app, request, PLATFORM, may_stop=False)
@@ -132,8 +150,19 @@ async def _roll_back(console: Console, watch: Watch, app: App | None) -> Json | 
         raise
     except ConsoleError as error:
         busy = error.status == Exit.IN_PROGRESS or await running.job_of(console.store, watch.app)
-        return None if busy else verdicts.not_rolled_back(watch, error.what)
+        found = await marathon.read(console.marathon, app.id)  # if it was scaled meanwhile, decide again
+        return None if busy or (found and found.version != app.version) else verdicts.not_rolled_back(watch, error.what)
     return None if started.started else verdicts.not_rolled_back(watch, f"release {watch.previous} is the same")
+
+
+async def _data(console: Console, app: str, failed: Release, copy: Release) -> str:
+    """Return what a rollback has done with the data of the failed release, if it had any."""
+    before, after = [await specs.of_release(console, app, each) for each in (failed, copy)]
+    if before is None or not before.application.data:
+        return ""
+    if after and after.application.data and after.host == before.host:
+        return f"the data folder stays as release {failed.release} left it"
+    return f"what release {failed.release} wrote stays behind on {before.host}: see `utopia data list`"
 
 
 async def _end(console: Console, watch: Watch, verdict: Json, now: float) -> None:
@@ -142,7 +171,7 @@ async def _end(console: Console, watch: Watch, verdict: Json, now: float) -> Non
         result = ROLLED_BACK if verdict["status"] == Exit.ROLLED_BACK else FAILED
         if task := watch.failure["instance"]:
             verdict = {**verdict, "log": await last_lines(console, watch.app, task), "log_of": short_id(task)}
-    verdict = {**verdict, "result": result, "seconds": round(now - watch.began, 1)}
+    verdict = {**verdict, "result": result, "seconds": round(now - watch.began, 1), "left": ""}
     await history.change(console.store, watch.app, watch.release, result=result, verdict=verdict)
     if watch.failure:
         cause = watch.failure["cause"]

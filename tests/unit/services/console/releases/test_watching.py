@@ -12,7 +12,7 @@ from small_console import small_console
 from services.console.explain import reports
 from services.console.platform import edge, marathon
 from services.console.platform.shared import Shared
-from services.console.records import history, running, watches
+from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
 from services.console.releases import deployment, requests, stream, watching
 from services.console.releases.recorder import Recorder
@@ -232,3 +232,62 @@ def test_a_release_that_no_edge_reaches_is_not_live(statuses, step, monkeypatch)
     journal = asyncio.run(conduct())
     assert journal.step == step
     assert journal.end["watch"]["seconds"] == 30 if journal.end else journal.failure["cause"] == "cart.example.com"
+
+
+@pytest.mark.parametrize("crashes", [False, True])
+def test_a_script_of_0_2_0_can_read_the_verdict(crashes):
+    platform = Platform(url="https://cart.example.com", instances=3, rolls_back=False)
+    if crashes:
+        platform.ends()
+    end = platform.at(30).verdict
+    assert end.keys() >= {"status", "text", "url", "undo", "log", "log_of", "error", "result", "seconds", "left"}
+    assert (end["url"], end["undo"]) == (("", "") if crashes else ("https://cart.example.com", "utopia rollback"))
+
+
+def test_a_rollback_does_not_wait_for_ever():
+    platform = Platform()
+    platform.app["deployments"] = [{"id": "of another tool"}]
+    platform.ends()
+    assert platform.at(12).verdict is None
+    assert (platform.at(31 + watching.LATE).verdict["status"], platform.deploying()) == (22, None)
+
+
+def test_no_rollback_to_a_release_that_has_failed_since():
+    platform = Platform()
+    asyncio.run(history.change(platform.store, APP, 1, result="failed"))
+    platform.ends()
+    assert (platform.at(12).verdict["status"], platform.deploying()) == (22, None)
+
+
+def test_scaling_just_before_the_rollback_does_not_prevent_it(monkeypatch):
+    platform, start = Platform(), requests.start
+
+    async def scaled_first(*given, **more):
+        platform.app.update(version="2099-01-01T00:00:00.000Z", versionInfo={"lastConfigChangeAt": V2})
+        return await start(*given, **more)
+
+    monkeypatch.setattr(requests, "start", scaled_first)
+    platform.ends()
+    assert (platform.at(12).verdict, platform.deploying().do) == (None, "rollback")
+
+
+def test_a_release_that_never_started_does_not_excuse_failed_requests():
+    platform = Platform()
+    asyncio.run(history.create(platform.store, APP, released(3, version="", result="not started")))
+    platform.requests(2, 0, 80)
+    assert platform.at(30).result == "failed"
+
+
+@pytest.mark.parametrize(
+    ("host", "text"), [("agent-2", "as release 2 left it"), ("agent-1", "behind on agent-2"), ("", "behind on agent-2")]
+)
+def test_the_verdict_says_where_the_data_is(host, text):
+    platform = Platform()
+    platform.ends()
+    platform.at(12)
+    platform.finish("live")
+    value = spec.load(asyncio.run(history.read(platform.store, APP, 3)).spec)
+    for number, on in ((2, "agent-2"), (3, host)):
+        placed = replace(value, host=on, application=replace(value.application, data=on and "/data"))
+        asyncio.run(history.change(platform.store, APP, number, spec=placed.document()))
+    assert text in platform.at(50).verdict["text"]
