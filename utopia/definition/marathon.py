@@ -27,17 +27,21 @@ def marathon(
     host: str = "",
     edges: Sequence[str] = (),
     domains: Sequence[str] = (),
+    skips_entrypoint: bool = False,
 ) -> Json:
     """Return the application for Marathon's API.
 
     `instances` replaces the number in the file. An application with `data` also needs the `host` that keeps it.
     One that `uses` others needs the addresses of the `edges`. Health checks need the `domains` of `host_names`.
+    `skips_entrypoint`: the command runs instead of the image's ENTRYPOINT.
     """
     count = app.instances if instances is None else instances
     start = command.start(app.command, None if "PORT" in app.config else app.port)
+    arguments = list(start.arguments)
+    entrypoint = [{"key": "entrypoint", "value": arguments.pop(0)}] if skips_entrypoint and arguments else []
     return {
         "id": f"/{app.id}",
-        **({"args": list(start.arguments)} if start.arguments else {}),
+        **({"args": arguments} if arguments else {}),
         "instances": count,
         "cpus": app.cpu,
         **({} if app.cpu_capped else {"resourceLimits": {"cpus": "unlimited"}}),
@@ -49,7 +53,7 @@ def marathon(
         "networks": [{"mode": "container/bridge"}],
         "container": {
             "type": "DOCKER",
-            "docker": {"image": image, "parameters": [_INIT, *_hosts(app, edges)]},
+            "docker": {"image": image, "parameters": [_INIT, *entrypoint, *_hosts(app, edges)]},
             "portMappings": _ports(app),
             "volumes": _volumes(app),
         },

@@ -133,7 +133,14 @@ def _read(app: str, definition: Mapping[str, Any], *, host_is_named: bool) -> Sp
         labels={key: value for key, value in labels.items() if not key.startswith(compare.OWN)},
     )
     edges = tuple(dict.fromkeys(edge for _, edge in used))
-    return Spec(application=application, host=host, edges=edges, verbatim=dict(definition), migrated=True)
+    return Spec(
+        application=application,
+        host=host,
+        edges=edges,
+        verbatim=dict(definition),
+        migrated=True,
+        skips_entrypoint=bool(definition.get("cmd")),
+    )
 
 
 def _config(env: Mapping[str, Any], port: int | None) -> dict[str, str]:

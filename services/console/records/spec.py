@@ -25,6 +25,7 @@ class Spec:
     edges: tuple[str, ...] = ()  # where it finds the applications that it uses
     verbatim: Json | None = None
     migrated: bool = False
+    skips_entrypoint: bool = False  # as each text in `command` did with 0.2.0
 
     @property
     def uses(self) -> list[str]:
@@ -43,7 +44,14 @@ class Spec:
         """Return the definition for Marathon."""
         application, image = self.application, ImageName.of(self.application.image).pulled
         if self.verbatim is None:
-            return marathon(application, image, host=self.host, edges=self.edges, domains=self.domains)
+            return marathon(
+                application,
+                image,
+                host=self.host,
+                edges=self.edges,
+                domains=self.domains,
+                skips_entrypoint=self.skips_entrypoint,
+            )
         made = {**self.verbatim, "instances": application.instances}
         if image:
             container = made.get("container") or {}

@@ -19,6 +19,7 @@ from utopia import definition as utopia
 from utopia.definition import Application, DefinitionError
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
+_ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
 _NEW_DEFAULTS = "0.2.0 deployed this release. Today's defaults apply with the next change, or with `--overwrite`"
 
 
@@ -42,13 +43,17 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
     spec, before = facts.placed(file.scaled(count), host), facts.spec
     found: list[Change] = []
     if facts.live and before:
+        if before.skips_entrypoint and spec.application.command == before.application.command:
+            spec = replace(spec, skips_entrypoint=True)
         live, new = facts.live.definition, spec.definition()
-        kept = [] if request.overwrite else _changed_outside(facts, live, new)
+        kept = [] if request.overwrite else _changed_outside(facts, live, spec)
         whole = [*kept, *_COMMAND] if _COMMAND.intersection(kept) else kept
         spec = facts.placed(migration.amended(spec, new, compare.keep(live, new, whole)), host)
         if not request.overwrite and _only_defaults_differ(facts, before, spec):
             spec, found = before, [Change("note", _NEW_DEFAULTS)]
         found += changes.differences(before, spec) + changes.staying(live, kept)
+        if before.skips_entrypoint and not spec.skips_entrypoint and isinstance(spec.application.command, str):
+            found.append(Change("note", _ENTRYPOINT))
         if note or count != facts.live.wanted:
             found.append(counted(facts.live.wanted, count, note))
     return of_release(facts, spec, found, file_instances=file.application.instances, scaled=scaled)
@@ -62,13 +67,14 @@ def _only_defaults_differ(facts: Facts, before: Spec, spec: Spec) -> bool:
     return migration.says_the_same(before, record, spec)
 
 
-def _changed_outside(facts: Facts, live: Json, new: Json) -> list[compare.Path]:
+def _changed_outside(facts: Facts, live: Json, new: Spec) -> list[compare.Path]:
     """Return what another tool has changed since the live release, unless the file changes it too."""
     released = specs.released(facts.app, facts.record, facts.sent) if facts.record else None
     if released is None:
         return []
     sent = facts.sent or released.definition()
-    then, now = compare.flat(replace(released, verbatim=None).definition()), compare.flat(new)
+    alike = replace(released, verbatim=None, skips_entrypoint=new.skips_entrypoint)
+    then, now = compare.flat(alike.definition()), compare.flat(new.definition())
     return [
         path
         for path in compare.outside(sent, live, sent)

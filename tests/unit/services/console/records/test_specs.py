@@ -56,6 +56,20 @@ def test_new_defaults_come_with_the_next_change():
     assert platform.job.watch == 30
 
 
+def test_an_old_text_replaces_the_entrypoint_until_it_changes():
+    def started():
+        parameters = {each["key"]: each["value"] for each in platform.live["container"]["docker"]["parameters"]}
+        return parameters.get("entrypoint"), platform.live["args"]
+
+    platform = Planning()
+    old_release(platform, 1, OLD | {"cmd": "serve now"})
+    for memory in (64, 128):
+        run(platform.deploy(**SAME | {"command": "serve now", "memory": memory}))
+        assert started() == ("serve", ["now"])
+    assert any("ENTRYPOINT" in line for line in lines(run(platform.deploy(**SAME | {"command": "serve later"}))))
+    assert started() == (None, ["serve", "later"])
+
+
 def test_an_old_release_runs_again_as_it_ran_or_the_list_says_why_not():
     platform = Planning()
     old_release(platform, 1, OLD)
