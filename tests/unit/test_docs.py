@@ -45,5 +45,7 @@ def test_the_guide_of_utopia_explains_every_setting() -> None:
     example = text.partition("All settings:\n\n```yaml\n")[2].partition("```")[0]
     settings = example.replace("tcp: 15432  ", "# tcp: 15432")  # host names exclude it
     app = definition.read(settings.replace("instances: 1 ", "instances: 0 "), "utopia.yaml", "prod")
-    unused = {field.name for field in dataclasses.fields(app)} - set(app.lines) - {"lines", "tcp"}
+    builds = text.partition("### Builds")[2].partition("```yaml\n")[2].partition("```")[0]  # `image` excludes it
+    shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "tcp"}
+    unused = {field.name for field in dataclasses.fields(app)} - shown - {"lines", "cpu_capped"}  # no settings
     assert unused == set()

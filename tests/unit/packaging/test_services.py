@@ -117,7 +117,7 @@ def test_a_program_runs_from_its_own_release_though_another_is_current(
         ("services/router/__init__.py", set()),
         ("services/router/new.py", set()),
         ("services/console/new.py", {"console"}),
-        ("utopia/definition/new.py", {"console"}),
+        ("utopia/definition/new.py", {"console", "scheduler"}),
     ],
 )
 def test_what_makes_one_service_another(release: ModuleType, tree: Path, name: str, changed: set[str]) -> None:
