@@ -1,4 +1,4 @@
-"""Write the files of a Salt master and its minions, as content by absolute path and mode. No I/O.
+"""Write the files of a Salt master and its minions, as content by absolute path and mode.
 
 States and pillar, which the master serves, are separate from its configuration and keys, because only the latter
 require a restart.
@@ -27,6 +27,7 @@ ACCEPTED = "/etc/salt/pki/master/minions"
 TLS = "/etc/utopia/tls"
 EXTENSIONS = "/var/cache/salt/minion/extmods"
 API_USER = "bootstrap"
+_API = "/etc/salt/salt-api"  # the journal shows the name of this program
 _USERS = "/etc/salt/api-users"
 _HEAD = "# Managed by bootstrap - edit bootstrap/salt/files.py\n"
 
@@ -44,7 +45,7 @@ Wants=network-online.target
 Type=notify
 NotifyAccess=all
 Environment=LC_ALL=C.UTF-8
-ExecStart={bin}/salt-{name} --log-level=warning{options}
+ExecStart={program} --log-level=warning{options}
 LimitNOFILE=100000
 Restart=always
 RestartSec=1
@@ -138,6 +139,7 @@ def master(
         _USERS: (user.encode(), 0o600),
         "/etc/systemd/system/salt-master.service": (_unit("master"), 0o644),
         "/etc/systemd/system/salt-api.service": (_unit("api"), 0o644),
+        _API: (f"#!{BIN}/python -P\n".encode() + Path(__file__).with_name("api_launcher.py").read_bytes(), 0o755),
     }
 
 
@@ -231,7 +233,8 @@ def _minion(node: str, master: str, nodes: int) -> dict[str, Any]:
 
 
 def _unit(name: str) -> bytes:
-    return _UNIT.format(name=name, bin=BIN, options=_OPTIONS[name], extra=_EXTRA[name]).encode()
+    program = _API if name == "api" else f"{BIN}/salt-{name}"
+    return _UNIT.format(name=name, program=program, options=_OPTIONS[name], extra=_EXTRA[name]).encode()
 
 
 def _yaml(values: Mapping[str, Any]) -> bytes:
