@@ -92,7 +92,8 @@ e2e-others: .venv/ready
 
 test-release: .venv/ready  ## before a release: rare operations that take minutes each
 	@$(BIN)/python -m pytest -v --durations=25 -m release tests/services
-	@$(BIN)/python -m pytest -v --durations=25 -m release tests/e2e
+	@$(BIN)/python -m pytest -v --durations=25 -m "release and not local" tests/e2e  # faster before `local` runs
+	@$(BIN)/python -m pytest -v --durations=25 -m "release and local" tests/e2e
 	@UTOPIA_E2E_GUESTS=all $(MAKE) --no-print-directory guest
 
 .venv-molecule/ready: .venv/ready molecule/requirements.lock
