@@ -47,9 +47,13 @@ def built(screen: Screen, app: Application, folder: Path, registry: Registry) ->
 
 
 def check_volumes(screen: Screen, app: Application, image: str) -> None:
-    """Warn about each VOLUME whose files the platform does not keep. One below `data` hides that part of `data`."""
-    from utopia.machine import container
+    """Warn about each VOLUME whose data the platform does not keep. One below `data` hides that part of `data`."""
+    from utopia.machine import container, detection
 
     for volume in container.volumes(image):
-        if volume != app.data:
-            screen.warn(f"the files in the image's VOLUME {volume} are lost at a restart; `data: {volume}` keeps them")
+        if volume == app.data or not detection.is_lasting(volume):
+            continue
+        advice = f"`data: {volume}` keeps them"
+        if app.data:  # another `data` would give up the files that are kept now
+            advice = f"if you need them, store them in {app.data}, outside this VOLUME"
+        screen.warn(f"the files in the image's VOLUME {volume} are lost at a restart; {advice}")

@@ -22,6 +22,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--yes", action="store_true", help="ask nothing")
     parser.add_argument("--from", dest="source", metavar="TEAM/NAME", help="copy from a running application")
     parser.add_argument("--context", default="", metavar="FOLDER", help="the build context, from the file's folder")
+    parser.add_argument("--command", default="", metavar="TEXT", help="start this instead of the image's CMD")
     parser.add_argument(
         "--config",
         type=_variable,
@@ -52,7 +53,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         raise UsageError(f"there is no folder {folder}", "create it, or choose another file: -f FILE")
     saved = _context.environment(args)
     if args.source:
-        text = _copied(args)
+        text = _copied(args, screen)
     else:
         if starter.is_empty(folder) and not args.context:
             starter.write(folder, saved.registry)
@@ -74,19 +75,27 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     return Exit.OK
 
 
-def _copied(args: argparse.Namespace) -> str:
+def _copied(args: argparse.Namespace, screen: Screen) -> str:
     """Return the file of a running application."""
     from utopia import definition
     from utopia.cli import _context
     from utopia.console.client import app_path
     from utopia.definition import storing
 
-    document = _context.console(args).get(app_path(args.source))
+    console = _context.console(args)
+    document = console.get(app_path(args.source))
     if stored := document.get("application"):
         settings = definition.settings_of(storing.load(stored))
         settings.pop("routes", None)  # a host name leads to one application
     else:  # a console of 0.2.0
         settings = definition.from_marathon(document["definition"])
+    host, _, path = settings.get("image", "").partition("/")
+    if path and (registry := console.get("/v1/about")["registry"]) and host == registry["pull"]:
+        settings["image"] = f"{registry['push']}/{path}"  # the other name may resolve only on the platform
+    if args.command:
+        settings["command"] = args.command
+    if settings.get("tcp") and args.app not in ("", args.source):
+        screen.warn(f"{args.source} has `tcp: {settings['tcp']}`; to run the copy beside it, choose another port")
     if args.app:
         settings["team"], settings["name"] = _context.app(args).split("/")
         team = args.source.partition("/")[0]
@@ -109,16 +118,20 @@ def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
         steps = ["add a Dockerfile", "or copy from a running application: utopia init --from TEAM/NAME"]
         raise UtopiaError(f"there is no Dockerfile in {folder}", Exit.INVALID, lines=proposal, next_steps=steps)
     team, name, reason = _identity(args, screen, folder, saved)
-    given = {"name": name, "team": team, "build": args.context, "config": dict(args.config)}
+    given = {"name": name, "team": team, "build": args.context, "command": args.command, "config": dict(args.config)}
     try:
         app = definition.read(definition.file_text(given), args.file, "")
     except definition.DefinitionError as error:
         lines = [f"{finding.key} needs {finding.needs}" for finding in error.findings]
-        raise UsageError(f"{args.file} would not be valid", "correct -a TEAM/NAME or --config", lines=lines) from error
+        raise UsageError(
+            f"{args.file} would not be valid", "correct -a TEAM/NAME, --command or --config", lines=lines
+        ) from error
     with screen.progress("Building and starting the container to detect its settings...") as show:
         image = images.build(folder, registry_of(saved, saved.registry), app.build or definition.Build(), show)
         show("waiting for its port")
-        found = detection.detect(image, health_host(replace(app, port=detection.PORT), saved.domains), app.config)
+        found = detection.detect(
+            image, health_host(replace(app, port=detection.PORT), saved.domains), app.config, args.command
+        )
     facts = [*_facts(found, f"{name}.{team}"), ("team", f"{team} ({reason})")]
     screen.lines(layout.fact(key, text, indent=2, width=12) for key, text in facts)
     for note in found.notes:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import time
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from utopia.cli._parser import tag
@@ -27,7 +28,6 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     """Show the log until Ctrl-C."""
     from utopia.cli import _context, _image
     from utopia.machine import container, local
-    from utopia.screen import layout
 
     saved = _context.environment(args)
     app = _context.checked(args, screen, _context.text(args), saved.name)
@@ -40,6 +40,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     if app.disk:
         screen.line("  `disk` is a limit only on the platform")
     with container.started(image, local.options(app)) as running:
+        health, shown = "", 0
         try:
             health = local.wait_until_healthy(running, app, saved.domains, screen.warn)
             screen.line(f"  {health}")
@@ -50,15 +51,28 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
                 screen.lines(["", f"{'' if app.tcp else 'http://'}localhost:{port}"])
             screen.lines(f"{name}: localhost:{outside}" for name, outside in ports.items())
             for at, text in running.follow():
-                screen.json({"at": at, "text": text})
-                screen.line(f"{layout.time_of_day(at)}  {text}")
+                shown += 1
+                _show(screen, at, text)
         except KeyboardInterrupt:
             started = time.monotonic()
             running.stop(app.update.stop)
+            seconds = time.monotonic() - started
             screen.gap()
-            screen.line(f"Stopped after {time.monotonic() - started:.0f} s.")
+            if not health:
+                what = f"{app.id} was stopped before it was healthy"
+                raise UtopiaError(what, Exit.PROBLEM, lines=running.last_lines()) from None
+            for at, text in islice(running.follow(), shown, None):
+                _show(screen, at, text)
+            screen.line(f"Stopped after a shutdown of {seconds:.0f} s.")
             return Exit.OK
         raise local.ended(running, app)
+
+
+def _show(screen: Screen, at: float, text: str) -> None:
+    from utopia.screen import layout
+
+    screen.json({"at": at, "text": text})
+    screen.line(f"{layout.time_of_day(at)}  {text}")
 
 
 def _chosen(args: argparse.Namespace, screen: Screen, app: Application, saved: Environment) -> str:

@@ -11,6 +11,9 @@ import urllib.parse
 # passes only if the connection delivers data, or stays open for this many seconds.
 OPEN_SECONDS = 0.25
 
+NO_PROGRAM = "the image lacks `sh`, or the program of `health.command`"
+ADD_PROGRAM = "add it to the image, or use `health.path` or `health.tcp`, which need no program"
+
 
 def target(path: str) -> str:
     """Return the path as it appears in the line `GET ... HTTP/1.1`."""

@@ -45,19 +45,21 @@ class Detected:
         return limit
 
 
-def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None = None) -> Detected:
+def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None = None, command: str = "") -> Detected:
     """Return what the application does. Raise UtopiaError if it ends, or only listens on loopback.
 
-    `host` is its future host name, and `config` has its variables.
+    `host` is its future host name, `config` has its variables, and `command` replaces that of the image.
     """
     exposed = container.exposed(image)
-    first = _try(image, exposed or [PORT], host, config or {})
-    found = first if isinstance(first, Detected) else _try(image, [first], host, config or {})  # not the image's port
+    first = _try(image, exposed or [PORT], host, config or {}, command)
+    found = first if isinstance(first, Detected) else _try(image, [first], host, config or {}, command)  # another port
     if not isinstance(found, Detected):
         raise UtopiaError(f"the application changes its port: {first}, then {found}", Exit.PROBLEM)
     volumes, notes = container.volumes(image), list(found.notes)
     if exposed and found.port is None:
         notes.append(f"nothing answered on the image's port {exposed[0]}; for a slow server, add `port: {exposed[0]}`")
+    if found.port in exposed and (others := [str(each) for each in exposed if each != found.port]):
+        notes.append(f"the image also exposes {', '.join(others)}; to open one, add `ports: {{NAME: {others[0]}}}`")
     data = _data(volumes)
     notes += [f"`data` is one folder, so the files in VOLUME {each} are not kept" for each in volumes if each != data]
     if found.tcp and not data:
@@ -67,14 +69,20 @@ def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None
 
 def _data(volumes: Sequence[str]) -> str:
     """Return the volume that most likely has the data, or none if all are for logs, settings and temporary files."""
-    lasting = [each for each in volumes if not {"etc", "log", "logs", "run", "tmp", "cache"} & set(each.split("/"))]
-    return min(lasting, key=len, default="")
+    return min(filter(is_lasting, volumes), key=len, default="")
 
 
-def _try(image: str, published: Sequence[int], host: str, config: Mapping[str, str]) -> Detected | int:
+def is_lasting(volume: str) -> bool:
+    """Return whether the path suggests data, and not logs, settings or temporary files."""
+    return not {"etc", "log", "logs", "run", "tmp", "cache"} & set(volume.split("/"))
+
+
+def _try(image: str, published: Sequence[int], host: str, config: Mapping[str, str], command: str) -> Detected | int:
     """Return what was detected, or the port that must be published first."""
-    usual = local.options(Application("app", "team", port=published[0], config=config))
-    options = Options(ports=dict.fromkeys(published, 0), variables=usual.variables, more=usual.more)
+    usual = local.options(Application("app", "team", port=published[0], config=config, command=command or ()))
+    options = Options(
+        ports=dict.fromkeys(published, 0), variables=usual.variables, command=usual.command, more=usual.more
+    )
     with container.started(image, options) as running:
         try:
             return _observe(running, published, host)
@@ -119,7 +127,10 @@ def _port(running: Container, published: Sequence[int], deadline: float) -> int 
         raise UtopiaError(
             f"the application listens on 127.0.0.1:{hidden[0]}, where no one else can reach it",
             Exit.PROBLEM,
-            next_steps=["let it listen on 0.0.0.0, then run `utopia init` again"],
+            next_steps=[
+                "let it listen on 0.0.0.0, then run `utopia init` again",
+                "if another command does that: utopia init --command TEXT",
+            ],
         )
     return None
 

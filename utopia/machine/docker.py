@@ -19,6 +19,7 @@ _LINES = 15  # of the output that an error shows
 _ADVICE = {  # a part of the output -> the next step
     "buildx component is missing": "install Docker's plugin buildx: build secrets need BuildKit",
     "requires BuildKit": "install Docker's plugin buildx, and set DOCKER_BUILDKIT=1",
+    "manifest unknown": "check the name and the tag of the image, or push it",
     "x509: ": "let Docker or Podman trust the registry: see 'Docker and Podman' in the guide of `utopia`",
 }
 

@@ -77,7 +77,7 @@ def wait_until_healthy(
                 Exit.PROBLEM,
                 lines=running.last_lines(),
                 cause=hint,
-                next_steps=[_next_step(app)],
+                next_steps=[_next_step(app, text, hint)],
             )
         time.sleep(_PAUSE)
     raise ended(running, app, " before it was healthy", running.last_lines())
@@ -92,8 +92,11 @@ def ended(running: Container, app: Application, when: str = "", lines: Sequence[
     return UtopiaError(what, Exit.PROBLEM, lines=lines)
 
 
-def _next_step(app: Application) -> str:
-    answer = f"answer on 0.0.0.0:{app.port}" if app.port else "pass `health.command`"
+def _next_step(app: Application, result: str, hint: str) -> str:
+    if hint == health_request.NO_PROGRAM:
+        return health_request.ADD_PROGRAM
+    of_command = app.health and result.startswith(f"`{app.health.command}`")
+    answer = "pass `health.command`" if of_command else f"answer on 0.0.0.0:{app.port}"
     return f"let it {answer}; if it only needs more time, raise `health.start`"
 
 
@@ -120,5 +123,5 @@ def _command(running: Container, command: str) -> tuple[bool, str, str]:
         status = docker.attempt(["exec", running.id, "sh", "-c", command], seconds=probes.ANSWER_SECONDS).returncode
     except subprocess.TimeoutExpired:
         return False, f"`{command}` did not end within {probes.ANSWER_SECONDS:g} s", ""
-    hint = "the image lacks `sh`, or the program of `health.command`" if status in _NOT_FOUND else ""
+    hint = health_request.NO_PROGRAM if status in _NOT_FOUND else ""
     return status == 0, f"`{command}` returned {status}", hint

@@ -6,6 +6,7 @@ import pytest
 
 from utopia import cli, definition
 from utopia.definition import storing
+from utopia.machine import container, detection
 
 
 @pytest.fixture(autouse=True)
@@ -32,3 +33,26 @@ def test_wrong_options_are_reported_together_before_the_build(engine, capsys):
     assert cli.main(["init", "-a", "Shop/cart", "--config", "A-B=1"]) == 2
     shown = capsys.readouterr().err
     assert ("team needs" in shown, "config.A-B needs" in shown, calls.exists()) == (True, True, False)
+
+
+@pytest.mark.parametrize(("host", "written"), [("inside:5000", "outside:10500"), ("other:5000", "other:5000")])
+def test_a_copy_can_be_pulled_here_and_needs_its_own_tcp_port(host, written, console, prod, capsys):
+    app = definition.read(f"name: db\nteam: shop\nimage: {host}/shop/db:1\nport: 5432\ntcp: 15432", "u", "")
+    console.script = [
+        {"GET /v1/apps/shop/db": {"application": storing.plain(app)}},
+        {"GET /v1/about": {"registry": {"pull": "inside:5000", "push": "outside:10500"}}},
+    ]
+    assert cli.main(["init", "--from", "shop/db", "-a", "shop/copy"]) == 0
+    assert f"image: {written}/shop/db:1\n" in Path("utopia.yaml").read_text()
+    assert "shop/db has `tcp: 15432`" in capsys.readouterr().err
+
+
+def test_the_command_is_started_and_written_and_other_ports_are_named(engine, monkeypatch, capsys):
+    calls = engine()
+    Path("Dockerfile").touch()
+    monkeypatch.setattr(container, "exposed", lambda _image: [4222, 8222])
+    monkeypatch.setattr(detection, "_observe", lambda *_: detection.Detected(4222, "/", 200, 1, 1.0))
+    assert cli.main(["init", "-a", "shop/bus", "--command", "serve -p $PORT"]) == 0
+    assert " serve -p 4222\n" in calls.read_text()
+    assert "command: serve -p $PORT\n" in Path("utopia.yaml").read_text()
+    assert "`ports: {NAME: 8222}`" in capsys.readouterr().err
