@@ -37,6 +37,8 @@ class Deployment:
         self.screen.json({"plan": plan})
         if not plan["running"] or plan.get("stops"):
             self.screen.lines(layout.plan(plan))
+            if plan.get("failed_as"):
+                self.screen.warn(f"release {plan['failed_as']} has failed with this image; see `utopia releases`")
         return plan
 
     def run(self, request: Mapping[str, Any], question: str = "", agree: Callable[[Json], bool] | None = None) -> int:
@@ -46,6 +48,8 @@ class Deployment:
         """
         plan = self._free_plan(request)
         if not plan["changed"] and not plan.get("stops"):
+            if plan.get("watch"):
+                return _Follower(self, int(plan["release"]), stops=False).run(plan["watch"])
             self.screen.gap()
             self.screen.line("Nothing to change.")
             return Exit.OK
@@ -152,11 +156,13 @@ class _Follower:
         self._stops, self._after = stops, 0
         self._clock = self._progress = ""
         self._verdict_path = app_path(deployment.app, "releases", release, "verdict")
-        self._waits = not self._screen.asks if deployment.verdict is None else deployment.verdict
+        waits = not self._screen.asks if deployment.verdict is None else deployment.verdict
+        self._waits = waits and not deployment.detach
 
-    def run(self) -> int:
+    def run(self, watch: Json | None = None) -> int:
+        """Return the exit status. With a `watch`, the deployment is over, and only the verdict is left."""
         deadline = time.monotonic() + self._timeout if self._timeout else float("inf")
-        return self._follow(deadline)
+        return self._watched(watch, deadline) if watch else self._follow(deadline)
 
     def _follow(self, deadline: float) -> int:
         try:

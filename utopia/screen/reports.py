@@ -56,7 +56,7 @@ def one_app(environment: str, app: Json) -> list[str]:
     lines = [f"{title}      {app['url'] or app.get('address', '')}".rstrip()]
     if app["release"]:
         why = f": {app['why']}" if app["why"] else ""
-        lines.append(f"release {app['release']} by {app['by']}, {app['age']} ago{why}")
+        lines.append(f"release {app['release']} by {app['by']}, {app.get('release_age') or app['age']} ago{why}")
     if app["deploying"]:
         lines.append("deploying")
     if metrics := app.get("metrics"):
@@ -73,7 +73,7 @@ def one_app(environment: str, app: Json) -> list[str]:
 def why(app: str, environment: str, document: Json) -> list[str]:
     """Return each problem with its facts and the next steps."""
     lines = [layout.heading(app, environment, document["title"])]
-    for problem in (*document["problems"], *document.get("risks", ())):
+    for problem in (*document["problems"], *document.get("risks", ()), *document.get("notes", ())):
         lines += ["", problem["text"]]
         lines += [layout.fact(fact["name"], fact["text"], indent=2) for fact in problem["facts"]]
         lines += layout.indented(problem["lines"])
@@ -92,13 +92,20 @@ def releases(documents: Sequence[Json]) -> list[str]:
             str(each["release"]),
             time.strftime("%d %b %H:%M", time.localtime(each["at"])),
             each["by"],
-            each["result"] or "in progress",
+            _result(each),
             version if shared and version else f"{repository}:{version}".rstrip(":"),
             each["why"],
         )
         for each, (repository, version) in zip(documents, images, strict=True)
     ]
     return layout.table(rows)
+
+
+def _result(release: Json) -> str:
+    marks = ["current"] if release.get("current") else []
+    if release.get("copy_of"):
+        marks.append(f"rollback to {release['copy_of']}")
+    return str(release["result"] or "in progress") + (f" ({', '.join(marks)})" if marks else "")
 
 
 def _image(name: str) -> tuple[str, str]:

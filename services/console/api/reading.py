@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections.abc import Mapping
 
@@ -56,8 +57,13 @@ async def releases(request: web.Request) -> web.Response:
         changes = await reports.differences(console, name, before, after)
         return web.json_response({"changes": shown(request, changes)})
     found = await history.latest(console.store, name)
-    obstacles = await way_back.obstacles(console, name, found)
-    rows = [{**each.document(), "no_rollback": obstacles.get(each.release, "")} for each in found]
+    obstacles, current = await asyncio.gather(
+        way_back.obstacles(console, name, found), reports.current_release(console, name, found)
+    )
+    rows = [
+        {**each.document(), "no_rollback": obstacles.get(each.release, ""), "current": each.release == current}
+        for each in found
+    ]
     return web.json_response({"releases": rows})
 
 

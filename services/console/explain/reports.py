@@ -11,6 +11,7 @@ from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import evidence, situation, status, trends, usage, why
 from services.console.explain.trends import Trend
 from services.console.logs.attribution import Attribution
+from services.console.phrases import short_duration
 from services.console.platform import marathon_lists
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
@@ -91,6 +92,7 @@ async def state(console: Console, name: str) -> Json:
         **status.one(
             found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name)
         ),
+        "release_age": short_duration(max(0.0, now - live.at)) if live else "",  # a restart resets `age`
         "address": tcp_address(settings),
         "url": address(console.settings, name, live.routes) if live else "",
         "version": found.version,
@@ -106,6 +108,16 @@ async def state(console: Console, name: str) -> Json:
 async def explanation(console: Console, name: str) -> Json:
     """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError."""
     return why.explain(await situation.gather(console, name))
+
+
+async def current_release(console: Console, name: str, releases: list[Release]) -> int | None:
+    """Return the release that Marathon has now, if that is known. The history is readable without Marathon."""
+    try:
+        app = await marathon_lists.app(console, f"/{name}")
+    except AwayError:
+        return None
+    live = situation.live_release(app, releases) if app else None
+    return live.release if live else None
 
 
 async def differences(console: Console, name: str, before: int, after: int) -> list[Json]:

@@ -15,9 +15,10 @@ from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import recent, running, specs
 from services.console.records.changes import Change, differences
-from services.console.records.documents import LIVE, Release
+from services.console.records.documents import LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
 from services.console.records.spec import Spec
+from services.console.records.watches import PLATFORM
 from services.console.rules import way_back
 
 T = TypeVar("T")
@@ -27,7 +28,7 @@ class StartingError(ConsoleError):
     """Marathon does not know the application yet: its first release is starting."""
 
     def __init__(self, name: str, release: int) -> None:
-        what = f"the first release of {name} is starting"
+        what = f"{'the first release' if release == 1 else f'release {release}'} of {name} is starting"
         super().__init__(what, status=Exit.IN_PROGRESS, http=404, next_steps=("try again in a second",))
         self.release = release
 
@@ -68,8 +69,10 @@ async def gather(console: Console, name: str) -> Situation:
     spec = await specs.live(console, app, live)
     # With `replaced`, other registries are not queried: pages request this every second.
     obstacles = await way_back.obstacles_from(console, spec, [previous], replaced=spec) if previous else {}
+    asked = next((each for each in releases if each.by != PLATFORM), None)
     return Situation(
         may_return=not obstacles,
+        undone=asked if asked and asked.result == ROLLED_BACK else None,
         app=app,
         settings=spec.application,
         now=time.time(),

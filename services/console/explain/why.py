@@ -45,6 +45,7 @@ class Situation:
     failing: Requests | None = None
     may_return: bool = True  # the checks would accept a rollback to `previous`
     settings: Application | None = None  # that run
+    undone: Release | None = None  # the last release that someone asked for, if it was rolled back
 
 
 def explain(situation: Situation) -> Json:
@@ -62,7 +63,17 @@ def explain(situation: Situation) -> Json:
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
         "risks": [risk.document() for risk in risks.one_host(app)],
+        "notes": [_undone(situation.undone).document()] if situation.undone else [],
     }
+
+
+def _undone(release: Release) -> Problem:
+    cause = ((release.verdict or {}).get("error") or {}).get("cause")
+    return Problem(
+        f"Release {release.release} by {release.by} failed and was rolled back.",
+        facts=[("cause", cause)] if cause else [],
+        next=[f"utopia logs --release {release.release}"],
+    )
 
 
 def _title(situation: Situation, serving: int) -> str:

@@ -109,6 +109,8 @@ class Journal:
     failure: Json | None = None
     events: list[Json] = field(default_factory=list)
     end: Json | None = None
+    replaced: bool = False  # no old instance was left when the rollback began
+    outage: bool = False  # and for a time, no new one served
 
 
 def load(kind: type[T], document: Mapping[str, Any]) -> T:

@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 
 from services.console.platform.marathon import Failure, short_id
+from utopia.definition import health_request
 
 _PULL = re.compile(r"docker\b.* pull|Failed to pull|pull (the )?image", re.IGNORECASE | re.DOTALL)
 _STDERR = re.compile(r"stderr='(.*?)'?\s*$", re.DOTALL)
@@ -102,6 +103,8 @@ def unhealthy(reason: str) -> tuple[str, str]:
     first = reason.partition("\n")[0]
     if "outside the container" in first:  # the words of our scheduler
         return f"the health check failed: {first}", LISTEN
+    if re.search(r"the command exited with status 12[67]\b", first):  # the words of our executor
+        return f"the health check failed: {health_request.NO_PROGRAM}", health_request.ADD_PROGRAM
     return "the health check failed", ""
 
 

@@ -247,6 +247,7 @@ class Deployment:
         if job.do == "remove" and app is None and not active:  # too late
             await self._watch_removal(app)
             return
+        await self._note_outage(app)
         try:
             if self._record.journal.deployment in active:
                 back = await marathon.revert(service, self._record.journal.deployment)
@@ -260,6 +261,17 @@ class Deployment:
             log.info("%s: not reverted yet: %s", job.app, error)
             return
         await self._record.save(step=BACK, back=back.deployment, progress={})
+
+    async def _note_outage(self, app: App | None) -> None:
+        """Store that the old instances are gone. After the rollback, nothing shows this any more."""
+        job, version = self.job, self._record.journal.version
+        if app is None or app.version != version or job.do == "scale" or not (job.instances_before and app.wanted):
+            return
+        if all(each.version >= app.config_version for each in app.instances):
+            settings = await self._settings(app)
+            stops_first = app.wanted == 1 and (bool(settings.data) or not settings.update.extra)
+            serving = any(progress.serves(app, each) for each in app.instances)
+            await self._record.save(replaced=True, outage=stops_first or not serving)
 
     async def _undo(self) -> Sent:
         service, job = self._console.marathon, self.job
@@ -278,11 +290,13 @@ class Deployment:
             await self._wait_for_marathon(app, "the rollback")
             return
         await self._route_back()
+        outage = time.time() - job.at if journal.outage else 0.0
         if journal.failure is None:
-            await self._record.end(documents.STOPPED, ends.stopped(job))
+            await self._record.end(documents.STOPPED, ends.stopped(job, replaced=journal.replaced, outage=outage))
         else:
             failure = journal.failure
-            end = ends.rolled_back(job, failure["cause"], failure["advice"], replaced=bool(failure.get("replaced")))
+            replaced = journal.replaced or bool(failure.get("replaced"))
+            end = ends.rolled_back(job, failure["cause"], failure["advice"], replaced=replaced, outage=outage)
             await self._record.end(documents.ROLLED_BACK, end)
 
     async def _wait_for_marathon(self, app: App | None, what: str) -> None:

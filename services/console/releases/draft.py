@@ -74,9 +74,9 @@ def counted(old: int, new: int, text: str = "") -> Change:
 
 def title(facts: Facts, number: int | None = None) -> str:
     """Return the step between releases. The `number` of the new one is a guess until it is deployed."""
-    if facts.live is None:
-        return "first release"
     number = number or next_release(facts)
+    if facts.live is None and number == 1:
+        return "first release"
     return f"release {facts.release} -> {number}" if facts.release else f"release {number}"
 
 

@@ -35,18 +35,19 @@ def live(job: Job, seconds: float, requests: str = "", address: str = "") -> Jso
     return document(Exit.OK, "\n".join(filter(None, (text, requests))), url=url, undo=undo)
 
 
-def rolled_back(job: Job, cause: str, advice: str, *, replaced: bool = False) -> Json:
+def rolled_back(job: Job, cause: str, advice: str, *, replaced: bool = False, outage: float = 0.0) -> Json:
     """Return the end of a failed deployment. The application is as before. `replaced`: no old instance was left."""
-    text = f"rolled back, release {job.previous} is live again" if replaced and job.previous else stayed(job)
+    text = _returned(job, outage) if replaced else stayed(job)
     return document(
         Exit.ROLLED_BACK, text, error=_error(f"{_name(job)} failed and was rolled back", job, cause, advice)
     )
 
 
-def stopped(job: Job) -> Json:
+def stopped(job: Job, *, replaced: bool = False, outage: float = 0.0) -> Json:
     """Return the end of a deployment that a person stopped."""
     what = f"{_name(job)} was stopped by {job.stopped_by} and rolled back"
-    return {**document(Exit.ROLLED_BACK, stayed(job), error=_error(what)), "stopped": job.stopped_by}
+    text = _returned(job, outage) if replaced else stayed(job)
+    return {**document(Exit.ROLLED_BACK, text, error=_error(what)), "stopped": job.stopped_by}
 
 
 def not_rolled_back(job: Job, cause: str, advice: str, reason: str) -> Json:
@@ -71,6 +72,12 @@ def stayed(job: Job) -> str:
     if job.do == "scale":
         return f"rolled back, {job.instances_before} instances are wanted again"
     return f"rolled back, release {job.previous} stayed live" if job.previous else "rolled back"
+
+
+def _returned(job: Job, outage: float) -> str:
+    """Return the result of a rollback that started all instances again. `outage`: seconds without any, at most."""
+    text = f"rolled back, release {job.previous} is live again" if job.previous else stayed(job)
+    return f"{text} after an outage of up to {outage:.0f} s: no old instance was left to serve" if outage else text
 
 
 def _name(job: Job) -> str:

@@ -10,13 +10,14 @@ from functools import partial
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import capacity
 from services.console.platform.context import Console
+from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
-from services.console.records import specs
+from services.console.records import specs, watches
 from services.console.records.changes import Change
-from services.console.records.documents import Json
+from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import digests, draft, from_file, from_release
+from services.console.releases import digests, draft, from_file, from_release, verdicts
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
 from services.console.rules import checks, surroundings
@@ -27,7 +28,7 @@ from services.console.rules.finding import Finding, Proposal, refuse
 class Plan:
     """A draft and whether it fits. `stops`: it stops the deployment in progress, and changes nothing else.
 
-    `warnings`: findings that do not prevent it.
+    `warnings`: findings that do not prevent it. `watch`: a `deploy` asks for the live release, which has no verdict.
     """
 
     facts: Facts
@@ -35,6 +36,7 @@ class Plan:
     capacity: Json
     stops: bool = False
     warnings: Sequence[Finding] = ()
+    watch: watches.Watch | None = None
 
 
 async def make(console: Console, app: str, request: Request) -> Plan:
@@ -53,6 +55,8 @@ async def make(console: Console, app: str, request: Request) -> Plan:
         )
     if request.do == "remove":
         return Plan(facts=facts, draft=draft.remove(facts), capacity=UNKNOWN)
+    # Before the slow steps, during which the watch may end with a rollback.
+    watch = await watches.read(console.store, app, facts.release) if request.do == "deploy" and facts.release else None
     drafted, images = await _draft(console, request, facts)
     spec = drafted.spec or draft.live_spec(facts)
     around, room = await asyncio.gather(
@@ -61,7 +65,7 @@ async def make(console: Console, app: str, request: Request) -> Plan:
     proposal = Proposal(spec=spec, before=facts.spec, do=request.do, data_host=facts.data_host, around=around)
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"])))
     refuse(findings)
-    return Plan(facts=facts, draft=drafted, capacity=room, warnings=findings)
+    return Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
 
 
 UNKNOWN: Json = {"fits": True, "text": "", "lines": []}
@@ -134,4 +138,16 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "base": facts.base,
         "running": facts.running.document() if facts.running else None,
         "stops": plan.stops,
+        "watch": verdicts.pending(plan.watch) if plan.watch else None,
+        "failed_as": _failed_as(plan),
     }
+
+
+def _failed_as(plan: Plan) -> int | None:
+    """Return the last release that failed with exactly this image, unless the image has worked in another one."""
+    image = plan.draft.spec.application.image if plan.draft.spec else ""
+    digest = ImageName.of(image).digest
+    same = [each for each in plan.facts.releases if digest and ImageName.of(each.image).digest == digest]
+    if any(each.result == LIVE for each in same):
+        return None
+    return next((each.release for each in same if each.result in (FAILED, ROLLED_BACK)), None)

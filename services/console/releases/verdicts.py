@@ -18,6 +18,12 @@ def announced(watch: Watch) -> Json:
     return {"seconds": watch.seconds, "text": text}
 
 
+def pending(watch: Watch) -> Json:
+    """Return the `watch` in a plan that changes nothing."""
+    state = f"has failed: {watch.failure['cause']}" if watch.failure else "the platform still watches it"
+    return {"seconds": watch.seconds, "text": f"This is deployed already as release {watch.release}, but {state}."}
+
+
 def passed(watch: Watch, requests: str) -> Json:
     """Return the verdict on a good release. `requests`: what is known about them."""
     text = f"Release {watch.release} ran for {exact_duration(watch.seconds)}: no crash, {requests}."

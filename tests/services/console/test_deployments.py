@@ -178,7 +178,7 @@ def test_an_application_is_removed(lab: ConsoleLab, app: str) -> None:
     with pytest.raises(AssertionError, match="404"):
         lab.marathon(f"/v2/apps/{app}")
     assert f"/{app}" not in lab.rules()
-    assert client.deploy(app, utopia_yaml(app))["title"] == "first release"
+    assert client.deploy(app, utopia_yaml(app))["title"] == "release 2"
     assert client.follow(app, 2)[1]["status"] == 0
 
 

@@ -1,6 +1,7 @@
 """What `utopia releases` adds below its table."""
 
 from utopia.cli import releases
+from utopia.screen import reports
 
 
 def test_reasons_are_listed_once_with_their_releases():
@@ -11,3 +12,8 @@ def test_reasons_are_listed_once_with_their_releases():
     ]
     assert releases._remarks(rows) == ["", "release 3 failed: it crashed", "no rollback to 2, 1: it was never started"]
     assert releases._remarks([{"release": 1}]) == []  # from a console of 0.2.0
+
+
+def test_the_current_release_and_rollbacks_are_marked():
+    row = {"release": 3, "at": 0, "by": "ci", "why": "", "image": "a:1", "result": "live"}
+    assert "live (current, rollback to 1)" in reports.releases([{**row, "current": True, "copy_of": 1}])[1]

@@ -95,6 +95,15 @@ def test_why() -> None:
 def test_releases() -> None:
     _, answer = ask("/v1/apps/shop/cart/releases")
     assert [(each["release"], each["result"]) for each in answer["releases"]] == [(2, "live"), (1, "live")]
+    assert [each["current"] for each in answer["releases"]] == [True, False]
+
+
+def test_a_release_keeps_its_age_after_a_restart() -> None:
+    made = asyncio.run(console())
+    at = asyncio.run(history.latest(made.store, "shop/cart"))[0].at
+    asyncio.run(history.change(made.store, "shop/cart", 2, at=at - 3 * 3600))
+    _, answer = ask("/v1/apps/shop/cart", made)
+    assert (answer["age"], answer["release_age"]) == ("2 h", "5 h")
 
 
 def test_the_difference_between_two_releases() -> None:

@@ -64,3 +64,10 @@ def test_an_instance_that_ended(message: str, event: str, cause: str) -> None:
     task = "shop_cart.instance-b81c0000-0000-4000-8000-000000000000._app.1"
     found = explain(Failure(task, "a-1", "", "TASK_FAILED", message))
     assert (found.text, found.cause, found.certain) == (f"b81c on a-1 {event}", cause, False)
+
+
+@pytest.mark.parametrize(("status", "missing"), [(126, True), (127, True), (1, False)])
+def test_a_health_command_that_cannot_start(status: int, missing: bool) -> None:
+    message = f"health check failed: the command exited with status {status}"
+    found = explain(Failure("t", "agent-1", "", "TASK_KILLED", message))
+    assert ("lacks `sh`" in found.cause, "`health.tcp`" in found.advice) == (missing, missing)

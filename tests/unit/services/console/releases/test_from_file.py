@@ -168,3 +168,7 @@ def test_changes_made_outside_stay() -> None:
     assert deploy(FILE, known).changed is False
     assert shown(deploy(FILE, known, overwrite=True)) == ["memory: 1024 -> 256 MiB", "config: DEBUG  removed"]
     assert "memory: 1024 -> 512 MiB" in shown(deploy(FILE + "memory: 512\n", known))  # the file was changed, too
+
+
+def test_the_release_after_a_removal_is_not_the_first() -> None:
+    assert deploy(FILE, facts(None, released())).title == "release 2"

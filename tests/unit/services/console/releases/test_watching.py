@@ -10,11 +10,11 @@ from simulated_log_index import SimulatedLogIndex
 from small_console import small_console
 
 from services.console.explain import reports
-from services.console.platform import edge, marathon
+from services.console.platform import edge, marathon, registries
 from services.console.platform.shared import Shared
 from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
-from services.console.releases import deployment, requests, stream, watching
+from services.console.releases import deployment, plan, requests, stream, watching
 from services.console.releases.recorder import Recorder
 from services.console.releases.request import Request
 
@@ -291,3 +291,60 @@ def test_the_verdict_says_where_the_data_is(host, text):
         placed = replace(value, host=on, application=replace(value.application, data=on and "/data"))
         asyncio.run(history.change(platform.store, APP, number, spec=placed.document()))
     assert text in platform.at(50).verdict["text"]
+
+
+def planned(platform, file, monkeypatch):
+    async def look_up(_settings, images):
+        return dict.fromkeys(images, registries.Lookup())
+
+    monkeypatch.setattr(registries, "look_up", look_up)
+    made = asyncio.run(plan.make(platform.console, APP, Request(do="deploy", file=file)))
+    return plan.document(platform.console, made)
+
+
+def test_a_plan_without_a_change_has_the_watch_until_the_verdict(monkeypatch):
+    platform, file = Platform(), FILE.replace("1.4.2", "1.5.0")
+    asyncio.run(history.change(platform.store, APP, 2, spec=released(2, file).spec))
+    assert planned(platform, file, monkeypatch)["watch"]["text"].endswith("2, but the platform still watches it.")
+    assert planned(platform, FILE, monkeypatch)["watch"] is None
+    platform.at(30)
+    assert planned(platform, file, monkeypatch)["watch"] is None
+
+
+@pytest.mark.parametrize(("result", "failed_as"), [("rolled back", 3), ("live", None), ("stopped", None)])
+def test_a_plan_names_the_release_that_failed_with_its_image(result, failed_as, monkeypatch):
+    platform, version = Platform(), f"bad@sha256:{'0' * 64}"
+    asyncio.run(history.create(platform.store, APP, released(3, image=f"example/cart:{version}", result=result)))
+    assert planned(platform, FILE.replace("1.4.2", version), monkeypatch)["failed_as"] == failed_as
+
+
+@pytest.mark.parametrize("failure", [None, {"cause": "it crashed", "advice": ""}])
+@pytest.mark.parametrize(
+    ("versions", "text"), [([V1], "stayed live"), ([V2], "is live again"), ([], "is live again after an outage")]
+)
+def test_a_rollback_names_the_outage(versions, text, failure):
+    platform = Platform(instances_before=1, at=0.0)
+    platform.app.update(tasks=[task("0001", version=each) for each in versions])
+    platform.console.marathon.documents["/v2/deployments"] = active = [{"id": "back", "affectedApps": [f"/{APP}"]}]
+
+    async def conduct():
+        recorder = await Recorder.begin(platform.console, platform.job)
+        await recorder.save(step="reverting", version=V2, failure=failure)
+        await deployment.Deployment(platform.console, recorder).advance()
+        active.clear()
+        recorder = await Recorder.begin(platform.console, platform.job)
+        await deployment.Deployment(platform.console, recorder).advance()
+        return recorder.journal.end
+
+    assert asyncio.run(conduct())["text"].partition(" of up to ")[0] == f"rolled back, release 1 {text}"
+
+
+def test_why_names_the_release_that_was_rolled_back():
+    platform = Platform()
+    assert asyncio.run(reports.explanation(platform.console, APP))["notes"] == []
+    platform.ends()
+    platform.at(12)
+    platform.finish("live")
+    platform.at(50)
+    (note,) = asyncio.run(reports.explanation(platform.console, APP))["notes"]
+    assert note["text"] == "Release 2 by dev1 failed and was rolled back."

@@ -6,7 +6,7 @@ file: &file |
 about: &about
   GET /v1/about: {environment: prod, production: true, registry: null}
 plan: &plan
-  POST /v1/apps/shop/cart/plan:
+  POST /v1/apps/shop/cart/plan: &planned
     app: shop/cart
     environment: prod
     production: true
@@ -67,3 +67,32 @@ transcripts:
       The platform watches it.
 
   - {<<: *returns, title: at a terminal deploy returns at live, command: deploy, typed: []}
+
+  - title: a deploy without a change waits for the verdict on the live release
+    file: *file
+    command: deploy
+    console:
+      - *about
+      - &watched
+        POST /v1/apps/shop/cart/plan: {<<: *planned, changed: false, title: release 2, watch: {text: It is watched.}}
+      - GET /v1/apps/shop/cart/releases/2/verdict:
+          - {n: 1, at: 21, end: {status: 21, text: rolled back}}
+    status: 21
+    screen: |
+      shop/cart on prod      release 2
+      capacity      sufficient
+
+      It is watched.
+      Waiting for the verdict. `--no-verdict` does not wait.
+        0:21   rolled back
+
+  - title: --detach does not wait for the verdict on the live release
+    file: *file
+    command: deploy --detach
+    console: [*about, *watched]
+    status: 0
+    screen: |
+      shop/cart on prod      release 2
+      capacity      sufficient
+
+      It is watched.
