@@ -9,6 +9,7 @@ import yaml
 from lab import events, in_phase, say, start, wait_for
 from marathon_api import IMAGE, RefusedError
 from older_release import OlderRelease
+from releases.comparing import losses
 from upgrade_lab import UpgradeLab
 
 from bootstrap import __version__
@@ -91,7 +92,7 @@ def test_from_the_second_release_with_its_developers(lab, tmp_path):
 
     def stored():
         lists = (("admin", "people", "list"), ("admin", "tokens", "list"), ("releases",))
-        return [json.loads(utopia(*words, "--json")) for words in lists], images(lab)
+        return [*(json.loads(utopia(*words, "--json")) for words in lists), images(lab)]
 
     ca = paths.state_path(lab.name) / "ca" / "ca.crt"
     url = lab.new("plan", "--json").document["pillar"]["console"]["url"]
@@ -111,7 +112,7 @@ def test_from_the_second_release_with_its_developers(lab, tmp_path):
 
     with lab.undisturbed():
         lab.new("cluster").expect()
-    assert stored() == before
+    assert list(losses(before, stored())) == []
     assert is_upgraded(lab)["openings"] == []
     utopia("rollback")
     lab.await_page(host, "First text")
