@@ -253,6 +253,6 @@ def test_a_machine_loses_power_during_a_run(
     say(f"power loss of agent-2 repaired by a run of {repaired.seconds:.1f} s")
 
     def replaced() -> bool:
-        return marathon.app(lasting)["tasksHealthy"] == 3 and not lost & marathon.running(lasting)
+        return marathon.app(lasting)["tasksHealthy"] == len(tasks) and not lost & marathon.running(lasting)
 
     wait_for("other tasks run instead", replaced, within=120)
