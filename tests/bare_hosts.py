@@ -18,7 +18,7 @@ from pathlib import Path
 
 import yaml
 
-from bootstrap.base import engine, paths
+from bootstrap.base import engine, file_lock, paths
 from bootstrap.drivers import image
 from bootstrap.drivers.docker import CGROUP_V2_MARK
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
@@ -144,12 +144,14 @@ def ensure_image() -> str:
     base = image.base_reference(_quiet)
     script = _CONTAINER_SH.read_text() + _INSTALL
     reference = f"utopia-bare:{hashlib.sha256(f'{base}{script}'.encode()).hexdigest()[:16]}"
-    if not inspect("image", [reference]):
-        name = f"utopia-bare-image-{reference.partition(':')[2]}"
-        attempt("rm", "--force", name)
-        docker("run", f"--name={name}", "--interactive", base, "sh", "-s", stdin=script.encode(), timeout=120)
-        docker("commit", f'--change=CMD ["{BOOT}"]', f"--change=LABEL {LABEL}=", name, reference)
-        docker("rm", name)
+    name = f"utopia-bare-image-{reference.partition(':')[2]}"
+    # Parts of `make test` get here together, because all have waited for the base.
+    with file_lock.exclusive(paths.cache_dir() / "image" / f"{name}.lock"):
+        if not inspect("image", [reference]):
+            attempt("rm", "--force", name)
+            docker("run", f"--name={name}", "--interactive", base, "sh", "-s", stdin=script.encode(), timeout=120)
+            docker("commit", f'--change=CMD ["{BOOT}"]', f"--change=LABEL {LABEL}=", name, reference)
+            docker("rm", name)
     return reference
 
 
