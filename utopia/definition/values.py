@@ -14,6 +14,7 @@ MAIN_PORT = "main"
 TCP_PORTS = (15000, 15999)  # of the edges, for applications that do not speak HTTP
 MOST_INSTANCES = 10_000
 _IN_API = ("restart", "tasks", "versions")  # paths below an application
+_MOST_NAMED = 10  # wrong entries of a list
 _UNITS = {"s": 1, "m": 60, "h": 3600}
 _HOST = re.compile(rf"(?=.{{1,253}}$){names.PATTERN}(\.{names.PATTERN})*")
 _IMAGE = re.compile(r"[a-zA-Z0-9][\w.:/-]*(@sha256:[0-9a-f]{64})?", re.ASCII)
@@ -167,7 +168,22 @@ def listed(read: Callable[[Item], str]) -> Callable[[Item], tuple[str, ...]]:
 
     def read_all(item: Item) -> tuple[str, ...]:
         items = item.content if isinstance(item.content, list) else [item]
-        return tuple(dict.fromkeys(read(each) for each in items))
+        if len(items) == 1:
+            return (read(items[0]),)
+        found: list[str] = []
+        wrong: list[tuple[Item, WrongError]] = []
+        for each in items:
+            try:
+                found.append(read(each))
+            except WrongError as error:
+                wrong.append((each, error))
+                found.append(error.fix)
+        if wrong:
+            named = ", ".join(f"`{each}`" for each, _ in wrong[:_MOST_NAMED])
+            more = f" and {len(wrong) - _MOST_NAMED} more" if len(wrong) > _MOST_NAMED else ""
+            fix = f"[{', '.join(dict.fromkeys(found))}]" if all(found) else ""  # a fix must not drop an entry
+            raise WrongError(wrong[0][1].needs, why=f"wrong in this list: {named}{more}", fix=fix)
+        return tuple(dict.fromkeys(found))
 
     return read_all
 

@@ -190,3 +190,21 @@ def test_a_no_break_space_in_the_first_line_is_found():
     with pytest.raises(DefinitionError) as error:
         definition.read("name:\u00a0cart\nteam: shop\n", "u", "")
     assert [(each.line, "no-break" in each.why) for each in error.value.findings] == [(1, True)]
+
+
+@pytest.mark.parametrize(
+    ("setting", "named", "fix"),
+    [
+        (
+            "routes: [a.test:80, B.test, https://c.test]",
+            "`a.test:80`, `https://c.test`",
+            "routes: [a.test, b.test, c.test]",
+        ),
+        ("routes: [a.test:80, b.test, '*.c.test']", "`a.test:80`, `*.c.test`", ""),
+        ("uses: [db, Pay, a/b/c]", "`Pay`, `a/b/c`", ""),
+        (f"uses: [{', '.join('A' * 12)}]", f"{', '.join(['`A`'] * 10)} and 2 more", ""),
+    ],
+)
+def test_each_wrong_entry_of_a_list_is_named_and_no_fix_drops_one(setting, named, fix):
+    (found,) = findings(f"port: 80\n{setting}")
+    assert (found.why, found.fix) == (f"wrong in this list: {named}", fix)
