@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from utopia.definition import Application
 
 HELP = "Run the application on this machine, as on the platform"
+_KILLED = 137  # the exit status after SIGKILL
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -63,7 +64,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
                 raise UtopiaError(what, Exit.PROBLEM, lines=running.last_lines()) from None
             for at, text in islice(running.follow(), shown, None):
                 _show(screen, at, text)
-            screen.line(f"Stopped after a shutdown of {seconds:.0f} s.")
+            if running.exit_status == _KILLED and seconds >= app.update.stop:
+                screen.warn(local.killed(app))
+            else:
+                screen.line(f"Stopped after a shutdown of {seconds:.0f} s.")
             return Exit.OK
         raise local.ended(running, app)
 

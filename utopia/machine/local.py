@@ -92,6 +92,15 @@ def ended(running: Container, app: Application, when: str = "", lines: Sequence[
     return UtopiaError(what, Exit.PROBLEM, lines=lines)
 
 
+def killed(app: Application) -> str:
+    """Return the warning for a container that did not stop in time."""
+    cost = "each deployment is an outage of this length" if app.data else "each deployment waits as long"
+    return (
+        f"{app.id} was killed, because it still ran {app.update.stop} s after its stop signal. On the platform, {cost}."
+        " If a script starts the program, let it use `exec`; if the program needs more time, raise `update.stop`"
+    )
+
+
 def _next_step(app: Application, result: str, hint: str) -> str:
     if hint == health_request.NO_PROGRAM:
         return health_request.ADD_PROGRAM

@@ -59,3 +59,9 @@ def test_no_advice_replaces_the_data_folder(data, run, monkeypatch):
 def test_a_missing_tag_has_a_next_step(run):
     status, shown = run(script='case $1 in pull|image) echo "manifest unknown"; exit 1;; esac')
     assert (status, "check the name and the tag" in shown) == (3, True), shown
+
+
+def test_a_kill_after_the_time_to_stop_is_no_shutdown(run, monkeypatch):
+    monkeypatch.setattr(container.Container, "exit_status", 137)
+    status, shown = run("update: {stop: 1s}", '[ "$1" != stop ] || /bin/sleep 1')
+    assert (status, "still ran 1 s after its stop signal" in shown, "a shutdown" in shown) == (0, True, False)
