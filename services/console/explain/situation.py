@@ -13,7 +13,7 @@ from services.console.explain.why import Situation
 from services.console.platform import marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import recent, running, specs
+from services.console.records import journals, recent, running, specs
 from services.console.records.changes import Change, differences
 from services.console.records.documents import LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
@@ -70,9 +70,11 @@ async def gather(console: Console, name: str) -> Situation:
     # With `replaced`, other registries are not queried: pages request this every second.
     obstacles = await way_back.obstacles_from(console, spec, [previous], replaced=spec) if previous else {}
     asked = next((each for each in releases if each.by != PLATFORM), None)
+    undone = asked if asked and asked.result == ROLLED_BACK else None
     return Situation(
         may_return=not obstacles,
-        undone=asked if asked and asked.result == ROLLED_BACK else None,
+        undone=undone,
+        undone_cause=await _cause(console, name, undone) if undone else "",
         app=app,
         settings=spec.application,
         now=time.time(),
@@ -90,6 +92,14 @@ async def gather(console: Console, name: str) -> Situation:
 def live_release(app: App, releases: list[Release]) -> Release | None:
     """Return the record of the release that the live definition names."""
     return next((each for each in releases if str(each.release) == app.labels.get(RELEASE)), None)
+
+
+async def _cause(console: Console, name: str, release: Release) -> str:
+    """Return why a release failed, during its deployment or in the watch after it."""
+    end = release.verdict
+    if end is None and (journal := await journals.of_release(console.store, name, release.release)):
+        end = journal.end
+    return str(((end or {}).get("error") or {}).get("cause", ""))
 
 
 async def _changes(console: Console, live: Spec, previous: Release) -> list[Change]:

@@ -46,6 +46,7 @@ class Situation:
     may_return: bool = True  # the checks would accept a rollback to `previous`
     settings: Application | None = None  # that run
     undone: Release | None = None  # the last release that someone asked for, if it was rolled back
+    undone_cause: str = ""
 
 
 def explain(situation: Situation) -> Json:
@@ -63,12 +64,11 @@ def explain(situation: Situation) -> Json:
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
         "risks": [risk.document() for risk in risks.one_host(app)],
-        "notes": [_undone(situation.undone).document()] if situation.undone else [],
+        "notes": [_undone(situation.undone, situation.undone_cause).document()] if situation.undone else [],
     }
 
 
-def _undone(release: Release) -> Problem:
-    cause = ((release.verdict or {}).get("error") or {}).get("cause")
+def _undone(release: Release, cause: str) -> Problem:
     return Problem(
         f"Release {release.release} by {release.by} failed and was rolled back.",
         facts=[("cause", cause)] if cause else [],

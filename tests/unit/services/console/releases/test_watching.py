@@ -14,7 +14,7 @@ from services.console.platform import edge, marathon, registries
 from services.console.platform.shared import Shared
 from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
-from services.console.releases import deployment, plan, requests, stream, watching
+from services.console.releases import deployment, ends, plan, requests, stream, watching
 from services.console.releases.recorder import Recorder
 from services.console.releases.request import Request
 
@@ -348,3 +348,16 @@ def test_why_names_the_release_that_was_rolled_back():
     platform.at(50)
     (note,) = asyncio.run(reports.explanation(platform.console, APP))["notes"]
     assert note["text"] == "Release 2 by dev1 failed and was rolled back."
+    assert "the application exited with status 1" in str(note["facts"])
+
+
+def test_why_has_the_cause_of_a_release_that_never_was_live():
+    platform = Platform(watch=0)
+
+    async def fail():
+        recorder = await Recorder.begin(platform.console, platform.job)
+        await recorder.end("rolled back", ends.rolled_back(platform.job, "the image has no such program", ""))
+        return await reports.explanation(platform.console, APP)
+
+    (note,) = asyncio.run(fail())["notes"]
+    assert "the image has no such program" in str(note["facts"])
