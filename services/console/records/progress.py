@@ -16,6 +16,7 @@ MOST_EXITS = 3  # of new instances, before the deployment has failed
 STEADY_SECONDS = 5.0  # that instances without a health check must run
 STARTING_SECONDS = 10.0  # before failing health checks are reported
 DRAIN_SECONDS = 10.0  # that an instance may need beyond `update.stop`: the edges let go of it first
+PULL_SECONDS = 300.0  # that a host may take to pull an image and start it. Mesos shows no progress meanwhile
 MOST_LINES = 5  # of the answer to a health check
 
 
@@ -127,6 +128,7 @@ def look(
         events.append(_started([instance for instance in new if instance.running], app.wanted))
     now, failed = _exit(app, version, now, events)
     now = _unhealthy(new, now, seconds, events)
+    now = _pulls(new, now, events)
     live = complete and (app.checked or not app.wanted or now.steady >= STEADY_SECONDS)
     if live:
         events.append(Event(_all(app, replaces)))
@@ -140,7 +142,14 @@ def look(
 def overdue(app: App | None, now: Progress, patience: float, settings: Application | None = None) -> bool:
     """Return whether the patience is used up, and no instance is still within the time for its start."""
     allowed = _start_seconds(app, settings) if app else 0.0
+    if app and any(map(_is_launched, app.instances)):
+        patience = max(patience, PULL_SECONDS)
     return now.waited >= patience and all(spent >= allowed for spent in now.starting.values())
+
+
+def _is_launched(instance: Instance) -> bool:
+    """Return whether a host has got the instance, but has not started its container yet."""
+    return instance.state in ("TASK_STAGING", "TASK_STARTING")
 
 
 def _start_seconds(app: App, settings: Application | None) -> float:
@@ -203,6 +212,16 @@ def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: l
     return replace(now, failing=failing, reported=reported)
 
 
+def _pulls(new: Sequence[Instance], now: Progress, events: list[Event]) -> Progress:
+    """Report a slow start, once for each host."""
+    if now.waited < STARTING_SECONDS:
+        return now
+    hosts = sorted({instance.host for instance in new if _is_launched(instance)})
+    texts = [text for host in hosts if (text := f"waiting for {host} to pull and start the image") not in now.reported]
+    events += map(Event, texts)
+    return replace(now, reported=[*now.reported, *texts])
+
+
 def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience: float, allowed: float) -> Failed:
     """Return why there is no progress: first what is certain. `allowed`: seconds for the start."""
     text = f"no progress for {exact_duration(patience)} (`update.patience`)"
@@ -218,6 +237,10 @@ def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience
     if app.failure and app.failure.task in exits:
         cause = failures.explain(app.failure)
         return Failed(text, cause.cause, cause.advice, app.failure.task)
+    if slow := next(filter(_is_launched, waiting), None):
+        text = f"not started after {exact_duration(max(patience, PULL_SECONDS))}"
+        advice = "for a large image or a slow registry, raise `update.patience`; else ask an operator about the host"
+        return Failed(text, f"{slow.host} did not pull and start the image in time", advice)
     if waiting:
         return Failed(text, f"{short_id(waiting[0].id)} did not start on {waiting[0].host}", "", waiting[0].id)
     return Failed(text, "no host can run another instance" if len(new) < app.wanted else "an old one does not stop")

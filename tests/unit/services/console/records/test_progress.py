@@ -200,3 +200,19 @@ def test_a_server_on_loopback_is_told_the_address() -> None:
     failed = watch([{"tasks": [*OLD, task("cccc", healthy=False, cause=cause)], **BUSY}] * 7)[1].failed
     assert failed is not None
     assert (failed.cause, "127.0.0.1" in failed.advice) == (f"the health check failed: {cause}", True)
+
+
+@pytest.mark.parametrize("state", ["TASK_STAGING", "TASK_STARTING"])
+def test_a_slow_pull_is_reported_and_outlasts_the_patience(state):
+    pulling = {"tasks": [*OLD, task("cccc", state=state, healthy=None)], **BUSY}
+    texts, found = watch([pulling] * 200 + [{"tasks": [task("cccc"), task("dddd")]}], patience=120)
+    assert found.live
+    assert texts[:2] == ["waiting for agent-1 to pull and start the image", "2 of 2 new instances started on agent-1"]
+
+
+@pytest.mark.parametrize(("patience", "seconds"), [(5, 300), (420, 420)])
+def test_a_pull_that_never_ends_fails(patience, seconds):
+    pulling = {"tasks": [*OLD, task("cccc", state="TASK_STAGING", healthy=None)], **BUSY}
+    _, found = watch([pulling] * 500, patience=patience)
+    assert (found.progress.waited, found.failed.text) == (seconds, f"not started after {seconds // 60} minutes")
+    assert "`update.patience`" in found.failed.advice
