@@ -44,7 +44,10 @@ class UntrustedError(UtopiaError):
             f"the certificate of {url} is not trusted",
             Exit.UNREACHABLE,
             cause=cause,
-            next_steps=[f"ask an operator for the CA file, then: utopia login {link or url} --ca FILE"],
+            next_steps=[
+                f"ask an operator for the CA file, then: utopia login {link or url} --ca FILE",
+                *([] if link else ["in CI, without a login: set SSL_CERT_FILE to this file"]),
+            ],
         )
 
 

@@ -135,7 +135,10 @@ def images(before: str | None, after: str | None) -> str:
     old, new = ImageName.of(before), ImageName.of(after)
     if old.repository != new.repository or not (old.version and new.version):
         return f"{_short(before)} -> {_short(after)}"
-    return f"{old.version} -> {new.version}" if old.tag == new.tag else f"{split(before)[1]} -> {split(after)[1]}"
+    if old.tag == new.tag:
+        return f"{old.version} -> {new.version}"
+    same = " (the same image under another tag)" if old.digest and old.digest == new.digest else ""
+    return f"{split(before)[1]} -> {split(after)[1]}{same}"
 
 
 def split(image: str) -> tuple[str, str]:

@@ -32,7 +32,7 @@ _LIMITS = (
     ),
 )
 
-LISTEN = "make the application listen on all addresses (0.0.0.0) at its `port`, not only on 127.0.0.1"
+LISTEN = "check that `port` is the application's, and that it listens on all addresses (0.0.0.0), not only on 127.0.0.1"
 PUSH = "push the image, then run the same command again"
 # Errors of a registry that waiting cannot fix. The first match counts.
 _CERTAIN = (

@@ -95,7 +95,7 @@ def _refused(check: Check, user: AsUser | None) -> str:
         return f"nothing listens on port {check.port}"
     return (
         f"nothing listens on port {user.port} for connections from outside the container\n"
-        f"The program must listen on 0.0.0.0:{user.port}, not on 127.0.0.1."
+        f"The program must listen on 0.0.0.0:{user.port}, not on 127.0.0.1 or on another port."
     )
 
 

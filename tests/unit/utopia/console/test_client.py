@@ -25,6 +25,7 @@ def test_an_unknown_certificate_is_rejected(prod):
     with pytest.raises(UtopiaError) as error:
         Console(replace(prod, ca="")).get("/v1/me")
     assert "is not trusted" in error.value.what
+    assert "SSL_CERT_FILE" in error.value.next_steps[-1]
     assert error.value.status == 7
 
 
