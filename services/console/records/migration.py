@@ -73,6 +73,13 @@ def edge_ports(definition: Mapping[str, Any]) -> set[str]:
     return {str(port).strip() for port in (env.get(_TCP), *ports) if port}
 
 
+def uses(definition: Mapping[str, Any]) -> list[tuple[str, str]]:
+    """Return each TEAM/NAME that the containers find by name, with the address of an edge."""
+    parameters = ((definition.get("container") or {}).get("docker") or {}).get("parameters") or ()
+    hosts = [each["value"].partition(":") for each in parameters if each["key"] == "add-host"]
+    return [("/".join(reversed(known.split("."))), edge) for known, _, edge in hosts if known.count(".") == 1]
+
+
 def other_folders(spec: Spec) -> list[str]:
     """Return the folders of hosts that another tool has given to the application."""
     volumes = ((spec.verbatim or {}).get("container") or {}).get("volumes") or ()
@@ -106,9 +113,7 @@ def _read(app: str, definition: Mapping[str, Any], *, host_is_named: bool) -> Sp
     host = only.get("host", "") if data else ""
     if host and not host_is_named:
         del only["host"]
-    parameters = flat.get(("container", "docker", "parameters"), ())
-    hosts = [each["value"].partition(":") for each in parameters if each["key"] == "add-host"]
-    used = [("/".join(reversed(known.split("."))), edge) for known, _, edge in hosts if known.count(".") == 1]
+    used = uses(definition)
     tcp, instances = str(env.get(_TCP, "")).strip(), int(definition.get("instances", 1))
     application = Application(
         name=name,

@@ -20,7 +20,7 @@ from services.console.records.spec import Spec
 from services.console.releases import digests, draft, from_file, from_release, verdicts
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, surroundings
+from services.console.rules import checks, neighbours, surroundings
 from services.console.rules.finding import Finding, Proposal, refuse
 
 
@@ -54,7 +54,9 @@ async def make(console: Console, app: str, request: Request) -> Plan:
             next_steps=("make the plan again",),
         )
     if request.do == "remove":
-        return Plan(facts=facts, draft=draft.remove(facts), capacity=UNKNOWN)
+        removal = draft.remove(facts)
+        warnings = list(neighbours.still_used(app, await surroundings.callers(console, app)))
+        return Plan(facts=facts, draft=removal, capacity=UNKNOWN, warnings=warnings)
     # Before the slow steps, during which the watch may end with a rollback.
     watch = await watches.read(console.store, app, facts.release) if request.do == "deploy" and facts.release else None
     drafted, images = await _draft(console, request, facts)

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
+from services.console.phrases import joined
 from services.console.rules.finding import Finding, Proposal
+
+_MOST_CALLERS = 10  # that are named
 
 
 def free_routes(proposal: Proposal) -> Iterator[Finding]:
@@ -40,3 +43,11 @@ def used_exist(proposal: Proposal) -> Iterator[Finding]:
                 ("deploy it first",),
                 refuses=proposal.do == "deploy" or proposal.before is None or app not in proposal.before.uses,
             )
+
+
+def still_used(app: str, callers: Sequence[str]) -> Iterator[Finding]:
+    """Warn before the removal of an application that others call."""
+    if callers:
+        more = [f"{len(callers) - _MOST_CALLERS} more"] if len(callers) > _MOST_CALLERS else []
+        what = f"{app} is in `uses` of {joined([*callers[:_MOST_CALLERS], *more])}; their calls to it will fail"
+        yield Finding("uses", what, refuses=False)

@@ -27,6 +27,12 @@ class Surroundings:
     images: Mapping[str, Lookup] = field(default_factory=dict)
 
 
+async def callers(console: Console, app: str) -> list[str]:
+    """Return the other applications that name TEAM/NAME in `uses`. Raise AwayError."""
+    apps = await marathon_lists.apps(console)
+    return sorted({each["id"].strip("/") for each in apps if app in dict(migration.uses(each))} - {app})
+
+
 async def gather(
     console: Console, before: Spec | None, specs: Sequence[Spec], images: Mapping[str, Lookup]
 ) -> Surroundings:

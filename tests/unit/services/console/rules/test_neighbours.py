@@ -1,0 +1,29 @@
+"""An application and those that call it."""
+
+import asyncio
+
+import pytest
+from planning_console import Planning, file, lines
+
+from utopia import definition
+
+
+def caller(team, name, uses):
+    application = definition.read(file(team=team, name=name, uses=uses), "utopia.yaml", "local")
+    return definition.marathon(application, "example/any:1", edges=["10.0.0.1", "10.0.0.2"])
+
+
+@pytest.mark.parametrize(
+    ("others", "named"),
+    [
+        ([("pay", "web", ["cart"]), ("shop", "web", ["db"])], None),
+        ([("shop", "web", ["db", "cart"]), ("pay", "bill", ["shop/cart"])], "pay/bill and shop/web"),
+        ([("a", f"b{number}", ["shop/cart"]) for number in range(10, 22)], "a/b19 and 2 more"),
+    ],
+)
+def test_a_removal_names_the_callers(others, named):
+    platform = Planning()
+    asyncio.run(platform.deploy())
+    platform.answers["/v2/apps"] = {"apps": [caller(*each) for each in others]}
+    warnings = [line for line in lines(asyncio.run(platform.plan("remove"))) if line.startswith("warning: ")]
+    assert [line.endswith(f"{named}; their calls to it will fail") for line in warnings] == ([True] if named else [])
