@@ -51,10 +51,11 @@ async def _failing(console: Console) -> dict[str, Requests]:
     found = {name: each for name, each in counted.items() if name.count("/") == 1 and error_rates.grave(each)}
 
     async def recount(name: str) -> None:
-        """Leave out the requests before the end of the last deployment: it may have been the repair."""
-        ends = [each.at + each.seconds for each in await recent.read(console, name) if each.result]
-        if ends and ends[0] > now - WINDOW:
-            found[name] = await traffic.between(console, name, ends[0], now)
+        """Leave out the requests before the end of the last change: it may have been the repair, or the cause."""
+        releases = await recent.read(console, name)
+        end = max((max(each.at + each.seconds, each.adjusted) for each in releases if each.result), default=0.0)
+        if end > now - WINDOW:
+            found[name] = await traffic.between(console, name, end, now)
 
     await asyncio.gather(*map(recount, list(found)[:_MOST]))
     return {name: each for name, each in found.items() if error_rates.grave(each)}

@@ -37,6 +37,7 @@ class Release:
     left: str = ""  # Marathon's deployment that goes on after a failure
     result: str = ""
     seconds: float = 0.0
+    adjusted: float = 0.0  # the end of its last successful `restart` or `scale`
     verdict: Json | None = None  # of the watch after its deployment
     # What it runs: see spec.py. None: 0.2.0 stored this release. Empty: Marathon had dropped it before the migration.
     spec: Json | None = field(default=None, repr=False)

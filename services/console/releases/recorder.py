@@ -69,9 +69,9 @@ class Recorder:
             await history.prune(store, job.app)
         elif end["left"]:
             await history.change(store, job.app, job.release, left=end["left"])
-        elif job.do == "scale" and end["result"] == documents.LIVE:
-            scaled = {"instances": job.instances, "by": job.by, "at": job.at}
-            await history.change(store, job.app, job.release, scaled=scaled)
+        elif job.do in ("scale", "restart") and end["result"] == documents.LIVE:
+            scaled = {"scaled": {"instances": job.instances, "by": job.by, "at": job.at}} if job.do == "scale" else {}
+            await history.change(store, job.app, job.release, adjusted=job.at + end["seconds"], **scaled)
         await running.finish(store, job)
         self.over = True
         seconds = end["seconds"]

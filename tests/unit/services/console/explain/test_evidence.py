@@ -9,13 +9,15 @@ from shop_console import CART, MARATHON, Answers, task
 
 from services.console.explain import reports
 from services.console.records import history
+from services.console.records.documents import Job
+from services.console.releases.recorder import Recorder
 from utopia.names import data_folder
 from utopia.screen import reports as screen
 
 SPREAD = ("agent-1", "agent-2")
 
 
-def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, **more):
+def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, last="", **more):
     """Return the row in the list, the lines of `status`, and the document of `why`. Marathon reports no problem."""
     tasks = [task(f"000{number}", host=host) for number, host in enumerate(hosts)]
     app = {**CART, "instances": len(tasks), "tasksHealthy": len(tasks), **more}
@@ -28,6 +30,9 @@ def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, **more):
         router = Answers({"/api/unreached": {"/shop/cart": down}})
         console = replace(await shop_console.console(), marathon=Answers(marathon), router=router)
         await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago)
+        if last:
+            job = Job(id="job", app="shop/cart", do=last, release=2, by="dev1", at=time.time() - 20)
+            await (await Recorder.begin(console, job)).end("live", {})
         for _ in range(errors):
             console.index.add(time.time() - 10, "", stream="access", **{"json.st": "503"})
         (row,) = await reports.applications(console)
@@ -56,7 +61,8 @@ def test_failing_requests_are_not_healthy():
 
 
 def test_stray_errors_and_those_before_a_repair_do_not_count():
-    for row, status, why in (shown(errors=2), shown(errors=95, deployed_ago=5)):
+    repaired = [shown(errors=95, **how) for how in ({"deployed_ago": 5}, {"last": "restart"}, {"last": "scale"})]
+    for row, status, why in (shown(errors=2), *repaired):
         assert (row["problem"], why["problems"], why["risks"]) == ("", [], [])
         assert "2 of 2 healthy" in status
 
