@@ -128,7 +128,7 @@ def look(
         events.append(_started([instance for instance in new if instance.running], app.wanted))
     now, failed = _exit(app, version, now, events)
     now = _unhealthy(new, now, seconds, events)
-    now = _pulls(new, now, events)
+    now = _once([*_slow_starts(new, now), *_slow_stop(now, stop)], now, events)
     live = complete and (app.checked or not app.wanted or now.steady >= STEADY_SECONDS)
     if live:
         events.append(Event(_all(app, replaces)))
@@ -212,14 +212,23 @@ def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: l
     return replace(now, failing=failing, reported=reported)
 
 
-def _pulls(new: Sequence[Instance], now: Progress, events: list[Event]) -> Progress:
-    """Report a slow start, once for each host."""
-    if now.waited < STARTING_SECONDS:
-        return now
-    hosts = sorted({instance.host for instance in new if _is_launched(instance)})
-    texts = [text for host in hosts if (text := f"waiting for {host} to pull and start the image") not in now.reported]
-    events += map(Event, texts)
-    return replace(now, reported=[*now.reported, *texts])
+def _slow_starts(new: Sequence[Instance], now: Progress) -> list[str]:
+    hosts = sorted({each.host for each in new if _is_launched(each)}) if now.waited >= STARTING_SECONDS else []
+    return [f"waiting for {host} to pull and start the image" for host in hosts]
+
+
+def _slow_stop(now: Progress, stop: float) -> list[str]:
+    if not 0 < stop <= max(now.stopping.values(), default=0.0):
+        return []
+    late = f"an instance has not stopped after {exact_duration(stop)} (`update.stop`)"
+    return [f"{late}; `utopia run` shows whether it ignores its stop signal"]
+
+
+def _once(texts: Sequence[str], now: Progress, events: list[Event]) -> Progress:
+    """Report what people have not seen yet."""
+    unseen = [text for text in texts if text not in now.reported]
+    events += map(Event, unseen)
+    return replace(now, reported=[*now.reported, *unseen])
 
 
 def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience: float, allowed: float) -> Failed:

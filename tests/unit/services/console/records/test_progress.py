@@ -216,3 +216,11 @@ def test_a_pull_that_never_ends_fails(patience, seconds):
     _, found = watch([pulling] * 500, patience=patience)
     assert (found.progress.waited, found.failed.text) == (seconds, f"not started after {seconds // 60} minutes")
     assert "`update.patience`" in found.failed.advice
+
+
+@pytest.mark.parametrize(("seconds", "times"), [(15, 0), (25, 1)])
+def test_an_instance_that_outlasts_its_time_to_stop_is_reported_once(seconds, times):
+    stopping = {"tasks": [task("aaaa", V1, state="TASK_KILLING"), *DONE["tasks"]], **BUSY}
+    texts, found = watch([*[stopping] * seconds, DONE], stop=20)
+    assert found.live
+    assert sum("has not stopped after 20 seconds (`update.stop`)" in text for text in texts) == times
