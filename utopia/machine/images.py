@@ -73,12 +73,14 @@ def build(folder: Path, registry: Registry = NO_REGISTRY, settings: Build = _DEF
         words.append("--load")
     environment = _BUILDER | ({"DOCKER_BUILDKIT": "1"} if settings.secrets else {})
     words += found.options(registry.address)
-    docker.watch(words, show, what=what, environment=environment, hidden=found.hidden())
-    image = str(docker.inspect("image", draft, what=what)["Id"])
     # The next build of this Dockerfile takes the lasting name, so that `docker image prune` removes older images.
     lasting = hashlib.sha256(os.fsencode(f"{found.dockerfile} {settings.target}")).hexdigest()[:12]
-    docker.run(["tag", draft, f"{_BUILT}:{lasting}"], what="the image gets no name")
-    docker.attempt(["image", "rm", draft])
+    try:
+        docker.watch(words, show, what=what, environment=environment, hidden=found.hidden())
+        image = str(docker.inspect("image", draft, what=what)["Id"])
+        docker.run(["tag", draft, f"{_BUILT}:{lasting}"], what="the image gets no name")
+    finally:
+        docker.attempt(["image", "rm", draft])
     return image
 
 
