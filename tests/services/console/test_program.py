@@ -49,6 +49,7 @@ def test_the_leader_stops(lab: ConsoleLab) -> None:
     another_leads(lab, before)
 
 
+@pytest.mark.release
 def test_zookeeper_is_away(lab: ConsoleLab) -> None:
     clients = [lab.client(console) for console in range(len(lab.consoles))]
     lab.zookeeper.stop()

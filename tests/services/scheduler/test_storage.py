@@ -157,6 +157,7 @@ def test_a_document_larger_than_a_node(own_zookeeper: Any, tree: Callable[[], st
     run(body)
 
 
+@pytest.mark.release
 def test_ten_thousand_instances_do_not_take_minutes(own_zookeeper: Any, tree: Callable[[], str]) -> None:
     async def body() -> None:
         async with member(own_zookeeper, tree()) as one:
@@ -207,6 +208,7 @@ def test_abdication_hands_over_at_once(own_zookeeper: Any, tree: Callable[[], st
     run(body)
 
 
+@pytest.mark.release
 def test_a_short_absence_only_delays(own_zookeeper: Any, tree: Callable[[], str]) -> None:
     async def body() -> None:
         async with member(own_zookeeper, tree(), session=SESSION) as one:
