@@ -93,6 +93,7 @@ def is_error(message: Any) -> bool:
 
 def test_log_in_and_out_with_the_keyboard(visit: Callable[..., Page]) -> None:
     page = visit(f"/apps/{APP}", name="")
+    page.locator("input[name=name]:focus").wait_for()  # `autofocus` can take effect after the page has loaded
     page.keyboard.type("operator")
     page.keyboard.press("Tab")
     page.keyboard.type(PASSWORD)
