@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import re
+from collections.abc import Sequence
 from pathlib import Path
 
 from bootstrap.base import terminal
@@ -45,6 +46,24 @@ def confirm(env: str, *, production: bool, action: str, given: str | None) -> No
         )
     if answer != env:
         raise UsageError(f"'{answer}' is not {env}: nothing was done", next_step="run it again if you mean it")
+
+
+def ask(env: str, *, production: bool, action: str, lines: Sequence[str], given: str | None) -> None:
+    """Show `lines`, and ask in every environment. Raise UsageError like `confirm`."""
+    if given is not None:
+        confirm(env, production=production, action=action, given=given)
+        return
+    text = "\n".join([f"In {env}, this {action}:", *(f"  {line}" for line in lines)])
+    if not terminal.present():
+        raise UsageError(
+            f"in {env}, this {action}; nothing was done",
+            lines=lines,
+            cause="there is no terminal to ask at",
+            next_step=f"add --yes {env} if you mean it",
+        )
+    word = env if production else "yes"
+    if terminal.typed(f"{text}\nType {word} to go on: ") != word:
+        raise UsageError(f"the answer is not {word}: nothing was done", next_step="run it again if you mean it")
 
 
 def is_production_file(path: Path) -> bool:

@@ -124,3 +124,25 @@ def test_prod_is_guarded(tmp_path, monkeypatch):
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
     assert config.load("prod").production
     assert cli.main(["destroy", "--env", "prod", "--state"]) == 2
+
+
+def ask(given=None, *, production=False):
+    guard.ask("live", production=production, action="overwrites", lines=["the images"], given=given)
+
+
+def test_without_a_terminal_a_question_shows_what_would_be_overwritten(monkeypatch):
+    monkeypatch.setattr(terminal, "present", lambda: False)
+    with pytest.raises(UsageError) as refused:
+        ask()
+    assert (refused.value.lines, refused.value.next_step) == (("the images",), "add --yes live if you mean it")
+    ask("live")
+
+
+@pytest.mark.parametrize(("production", "right", "wrong"), [(False, "yes", ""), (True, "live", "yes")])
+def test_a_question_takes_yes_and_in_production_only_the_name(monkeypatch, typed, production, right, wrong):
+    monkeypatch.setattr(terminal, "present", lambda: True)
+    typed(right)
+    ask(production=production)
+    typed(wrong)
+    with pytest.raises(UsageError, match="nothing was done"):
+        ask(production=production)
