@@ -15,9 +15,13 @@ SYNC = "/bin/sync"
 _PREFIX = "copy-"
 
 
-def receive(folder: Folder, copy: str, stream: IO[bytes]) -> int:
-    """Store a copy, and return the inode of its top. Raise OSError; then nothing is left of it."""
-    _check_free(folder)
+def receive(folder: Folder, copy: str, stream: IO[bytes], *, replaces: bool = False) -> int:
+    """Store a copy, and return the inode of its top. Raise OSError; then nothing is left of it.
+
+    `replaces`: the application may have a folder here.
+    """
+    if not replaces:
+        _check_free(folder)
     work = _work(folder, copy)
     folder.root.mkdir(mode=0o700, exist_ok=True)
     work.mkdir(parents=True)
@@ -43,7 +47,7 @@ def checksum(folder: Folder, copy: str) -> Json:
 
 def accept(folder: Folder, copy: str, inode: int) -> None:
     """Make a copy the application's folder, unless it is that already. Raise OSError."""
-    if not _is_accepted(folder, inode):
+    if not is_accepted(folder, inode):
         _check_free(folder)
         (_work(folder, copy) / "files").rename(folder.path)
     with data_tree.opened(folder.path.parent, data_tree.FOLDER) as handle:
@@ -56,7 +60,13 @@ def discard(folder: Folder) -> None:
     folder.erase(list(folder.unfinished.glob(f"{_PREFIX}*")))
 
 
-def _is_accepted(folder: Folder, inode: int) -> bool:
+def exists(folder: Folder, copy: str) -> bool:
+    """Return whether a copy waits to be accepted."""
+    return (_work(folder, copy) / "files").is_dir()
+
+
+def is_accepted(folder: Folder, inode: int) -> bool:
+    """Return whether the copy with this top is the application's folder."""
     return folder.path in folder.parts() and folder.path.stat().st_ino == inode
 
 

@@ -2,6 +2,7 @@
 
 A folder appears and disappears with one rename, so no application starts on a part of its files. Unfinished work is in
 ROOT/TEAM/.NAME. Applications can write only inside their folders, and no link is followed below ROOT.
+A former folder, which a restore has set aside, is ROOT/TEAM/NAME@LABEL. No application can have such a name.
 """
 
 from __future__ import annotations
@@ -17,11 +18,12 @@ from pathlib import Path
 
 ROOT = Path("/var/lib/utopia-data")
 _APP = re.compile(r"[a-z0-9][a-z0-9.-]*/[a-z0-9][a-z0-9.-]*")  # as in the scheduler's policy
+_LABEL = re.compile(r"@(before|failed)-[0-9]{8}-[0-9]{6}\Z")
 
 
 @dataclass(frozen=True)
 class Folder:
-    """The place for the data of `app`, which is TEAM/NAME."""
+    """The place for the data of `app`, which is TEAM/NAME, or TEAM/NAME@LABEL for a former folder."""
 
     root: Path
     app: str
@@ -30,6 +32,20 @@ class Folder:
     def path(self) -> Path:
         """Return the folder that the application gets."""
         return self.root / self.app
+
+    @property
+    def owner(self) -> str:
+        """Return the application."""
+        return self.app.partition("@")[0]
+
+    @property
+    def label(self) -> str:
+        """Return the name of a former folder, or an empty text."""
+        return self.app.partition("@")[2]
+
+    def beside(self, label: str) -> Folder:
+        """Return the place for a former folder."""
+        return Folder(self.root, f"{self.app}@{label}")
 
     def parts(self) -> list[Path]:
         """Return the folder and its unfinished work, as far as they exist."""
@@ -85,8 +101,8 @@ class Folder:
 
 
 def named(root: Path, app: str) -> Folder | None:
-    """Return the folder of TEAM/NAME, or None if no application can have this name."""
-    return Folder(root, app) if _APP.fullmatch(app) else None
+    """Return the folder of TEAM/NAME or TEAM/NAME@LABEL, or None if no folder can have this name."""
+    return Folder(root, app) if _APP.fullmatch(_LABEL.sub("", app)) else None
 
 
 def existing(root: Path) -> Iterator[Folder]:

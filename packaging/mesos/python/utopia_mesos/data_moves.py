@@ -1,4 +1,4 @@
-"""Answer the requests with which a console moves a `data` folder. They start with /v1/moves/TEAM/NAME.
+"""Answer the requests with which a console moves or restores a `data` folder. They start with /v1/moves/TEAM/NAME.
 
     GET    /room             {"exists", "bytes", "free"}; `bytes` is null if counting takes too long
     GET    /size             the same, with as much time as it needs
@@ -9,13 +9,17 @@
     GET    /copies/COPY      {"entries", "checksum"}
     POST   /copies/COPY/INODE  the copy becomes the folder
     DELETE /copies           deletes all copies that did not
+    PUT    /restored/COPY    as PUT /copies, also beside a folder. Returns {"inode", "sha256"}, the latter of the stream
+    POST   /swap/COPY/INODE/TIME  {"kept"}: the copy replaces the held folder (data_swap.py). DELETE undoes this
 
+A former folder, TEAM/NAME@LABEL, can only be read. That needs no hold.
 The status is sent first, and then a space every few seconds. So slow work that fails ends with 200 and {"error"}.
 """
 
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import io
 import json
 import os
@@ -27,7 +31,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
-from . import data_copies, data_folders, data_hold, data_stream, data_tree
+from . import data_copies, data_folders, data_hold, data_stream, data_swap, data_tree
 from .data_folders import Folder
 from .values import Json
 
@@ -36,6 +40,7 @@ SILENT_SECONDS = 120.0  # the other host's disk may be busy
 BEAT_SECONDS = 5.0
 _COUNT_SECONDS = 3600.0
 _REQUEST = re.compile(PATH + r"/([^/]+/[^/]+)/([a-z]+)(?:/([0-9a-f]{32}))?(?:/([0-9]{1,20}))?")
+_SWAP = re.compile(PATH + r"/([^/@]+/[^/@]+)/swap/([0-9a-f]{32})/([0-9]{1,20})/([0-9]{8}-[0-9]{6})")
 
 
 class Moves:
@@ -46,12 +51,14 @@ class Moves:
 
     def answer(self) -> bool:
         """Answer the request. Return False if it is none of the above. Raise OSError."""
-        found = _REQUEST.fullmatch(self._http.path)
+        found = _REQUEST.fullmatch(self._http.path) or _SWAP.fullmatch(self._http.path)
         folder = data_folders.named(self._root, found[1]) if found else None
-        if found is None or folder is None:
+        if found is None or folder is None or (folder.label and self._http.command != "GET"):
             return False
-        name, inode = found[3] or "", found[4] or ""
         self._http.connection.settimeout(SILENT_SECONDS)
+        if found.re is _SWAP:
+            return self._swap(folder, found[2], int(found[3]), found[4])
+        name, inode = found[3] or "", found[4] or ""
         match self._http.command, found[2], bool(name), bool(inode):
             case "GET", "room", False, False:
                 self._work(lambda: _room(folder, self._seconds))
@@ -65,8 +72,8 @@ class Moves:
                 self._send(data_stream.pack(self._quiet(folder, name)))
             case "GET", "checksum", True, False:
                 self._work(lambda: data_tree.checksum(self._quiet(folder, name)))
-            case "PUT", "copies", True, False:
-                self._receive(folder, name)
+            case "PUT", "copies" | "restored", True, False:
+                self._receive(folder, name, replaces=found[2] == "restored")
             case "GET", "copies", True, False:
                 self._work(lambda: data_copies.checksum(folder, name))
             case "POST", "copies", True, True:
@@ -77,8 +84,19 @@ class Moves:
                 return False
         return True
 
+    def _swap(self, folder: Folder, copy: str, inode: int, time: str) -> bool:
+        def check() -> None:
+            if not data_hold.holder(folder) or self._used(folder):
+                raise OSError("a container may be writing to the folder")
+
+        if self._http.command == "POST":
+            self._work(lambda: data_swap.swap(folder, copy, inode, time, check))
+        elif self._http.command == "DELETE":
+            self._work(lambda: data_swap.undo(folder, inode, time, check))
+        return self._http.command in ("POST", "DELETE")
+
     def _quiet(self, folder: Folder, move: str) -> Path:
-        if data_hold.holder(folder) != move or self._used(folder):
+        if not folder.label and (data_hold.holder(folder) != move or self._used(folder)):
             raise OSError("a container may be writing to the folder")
         return folder.path
 
@@ -92,9 +110,14 @@ class Moves:
 
         self._send(parts(), gathered=1)
 
-    def _receive(self, folder: Folder, copy: str) -> None:
-        with io.BufferedReader(_Chunks(self._http.rfile), data_tree.BLOCK) as stream:
-            result = _result(lambda: {"inode": data_copies.receive(folder, copy, stream)})
+    def _receive(self, folder: Folder, copy: str, *, replaces: bool) -> None:
+        def store() -> Json:
+            inode = data_copies.receive(folder, copy, stream, replaces=replaces)
+            return {"inode": inode, "sha256": chunks.digest.hexdigest()}
+
+        chunks = _Chunks(self._http.rfile)
+        with io.BufferedReader(chunks, data_tree.BLOCK) as stream:
+            result = _result(store)
             self._send([result], length=len(result))
             # Closing a connection with unread bytes resets it, and the console would miss the reason of a failure.
             with contextlib.suppress(OSError):
@@ -134,6 +157,7 @@ class _Chunks(io.RawIOBase):
 
     def __init__(self, source: io.BufferedIOBase) -> None:
         self._source, self._left, self._over = source, 0, False
+        self.digest = hashlib.sha256()
 
     def readable(self) -> bool:
         return True
@@ -149,5 +173,6 @@ class _Chunks(io.RawIOBase):
         self._left = self._left - len(content) if content else 0
         if content and not self._left:
             self._source.readline(32)
+        self.digest.update(content)
         buffer[: len(content)] = content
         return len(content)

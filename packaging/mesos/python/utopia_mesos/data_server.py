@@ -1,7 +1,8 @@
 """Answer one request of a console: `data` folders, or `utopia exec`. systemd starts this for each connection.
 
     GET /v1/data?of=TEAM&of=TEAM/NAME    {"folders": [{"app", "bytes", "in_use", "whole"}]}; without `of`, all
-    DELETE /v1/data/TEAM/NAME            {"finished"}; 404 without such a folder, 409 while a container uses it
+                                         and {"former": [...]}, the same with "label", for those that restores set aside
+    DELETE /v1/data/TEAM/NAME[@LABEL]    {"finished"}; 404 without such a folder, 409 while a container uses it
     /v1/moves/TEAM/NAME/...              see data_moves.py
     POST /v1/exec                        101 and a session (exec_session.py), or {"reason", "error"}
 
@@ -116,15 +117,20 @@ class _Handler(BaseHTTPRequestHandler):
             return
         end = time.monotonic() + WORK_SECONDS
         wanted = tuple(f"{name}/" for name in parse_qs(query).get("of", ())) or ("",)
-        found = [each for each in data_folders.existing(Path(self._settings.root)) if f"{each.app}/".startswith(wanted)]
+        every = data_folders.existing(Path(self._settings.root))
+        found = [each for each in every if f"{each.owner}/".startswith(wanted)]
         mounted = _mounted(self._settings.docker_socket) if found else []
 
         def describe(folder: Folder) -> Json:
             size, whole = folder.size(end - time.monotonic()), folder.path in folder.parts()
-            return {"app": folder.app, "bytes": size, "in_use": _used(folder, mounted), "whole": whole}
+            label = {"label": folder.label} if folder.label else {}
+            return {"app": folder.owner, "bytes": size, "in_use": _used(folder, mounted), "whole": whole, **label}
 
         with ThreadPoolExecutor(MEASURED_AT_ONCE) as pool:
-            self._answer(200, {"folders": list(pool.map(describe, found))})
+            described = list(pool.map(describe, found))
+        # Former folders have their own key, so that no older console takes one for the application's folder.
+        former = [each for each in described if "label" in each]
+        self._answer(200, {"folders": [each for each in described if "label" not in each], "former": former})
 
     def _remove(self) -> None:
         folder = data_folders.named(Path(self._settings.root), self.path.removeprefix(f"{PATH}/"))
