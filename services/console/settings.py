@@ -62,6 +62,7 @@ class Settings:
     agents: Agents | None = None
     images: Endpoints | None = None  # the platform's registry, to resolve tags
     other_registries: bool = False  # also resolve tags at other registries, without a login
+    backup: Endpoints | None = None  # the backup service. The console logs in with its certificate
 
 
 def load(path: str | Path) -> Settings:
