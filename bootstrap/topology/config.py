@@ -88,11 +88,15 @@ def check(
     pillar: Path = paths.PILLAR,
     salt: Path = paths.SALT,
     removed: Mapping[str, str] = setting_rules.REMOVED,
+    anew: release_record.Record | None = None,
 ) -> Checked:
-    """Read and check an environment. Raise only UsageError if it does not exist, and ReleaseError."""
+    """Read and check an environment. Raise only UsageError if it does not exist, and ReleaseError.
+
+    `anew`: all machines will be new and have this record, so the state folder is not consulted.
+    """
     path = locate(env, pillar)
     name = path.resolve().parent.name
-    record = release_record.read(name) or release_record.Record()
+    record = anew or release_record.read(name) or release_record.Record()
     table = pure_yaml.read(pillar / "roles.yaml", _called(pillar / "roles.yaml"))
     document = pure_yaml.read(path, _called(path))
     findings = [*table.findings, *document.findings]
@@ -104,17 +108,17 @@ def check(
     draft = reading.read(name, document.file, data, roles, findings)
     draft.defaults = lambda component: _defaults(salt, component, findings)
     draft.removed = removed
-    overlays = overlay.read(_own_folders(path))
+    overlays = overlay.read(own_folders(path))
     findings += [finding for each in overlays for finding in each.findings]
     if overlays or draft.versions:
         entries = overlay.applied(catalogue.load(pillar / "artifacts.yaml"), overlays, findings)
         draft.releases = lambda: {name: entry.versions for name, entry in entries.items()}
     draft.remembered_in = str(_remembered_file(name))
-    draft.remembered = _remembered(name, findings)
+    draft.remembered = {} if anew else _remembered(name, findings)
     draft.members_in = str(ensemble_record.path_of(name))
-    draft.members = _members(name, findings)
+    draft.members = () if anew else _members(name, findings)
     findings += rules.run(draft)
-    files = own_states.files(_own_folders(path), findings) if draft.states else {}
+    files = own_states.files(own_folders(path), findings) if draft.states else {}
     states = own_states.read(draft, files, findings)
     documents = (table, document, *overlays)
     lined = _in_order(_causes(findings, documents), documents)
@@ -127,7 +131,7 @@ def check(
 
 def artifacts(env: str) -> dict[str, catalogue.Entry]:
     """Return the catalogue with the operator's checksums, sources and releases. Raise InvalidFilesError."""
-    overlays = overlay.read(_own_folders(locate(env)))
+    overlays = overlay.read(own_folders(locate(env)))
     findings = [finding for each in overlays for finding in each.findings]
     entries = overlay.applied(catalogue.load(catalogue.FILE), overlays, findings)
     if any(finding.severity == "error" for finding in findings):
@@ -135,7 +139,7 @@ def artifacts(env: str) -> dict[str, catalogue.Entry]:
     return entries
 
 
-def _own_folders(path: Path) -> tuple[Path, ...]:
+def own_folders(path: Path) -> tuple[Path, ...]:
     """Return the places of the operator's artifacts.yaml and states/: for all environments, then for this one."""
     own = path.resolve().parent
     shared = operator_folder() if own.is_relative_to(paths.PILLAR) else own.parent
