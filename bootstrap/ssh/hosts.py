@@ -30,6 +30,7 @@ KEEP_OPEN = 64  # with more nodes than this, connections are closed after each c
 _CHUNK = 1 << 18
 
 T = TypeVar("T")
+_OnLine = Callable[[str], None]
 
 
 class _Input(Protocol):
@@ -59,9 +60,11 @@ class Hosts:
         sudo: bool = False,
         stdin: bytes | str | IO[bytes] | None = None,
         timeout: float = 60,
+        on_line: _OnLine | None = None,
     ) -> Result:
         """Run a shell command. The remote side stops it after `timeout` seconds (status 124).
 
+        `on_line` gets each line of the output as it arrives; the result then has none.
         Pass secrets through `stdin`, never in `command`: the machine's process list shows it.
         """
         machine = self._machine(node)
@@ -74,7 +77,7 @@ class Hosts:
                 source = _After(sudo_password.before_input(machine.sudo_password), source)
             else:
                 words = ["sudo", "-n", *words]
-        return self._execute(machine, shlex.join(words), source, timeout)
+        return self._execute(machine, shlex.join(words), source, timeout, on_line)
 
     def become_root(self, node: str) -> None:
         """Check that commands can run as root, once per host. Raise UnreachableError or SudoError."""
@@ -92,12 +95,14 @@ class Hosts:
             raise ssh_errors.no_root(machine, result.status, result.tail(3))
         self._roots.add(node)
 
-    def _execute(self, machine: Machine, command: str, stdin: _Input | None, timeout: float) -> Result:
+    def _execute(
+        self, machine: Machine, command: str, stdin: _Input | None, timeout: float, on_line: _OnLine | None = None
+    ) -> Result:
         node = machine.node
         with self._locks[node]:
             try:
                 transport = self.connections.to(machine)
-                status, out, err = _execute(transport, command, stdin, timeout + CONNECT_SECONDS)
+                status, out, err = _execute(transport, command, stdin, timeout + CONNECT_SECONDS, on_line)
             except (OSError, EOFError, paramiko.SSHException) as error:
                 self.connections.drop(node)
                 raise ssh_errors.lost(machine, error) from error
@@ -196,7 +201,7 @@ def _stream(stdin: bytes | str | IO[bytes] | None) -> IO[bytes] | None:
 
 
 def _execute(
-    transport: paramiko.Transport, command: str, stdin: _Input | None, seconds: float
+    transport: paramiko.Transport, command: str, stdin: _Input | None, seconds: float, on_line: _OnLine | None = None
 ) -> tuple[int, bytes, bytes]:
     """Run a command. Input, errors and output have a thread each, so no full buffer can block the others."""
     deadline = time.monotonic() + seconds
@@ -210,7 +215,11 @@ def _execute(
         feeder.start()
         drain.start()
         out = io.BytesIO()
-        _drain(channel.recv, out)
+        if on_line is None:
+            _drain(channel.recv, out)
+        else:
+            for line in channel.makefile("rb"):
+                on_line(bytes(line).decode(errors="replace").rstrip("\n"))
         drain.join(max(0.0, deadline - time.monotonic()))
         if not channel.status_event.wait(max(0.0, deadline - time.monotonic())):
             raise TimeoutError(f"no answer within {seconds:g} s")
