@@ -40,6 +40,11 @@ async def check(settings: Settings) -> None:
     daemon.server_tls(settings.certificate, settings.key)
     logins.load_first(settings.zookeeper_login_file, "zookeeper_login_file")
     logins.load(settings.pull_login_file, "pull_login_file")
+    _backup_login(settings)
+
+
+def _backup_login(settings: Settings) -> logins.Logins | None:
+    return logins.load(settings.backup_login_file, "backup_login_file") if settings.backup_login_file else None
 
 
 async def serve(settings: Settings) -> None:
@@ -50,7 +55,7 @@ async def serve(settings: Settings) -> None:
     owners = Owners(partial(tokens.owner, documents))
     pushes = Pushes(settings.folder, settings.quiet_seconds)
     pullers = logins.load(settings.pull_login_file, "pull_login_file")
-    front = Front(Relay(settings.storage), owners, pushes, pullers)
+    front = Front(Relay(settings.storage), owners, pushes, pullers, _backup_login(settings))
     async with http_server.listening(
         front.application(),
         *address(settings.bind),

@@ -11,20 +11,29 @@ from aiohttp import web
 from services.common import logins
 from services.common.accounts.people import Person
 from services.registry import rights
-from services.registry.errors import RegistryError, unauthorized
+from services.registry.errors import RegistryError, denied, unauthorized
 from services.registry.owners import Owners
 from services.registry.pushes import Pushes
 from services.registry.relay import Relay
 
 log = logging.getLogger(__name__)
 AGENT = Person("agent")  # has no team: it may only pull
+BACKUP = Person("backup", operator=True)  # restores the images of all teams, also while ZooKeeper knows no one
 
 
 class Front:
-    """`pullers`: logins of the agents, user -> password. They work without ZooKeeper."""
+    """`pullers`, `backup`: logins of the agents and the backup service, user -> password. They need no ZooKeeper."""
 
-    def __init__(self, relay: Relay, owners: Owners, pushes: Pushes, pullers: Mapping[str, str]) -> None:
+    def __init__(
+        self,
+        relay: Relay,
+        owners: Owners,
+        pushes: Pushes,
+        pullers: Mapping[str, str],
+        backup: Mapping[str, str] | None = None,
+    ) -> None:
         self._relay, self._owners, self._pushes, self._pullers = relay, owners, pushes, pullers
+        self._backup = backup or {}
 
     def application(self) -> web.Application:
         """Return the HTTP application."""
@@ -47,6 +56,8 @@ class Front:
         try:
             person = await self._person(request.headers.get("Authorization", ""))
             rights.check(person, request.method, request.path)
+            if person is BACKUP and request.method == "DELETE":
+                raise denied("the backup service may not delete images")
             if rights.pushes(request.method, request.path):
                 async with self._pushes.request():
                     response = await self._relay.answer(request)
@@ -64,6 +75,8 @@ class Front:
             raise unauthorized("log in first: run `utopia login`")
         if logins.allowed(header, self._pullers):
             return AGENT
+        if logins.allowed(header, self._backup):
+            return BACKUP
         return await self._owners.of(_password(header))
 
 

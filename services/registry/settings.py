@@ -25,6 +25,7 @@ class Settings:
     quiet_seconds: float = 60  # after its last request, a push is over; docker waits up to 25 s before it repeats one
     zookeeper_path: str = "/utopia"
     zookeeper_ca_file: str | None = None  # for TLS
+    backup_login_file: str | None = None  # user:password of the backup service, which may push for every team
     offers: dict[str, str] = field(default_factory=dict)  # images that are always here: NAME:TAG -> file
 
 
