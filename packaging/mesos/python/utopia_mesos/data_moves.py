@@ -56,8 +56,9 @@ class Moves:
         if found is None or folder is None or (folder.label and self._http.command != "GET"):
             return False
         self._http.connection.settimeout(SILENT_SECONDS)
-        if found.re is _SWAP:
-            return self._swap(folder, found[2], int(found[3]), found[4])
+        return self._swap(folder, found) if found.re is _SWAP else self._copy(folder, found)
+
+    def _copy(self, folder: Folder, found: re.Match[str]) -> bool:
         name, inode = found[3] or "", found[4] or ""
         match self._http.command, found[2], bool(name), bool(inode):
             case "GET", "room", False, False:
@@ -84,7 +85,9 @@ class Moves:
                 return False
         return True
 
-    def _swap(self, folder: Folder, copy: str, inode: int, time: str) -> bool:
+    def _swap(self, folder: Folder, found: re.Match[str]) -> bool:
+        copy, inode, time = found[2], int(found[3]), found[4]
+
         def check() -> None:
             if not data_hold.holder(folder) or self._used(folder):
                 raise OSError("a container may be writing to the folder")
