@@ -147,6 +147,7 @@ class Settings:
     ca: str | None = None  # verifies the leader's certificate
     zk_ca_file: str | None = None  # for TLS with `zk` and `master`
     secrets_key_file: str | None = None  # see common/secret_keys.py; without it, there are no secrets
+    framework_id_file: str | None = None  # shows that an empty store is lost; without it, that is a first start
     seal_variables: bool = False  # with a key: `env` of containers travels like secrets, and needs our agents
 
     @property
