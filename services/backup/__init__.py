@@ -1,0 +1,1 @@
+"""Back up the whole platform with restic. It runs on the admin node."""

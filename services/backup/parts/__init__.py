@@ -1,0 +1,74 @@
+"""Define what a part of a backup is: a module of this package with the functions of `Part`.
+
+Parts are synchronous, and their memory does not depend on the size of the data. They raise PartError.
+`state` and `topology` only have `save`, because `bootstrap` restores them on the operator's computer.
+"""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass, field
+from typing import IO, Any, Protocol, cast
+
+from services.backup.repository.manifest import Missing, Stream
+from services.backup.settings import Settings
+
+Say = Callable[[str], None]  # reports progress
+ESSENTIAL = ("state", "topology", "zookeeper")  # if one of them fails, there is no backup
+LOADABLE = ("zookeeper", "images", "logs", "data")
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """A stream to store. `key` is unique in its part, and "" if the part has only one stream.
+
+    `blocks` is read to its end, or closed, before the part is asked for its next stream. If it raises PartError or
+    OSError, the stream is missing. `facts` is JSON. It is read after the last block, also for a missing stream.
+    """
+
+    key: str
+    blocks: Iterable[bytes]
+    facts: dict[str, Any] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class Stored:
+    """A stream of a backup. `open` can be called again; reading wrong content raises DamagedError before its end."""
+
+    stream: Stream
+    open: Callable[[], AbstractContextManager[IO[bytes]]]
+    missing: Missing | None = None  # the gap for which this stream of an earlier backup stands in
+
+
+class Part(Protocol):
+    """The functions of a part's module."""
+
+    def save(self, settings: Settings, say: Say) -> Iterator[Source | Missing]:
+        """Yield the streams, and what cannot be taken."""
+
+    def load(self, settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, Any]:
+        """Put the streams into the running service, which may be empty. Return facts. It can be repeated."""
+
+    def compare(self, settings: Settings, stored: Sequence[Stored], say: Say) -> list[str]:
+        """Return how the service differs from the streams, a line for each difference."""
+
+
+def configured(settings: Settings) -> list[str]:
+    """Return the parts of this environment, in the order in which they are saved.
+
+    Images follow ZooKeeper, so they include those of its releases. Data is last, because it waits for teams' commands.
+    """
+    sections = {
+        "zookeeper": settings.zookeeper,
+        "images": settings.registry,
+        "logs": settings.index,
+        "data": settings.scheduler and settings.agents,
+    }
+    return ["state", "topology", *(name for name, section in sections.items() if section)]
+
+
+def named(name: str) -> Part:
+    """Return a part. It is imported only now: `bootstrap` uses this package without the libraries of all parts."""
+    return cast("Part", importlib.import_module(f"{__name__}.{name}"))

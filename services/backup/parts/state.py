@@ -1,0 +1,28 @@
+"""Save the admin node's copy of the state folder, as the one file that it is, and its record of the release."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from services.backup.parts import Say, Source
+from services.backup.repository.errors import PartError
+from services.backup.settings import Settings
+
+RELEASE = "release.json"  # the key of the record; the copy has the key ""
+
+
+def save(settings: Settings, _say: Say) -> Iterator[Source]:
+    """Yield the files. A run replaces the copy in one step, so it is always one revision."""
+    try:
+        content = Path(settings.state_file).read_bytes()
+    except OSError as error:
+        message = f"cannot read the copy of the state folder, {settings.state_file}: {error.strerror}"
+        raise PartError(message, "bootstrap state send") from None
+    revision, _, files = content.partition(b"\n")
+    if not files.strip():
+        raise PartError(f"the copy of the state folder, {settings.state_file}, has no files", "bootstrap state send")
+    yield Source("", [content], {"revision": revision[:40].decode(errors="replace")})
+    record = Path(settings.release_file)
+    if record.exists():
+        yield Source(RELEASE, [record.read_bytes()])

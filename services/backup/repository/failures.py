@@ -1,0 +1,66 @@
+"""Tell from restic's messages what went wrong. Before version 0.17, its exit status is 1 for every failure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from services.backup.repository import errors
+
+# The first match counts. restic adds "Is there a repository" also when it cannot reach the destination.
+_KINDS: tuple[tuple[type[errors.BackupError], str, str], ...] = (
+    (errors.WrongPasswordError, "the password does not open the backups at {}", r"wrong password or no key found"),
+    (errors.BusyError, "another restic has locked {}", r"repository is already locked"),
+    (
+        errors.BackupError,
+        "this computer has no space for restic's temporary files or cache, so it cannot use {}",
+        r"(restic-temp-pack|/restic-cache/).*no space left",
+    ),
+    (
+        errors.FullError,
+        "the destination {} is full",
+        r"no space left|quota exceeded|quota.?exceeded|minimum free (drive|disk) threshold|insufficient storage",
+    ),
+    (
+        errors.UnreachableError,
+        "the SFTP server of {} does not have the expected host key",
+        r"host key verification failed",
+    ),
+    (errors.UnreachableError, "the certificate of {} is not trusted", r"x509: "),
+    (
+        errors.UnreachableError,
+        "{} refuses access",
+        r"permission denied|access denied|access key id|signature we calculated|read-only file system",
+    ),
+    (
+        errors.UnreachableError,
+        "cannot reach {}",
+        r"unable to start the sftp session|dial tcp|connection (refused|reset|lost|closed|timed out)|i/o timeout"
+        r"|ssh command exited|could not resolve|no route to host|http response to https",
+    ),
+    (
+        errors.NoRepositoryError,
+        "there are no backups at {}",
+        r"repository does not exist|unable to open config file.*(no such file|not exist)",
+    ),
+    (
+        errors.DamagedError,
+        "the data at {} is damaged",
+        r"ciphertext verification failed|invalid data returned|not found in (repository|index)|does not match"
+        r"|no such file|not exist|unexpected eof|too short|wrong data|no matching id|could not find|is damaged"
+        r"|packs from index missing|data seems to be missing|range is not satisfiable|: eof|decrypting|load\(<",
+    ),
+)
+
+
+def explain(destination: str, lines: Sequence[str]) -> errors.BackupError:
+    """Return the error for the standard error of a restic that failed."""
+    for kind, message, pattern in _KINDS:
+        if found := [line for line in lines if re.search(pattern, line, re.IGNORECASE)]:
+            return kind(f"{message.format(destination)} ({_short(found[-1])})")
+    fatal = [line for line in lines if "Fatal" in line] or lines[-3:]
+    return errors.BackupError(f"restic failed at {destination}: {_short(' '.join(fatal)) or 'it gave no reason'}")
+
+
+def _short(line: str) -> str:
+    return "".join(each for each in line if each.isprintable()).strip().removeprefix("Fatal: ")[:400]

@@ -1,0 +1,193 @@
+"""Run restic. Secrets reach it in its environment, which has nothing of ours that could redirect it."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shlex
+import signal
+import subprocess
+import tempfile
+import threading
+import time
+from collections import deque
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, Any
+
+from services.backup.repository import destination, failures
+from services.backup.repository.destination import Access
+from services.backup.repository.errors import BackupError, FullError, InvalidError, NoRepositoryError
+
+FILE = "stream"  # the only file of each snapshot
+_INHERITED = ("PATH", "HOME", "TMPDIR", "SSH_AUTH_SOCK", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy")
+_READ_RETRY_SECONDS = 5.0  # restic itself repeats a request for up to 15 minutes, also if the data is damaged
+_RETRY_SECONDS = 120.0
+_END_SECONDS = 10.0  # to remove its lock
+
+
+class Run:
+    """A running restic, and the end of its standard error."""
+
+    def __init__(self, process: subprocess.Popen[bytes], where: str, patience: float) -> None:
+        self.process, self._where, self._patience = process, where, patience
+        self.messages: deque[str] = deque(maxlen=200)
+        self._listener = threading.Thread(target=self._listen, daemon=True)
+        self._listener.start()
+
+    def finish(self) -> None:
+        """Wait for its end. Raise BackupError if it failed."""
+        status = self.process.wait()
+        self._listener.join(_END_SECONDS)  # an ssh that hangs would keep the pipe open
+        if status:
+            lines = list(self.messages) or [f"it ended with status {status}"]
+            raise failures.explain(self._where, lines)
+
+    def stop(self) -> None:
+        """End it, if it still runs. It stores no snapshot then."""
+        self.process.send_signal(signal.SIGINT)
+        try:
+            self.process.wait(_END_SECONDS)
+        except subprocess.TimeoutExpired:
+            self.process.kill()
+            self.process.wait()
+
+    def _listen(self) -> None:
+        assert self.process.stderr  # noqa: S101 - a pipe
+        first = last = float("-inf")
+        with self.process.stderr as lines:
+            for raw in lines:
+                line = raw.decode(errors="replace").strip()
+                self.messages.append(line)
+                if "retrying after" in line:
+                    now = time.monotonic()
+                    first, last = (now if now - last > _RETRY_SECONDS else first), now
+                    if now - first > self._patience or isinstance(failures.explain("", [line]), FullError):
+                        self.stop()
+
+
+@dataclass(frozen=True, slots=True)
+class Restic:
+    """restic for one destination. `locks`: open files of ours that it keeps, so that they outlast our death."""
+
+    access: Access
+    cache: Path | None = None
+    locks: tuple[int, ...] = ()
+
+    @contextlib.contextmanager
+    def start(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> Iterator[Run]:
+        """Run a command inside the context. Raise InvalidError if it cannot start."""
+        variables = {**_inherited(), **self.access.variables(), "TZ": "UTC", "RESTIC_PROGRESS_FPS": "0.0001"}
+        with tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch:
+            try:
+                process = subprocess.Popen(
+                    ["restic", *self._options(Path(scratch)), *arguments],
+                    stdin=stdin,
+                    stdout=subprocess.PIPE,
+                    stderr=subprocess.PIPE,
+                    env={**variables, "TMPDIR": scratch},
+                    pass_fds=self.locks,
+                    start_new_session=True,  # it must not take the terminal, as it does for ssh
+                )
+            except FileNotFoundError:
+                raise InvalidError("restic is not installed", "sudo apt-get install restic") from None
+            patience = _READ_RETRY_SECONDS if arguments[0] == "snapshots" else _RETRY_SECONDS
+            run = Run(process, self.access.destination, patience)
+            try:
+                yield run
+            finally:
+                if process.stdout:
+                    process.stdout.close()
+                run.stop()
+                if process.stdin:  # only now: restic would take the end of its input for success
+                    with contextlib.suppress(BrokenPipeError):
+                        process.stdin.close()
+
+    def run(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> tuple[bytes, list[str]]:
+        """Return the output and the warnings of a command. Raise BackupError."""
+        with self.start(*arguments, stdin=stdin) as run:
+            assert run.process.stdout  # noqa: S101 - a pipe
+            output = run.process.stdout.read()
+            run.finish()
+            return output, list(run.messages)
+
+    def store(self, blocks: Iterable[bytes], tags: Sequence[str]) -> tuple[str, int]:
+        """Store a stream. Return the start of its snapshot's id, and the new bytes. Errors of `blocks` pass."""
+        with self.start(*_backup(tags), stdin=subprocess.PIPE) as run:
+            pipe, output = run.process.stdin, run.process.stdout
+            assert pipe and output  # noqa: S101 - pipes
+            is_sent = all(_send(pipe, block) for block in blocks)
+            with contextlib.suppress(BrokenPipeError):  # `finish` reports why
+                pipe.close()
+            printed = output.read()
+            run.finish()
+            if not is_sent:
+                raise BackupError("restic ended before it had read the whole stream")
+        return _summary(printed)
+
+    def store_whole(self, content: bytes, tags: Sequence[str]) -> str:
+        """Store a small file. If we are killed, restic stores all of it or nothing, unlike with a pipe."""
+        with tempfile.TemporaryFile() as file:
+            file.write(content)
+            file.seek(0)
+            return _summary(self.run(*_backup(tags), stdin=file)[0])[0]
+
+    def create(self) -> None:
+        """Create the repository. Raise NoRepositoryError if its folder is missing, which restic would create."""
+        place = destination.parse(self.access.destination)
+        if (place.kind == "folder" and not Path(place.path).is_dir()) or (
+            place.kind == "sftp" and not self._is_there()
+        ):
+            raise NoRepositoryError(f"the folder {place.text} does not exist", "mount its disk, or create the folder")
+        self.run("init")
+
+    def _is_there(self) -> bool:
+        place = destination.parse(self.access.destination)
+        with tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch:
+            command = ["sftp", *self.access.ssh_options(Path(scratch)), "-b", "-", f"[{place.host}]"]
+            batch = f"cd {place.path}\n".encode()
+            done = subprocess.run(command, input=batch, capture_output=True, env=_inherited(), check=False)
+        if done.returncode not in (0, 1):  # 1 is for a command of the batch
+            raise failures.explain(place.text, done.stderr.decode(errors="replace").splitlines())
+        return done.returncode == 0
+
+    def _options(self, scratch: Path) -> list[str]:
+        place = destination.parse(self.access.destination)
+        options = [f"--cache-dir={self.cache}" if self.cache else "--no-cache"]
+        if place.kind == "s3" and self.access.ca_file:
+            options.append(f"--cacert={self.access.ca_file}")
+        if place.kind == "sftp":
+            # A script, because restic's option has two layers of quoting of its own.
+            command = shlex.join(["exec", "ssh", *self.access.ssh_options(scratch), "-s", place.host, "sftp"])
+            (scratch / "ssh").write_text(f"{command}\n")
+            options.append(f"--option=sftp.command=sh '{scratch}/ssh'")
+        return options
+
+
+def _inherited() -> dict[str, str]:
+    return {name: os.environ[name] for name in _INHERITED if name in os.environ}
+
+
+def _backup(tags: Sequence[str]) -> list[str]:
+    # --force: a stream has no use for a parent snapshot, which might be damaged.
+    fixed = ["backup", "--json", "--quiet", "--force", "--stdin", f"--stdin-filename={FILE}", "--host=utopia"]
+    return [*fixed, *(f"--tag={tag}" for tag in tags)]
+
+
+def _send(pipe: IO[bytes], block: bytes) -> bool:
+    """Return False if restic has ended. A BrokenPipeError of the producer must not look like that."""
+    try:
+        pipe.write(block)
+    except BrokenPipeError:
+        return False
+    return True
+
+
+def _summary(output: bytes) -> tuple[str, int]:
+    for line in reversed(output.splitlines()):
+        if b'"summary"' in line:
+            summary: dict[str, Any] = json.loads(line[line.index(b"{") :])
+            return summary["snapshot_id"], summary["data_added"]
+    raise BackupError("restic did not name the snapshot that it has stored")
