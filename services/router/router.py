@@ -59,14 +59,16 @@ class Router:
             coalesce=settings.coalesce_milliseconds / 1000,
             known=known.documents,
             known_at=known.read_at,
+            read_all=lambda asked_at: self.store.review(asked_at, self.watcher.documents, self.watcher.newer),
         )
-        self.store = RuleStore(
+        self.store: RuleStore = RuleStore(
             ",".join(settings.zookeeper_hosts),
             settings.zookeeper_path,
             group="" if "*" in settings.groups else ",".join(sorted(settings.groups)),
             login=secret(settings.zookeeper_credentials_file),
             ca_file=settings.zookeeper_ca_file,
             known=known.rules,
+            memory=known.kept,
             changed=self.changed,
         )
         self.controller = Controller(
@@ -154,6 +156,7 @@ class Router:
             "draining": self.controller.draining,
             "apps": len(self.watcher.apps),
             "rules": len(self.store.rules),
+            "kept": {"rules": len(self.store.memory.apps), "apps": len(self.watcher.newer)},
             "problems": len(self.problems()),
             "marathon": {
                 "endpoint": self.client.endpoint,
@@ -236,8 +239,9 @@ class Router:
             await asyncio.sleep(SAVE_SECONDS)
 
     def _snapshot(self) -> bytes:
+        watcher, store = self.watcher, self.store
         return state_file.encode(
-            self.watcher.documents, self.watcher.read_at, self.store.rules, self.owners, self.controller.layout
+            watcher.documents, watcher.read_at, store.rules, self.owners, self.controller.layout, kept=store.memory
         )
 
     def _write(self, data: bytes) -> None:

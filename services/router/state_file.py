@@ -18,6 +18,7 @@ from services.router.haproxy.model import PLAIN, Layout
 from services.router.marathon import view
 from services.router.rules import inherited
 from services.router.rules.codec import Rule
+from services.router.rules.kept import Memory
 from utopia import atomic
 
 log = logging.getLogger(__name__)
@@ -37,6 +38,7 @@ class State:
     rules: dict[str, Rule] = field(default_factory=dict)
     owners: dict[str, str] = field(default_factory=dict)
     layout: Layout | None = None
+    kept: Memory = field(default_factory=Memory)
 
 
 def encode(
@@ -45,6 +47,8 @@ def encode(
     rules: Mapping[str, Rule],
     owners: Mapping[str, str],
     layout: Layout | None,
+    *,
+    kept: Memory | None = None,
 ) -> bytes:
     """Return the bytes for `write`. Call it in the loop, where nothing changes meanwhile."""
     return orjson.dumps(
@@ -55,6 +59,7 @@ def encode(
             "rules": rules,
             "owners": owners,
             "layout": layout,
+            "kept": kept or Memory(),
         }
     )
 
@@ -96,6 +101,7 @@ def decode(data: bytes) -> State:
         rules=typed(found.get("rules"), dict[str, Rule], "rules"),
         owners=typed(found.get("owners"), dict[str, str], "owners"),
         layout=layout,
+        kept=typed(found["kept"], Memory, "kept") if "kept" in found else Memory(),
     )
 
 

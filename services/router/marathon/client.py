@@ -16,6 +16,7 @@ import orjson
 
 from services.common import edge_report
 from services.common.streams import next_bytes
+from services.router.marathon import newer
 from services.router.marathon.sse import Event, EventTooLongError, Parser
 
 EMBED = "embed=app.tasks&embed=app.deployments&embed=app.readiness"
@@ -45,6 +46,7 @@ class MarathonClient:
         self._password = password
         self._tls = ssl.create_default_context(cafile=ca_file)
         self.moving: frozenset[str] = frozenset()  # applications that leave a drained host
+        self.newer: frozenset[str] = frozenset()  # by the last answer of `apps`: tasks that its store does not know
         self._session: aiohttp.ClientSession | None = None
 
     @property
@@ -66,6 +68,8 @@ class MarathonClient:
         if not isinstance(document, dict) or not isinstance(document.get("apps"), list):
             raise MarathonError(f"{self.endpoint}: /v2/apps is no list of applications")
         apps: list[Any] = document["apps"]
+        tasks = document.get(newer.KEY)
+        self.newer = frozenset(map(str, tasks if isinstance(tasks, list) else ()))
         return apps
 
     async def app(self, identity: str) -> Any | None:

@@ -10,7 +10,7 @@ from typing import Any
 
 import orjson
 
-from services.router.marathon import view
+from services.router.marathon import newer, view
 from services.router.marathon.client import MarathonClient, MarathonError
 from services.router.marathon.sse import Event
 from services.router.settings import SettingsError
@@ -46,7 +46,10 @@ ALL_EVENTS = frozenset(
 
 
 class Watcher:
-    """`changed` is called when the view is another one. `apps` and `problems` are replaced, never changed."""
+    """`changed` is called when the view is another one. `apps` and `problems` are replaced, never changed.
+
+    `read_all` is called after each read of all applications, with the monotonic time of its request.
+    """
 
     def __init__(
         self,
@@ -57,6 +60,7 @@ class Watcher:
         coalesce: float,
         known: Mapping[str, dict[str, Any]] | None = None,
         known_at: float | None = None,
+        read_all: Callable[[float], None] = lambda _asked_at: None,
     ) -> None:
         self.documents: dict[str, dict[str, Any]] = dict(known or {})
         self.read_at: float | None = known_at  # Unix seconds of the view
@@ -67,7 +71,9 @@ class Watcher:
         self.reads = 0
         self.apps: Mapping[str, view.App] = {}
         self.problems: Mapping[str, str] = {}
+        self.newer: frozenset[str] = frozenset()  # applications with tasks that only the last view knows
         self._client = client
+        self._read_all = read_all
         self._changed = changed
         self._resync = resync
         self._coalesce = coalesce
@@ -98,6 +104,7 @@ class Watcher:
                 everything = self._all or len(self._dirty) > SINGLE
                 if await self._read(everything) and everything:
                     last_all = started
+                    self._read_all(started)
             took = time.monotonic() - started
             pause = max(self._coalesce, min(took, 5.0))  # never busy with Marathon more than half of the time
             try:
@@ -111,7 +118,7 @@ class Watcher:
     @property
     def _must_ask(self) -> bool:
         """Return whether changes come without events: after an error, without a stream, or during readiness checks."""
-        if self.last_error or not self.streaming:
+        if self.last_error or not self.streaming or self.newer:  # no event reports the end of a newer task
             return True
         return any(app.changing for app in self.apps.values())
 
@@ -128,6 +135,9 @@ class Watcher:
                 documents = {}
                 for document in await self._client.apps():
                     self._keep(documents, document)
+                kept = newer.kept(self.documents, documents, self._client.newer) if self._client.newer else {}
+                documents |= kept
+                self.newer = frozenset(kept)
             else:
                 answers = await asyncio.gather(*(self._client.app(identity) for identity in dirty))
                 for identity, document in zip(dirty, answers, strict=True):

@@ -1,6 +1,7 @@
 """Read, watch and write Bamboo's rules in ZooKeeper. Keep the last rules while ZooKeeper is away.
 
 A node next to the rules has the owners of everything that several applications ask for. All edges follow it.
+After a loss or a restore of ZooKeeper, `kept` decides which of the last rules stay.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ import contextlib
 import logging
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 from urllib.parse import quote
 
@@ -20,8 +21,9 @@ from kazoo.protocol.states import KazooState
 from kazoo.retry import KazooRetry
 from kazoo.security import CREATOR_ALL_ACL
 
-from services.common.zookeeper import client
+from services.common.zookeeper import client, restore_mark
 from services.router.rules.codec import Rule, app_id, decode, decode_owners, encode, encode_owners, node_name
+from services.router.rules.kept import Kept, Memory, Tree
 
 log = logging.getLogger(__name__)
 
@@ -51,9 +53,13 @@ class RuleStore:
         login: str | None = None,
         ca_file: str | None = None,
         known: Mapping[str, Rule] | None = None,
+        memory: Memory | None = None,
         changed: Callable[[], None] = lambda: None,
     ) -> None:
-        self.rules: dict[str, Rule] = dict(known or {})
+        self._kept = Kept(known or {}, memory or Memory())
+        self._tree = Tree("")
+        self.rules: dict[str, Rule] = self._kept.rules
+        self.memory = self._kept.memory
         self.owners: dict[str, str] = {}
         self.read_at: float | None = None  # Unix seconds; None: not read since the start
         self.last_error: str | None = None
@@ -112,10 +118,21 @@ class RuleStore:
     async def save(self, rule: Rule) -> None:
         """Create or replace the rule, then read the rules again. Raises StoreError."""
         await self._write(self._save, rule)
+        self._kept.forget(rule.app)
+        self._publish(self.owners)
 
     async def delete(self, app: str) -> None:
         """Delete the rule of the application. Raises StoreError, also when it has none."""
-        await self._write(self._delete, app_id(app))
+        app = app_id(app)
+        await self._write(self._discard if app in self.memory.apps else self._delete, app)
+        self._kept.forget(app)
+        self._publish(self.owners)
+
+    def review(self, asked_at: float, apps: Collection[str], newer: Collection[str]) -> None:
+        """Drop the kept rules that are no longer needed: see `Kept.review`."""
+        if self.memory.apps:
+            self._kept.review(asked_at, apps, newer)
+            self._publish(self.owners)
 
     async def save_owners(self, owners: Mapping[str, str]) -> None:
         """Replace the owners unless another edge did so first, then read them again. Raises StoreError."""
@@ -129,6 +146,8 @@ class RuleStore:
             raise StoreError("zk: no servers are configured")
         if not self._client.connected:
             raise StoreError("zk: could not connect to a server")
+        if self._tree.loading:
+            raise StoreError("zk: a restore is not complete; try again after it")
         try:
             await asyncio.to_thread(work, what)
         except NoNodeError as error:
@@ -140,29 +159,53 @@ class RuleStore:
     async def _try_refresh(self) -> None:
         try:
             async with self._reading:
-                changed = await asyncio.to_thread(self._read)
+                self._tree = await asyncio.to_thread(self._read)
+                self._kept.follow(self._tree, {rule.app: rule for rule in self._children.values()})
         except (KazooException, KazooTimeoutError) as error:
             self.last_error = f"zk: {error or type(error).__name__}"
             log.warning("rules: %s", self.last_error)
             return
         self.last_error = None
         self.read_at = time.time()
-        rules = {rule.app: rule for _, rule in sorted(self._children.items())}
-        if changed and (rules, self._owners) != (self.rules, self.owners):
-            self.rules, self.owners = rules, self._owners
+        self._publish(self.owners if self._tree.loading else self._owners)
+
+    def _publish(self, owners: dict[str, str]) -> None:
+        now = self._kept.rules, owners, self._kept.memory
+        if now != (self.rules, self.owners, self.memory):
+            self.rules, self.owners, self.memory = now
             self._changed()
 
     # In threads of their own from here on: kazoo waits.
 
-    def _read(self) -> bool:
-        """Read the nodes that are new or changed. Return whether anything changed."""
-        owners_changed = self._owners_stale and self._read_owners()
+    def _read(self) -> Tree:
+        """Read the nodes that are new or changed. Return the tree that all of them are from."""
+        tree = self._tree
+        while True:
+            self._read_rules()
+            before, tree = tree, self._read_tree()
+            if (tree.id, tree.loading) == (before.id, before.loading):
+                return tree
+            self._owners_stale = True
+            self._children.clear()
+
+    def _read_tree(self) -> Tree:
+        path, mark = restore_mark.path(self._path), None
+        if self._get(self._client.exists_async(path, watch=self._on_parent)):
+            mark = restore_mark.decode(self._get(self._client.get_async(path))[0])
+        stat = self._get(self._client.get_async(self._path))[1]
+        name = f"{stat.czxid}-{stat.ctime}-{mark.id if mark else ''}"
+        return Tree(name, unused=not stat.cversion, restored=bool(mark), loading=bool(mark and not mark.complete))
+
+    def _read_rules(self) -> None:
+        if self._owners_stale:
+            self._read_owners()
         stale, self._stale = self._stale, set()
         try:
             names = self._get(self._client.get_children_async(self._path, watch=self._on_parent))
         except NoNodeError:
             self._get(self._client.ensure_path_async(self._path))
             names = self._get(self._client.get_children_async(self._path, watch=self._on_parent))
+        names = [name for name in names if name != restore_mark.NAME]
         wanted = [name for name in names if name in stale or name not in self._children]
         try:
             waiting = [(name, self._client.get_async(f"{self._join(name)}", watch=self._on_child)) for name in wanted]
@@ -178,9 +221,8 @@ class RuleStore:
         gone = self._children.keys() - set(names)
         for name in gone:
             del self._children[name]
-        return bool(wanted or gone or owners_changed or self.read_at is None)
 
-    def _read_owners(self) -> bool:
+    def _read_owners(self) -> None:
         self._owners_stale = False
         try:
             if self._get(self._client.exists_async(self._owners_path, watch=self._on_owners)) is None:
@@ -191,7 +233,6 @@ class RuleStore:
         except BaseException:
             self._owners_stale = True
             raise
-        return True
 
     def _save_owners(self, data: bytes) -> None:
         self._owners_stale = True
@@ -215,6 +256,10 @@ class RuleStore:
 
     def _delete(self, app: str) -> None:
         self._get(self._client.delete_async(self._join(node_name(app))))
+
+    def _discard(self, app: str) -> None:
+        with contextlib.suppress(NoNodeError):  # only the edges have a rule that ZooKeeper has lost
+            self._delete(app)
 
     def _get(self, result: Any) -> Any:
         return result.get(timeout=CALL_SECONDS)

@@ -20,6 +20,7 @@ class Client:
         self.calls = []
         self.times = []
         self.away = False
+        self.newer = frozenset()
         self.stream = asyncio.Queue()
 
     async def apps(self):
