@@ -19,7 +19,9 @@ import aiohttp
 import orjson
 
 from services.common import logins
+from services.common.accounts import accounts, robots
 from services.common.manifests import ACCEPTED
+from services.common.zookeeper import restore_mark
 from services.common.zookeeper.connection import ConnectError, Connection
 from services.common.zookeeper.documents import Documents, UnavailableError
 from services.registry.needed import Image, superfluous
@@ -30,6 +32,7 @@ log = logging.getLogger(__name__)
 DAY = 24 * 3600
 WAIT_SECONDS = 4 * 3600.0  # for a moment without a push
 _REPOSITORIES = "docker/registry/v2/repositories"
+_WAY_OUT = "`bootstrap recovery` shows the way out"
 
 
 class GarbageError(Exception):
@@ -45,10 +48,14 @@ async def collect(settings: Settings) -> None:
     if not lock.held:
         raise GarbageError(f"there was always a push within {WAIT_SECONDS / 3600:g} h: nothing was removed")
     try:
+        mark = await _whole_store(settings)
         deployed = await _deployed(settings)
+        if await _whole_store(settings) != mark:
+            raise GarbageError("ZooKeeper was restored meanwhile, so nothing was removed")
         async with aiohttp.ClientSession(settings.storage, timeout=aiohttp.ClientTimeout(total=60)) as client:
             images = [await _with_parts(client, image) for image in _images(Path(settings.folder) / _REPOSITORIES)]
-            unused = superfluous(images, deployed, time.time() - settings.keep_days * DAY)
+            lost = (mark.taken, mark.at) if mark else None
+            unused = superfluous(images, deployed, time.time() - settings.keep_days * DAY, lost)
             for image in unused:
                 async with client.delete(f"/v2/{image.repository}/manifests/{image.digest}") as answer:
                     answer.raise_for_status()
@@ -60,6 +67,19 @@ async def collect(settings: Settings) -> None:
         raise GarbageError(f"docker-registry: {error}") from error
     finally:
         lock.release()
+
+
+async def _whole_store(settings: Settings) -> restore_mark.Mark | None:
+    """Return the mark of the last restore, if there was one. Raise GarbageError if the store is lost or half loaded."""
+    async with _documents(settings) as documents:
+        found = await documents.get(restore_mark.NAME, newest=True)
+        records = [await documents.names(folder) for folder in (accounts.FOLDER, robots.FOLDER, "apps")]
+    mark = restore_mark.of(found.document) if found else None
+    if mark and not mark.complete:
+        raise GarbageError(f"the restore of ZooKeeper is not complete, so nothing was removed: {_WAY_OUT}")
+    if not any(records) and any(_images(Path(settings.folder) / _REPOSITORIES)):  # each push needs an account
+        raise GarbageError(f"ZooKeeper has lost its data, so nothing was removed: {_WAY_OUT}")
+    return mark
 
 
 async def _deployed(settings: Settings) -> list[str]:

@@ -23,14 +23,20 @@ class Image(NamedTuple):
     parts: tuple[str, ...] = ()
 
 
-def superfluous(images: Iterable[Image], deployed: Iterable[str], before: float) -> list[Image]:
-    """Return the images to remove. `deployed`: the images of all releases; `before`: the newest push to consider."""
+def superfluous(
+    images: Iterable[Image], deployed: Iterable[str], before: float, lost: tuple[float, float] | None = None
+) -> list[Image]:
+    """Return the images to remove. `deployed`: the images of all releases; `before`: the newest push to consider.
+
+    `lost`: the time between a backup and its restore. Its releases are not recorded, and their tasks may still run.
+    """
     in_use: dict[str, set[str]] = {}
     for name in deployed:
         repository, reference = split(name)
         in_use.setdefault(repository, set()).add(reference)
     found = list(images)
     kept = {image.digest for image in found if _is_kept(image, in_use, before)}
+    kept |= {image.digest for image in found if lost and lost[0] <= image.pushed <= lost[1]}
     kept |= {part for image in found if image.digest in kept for part in image.parts}
     return [image for image in found if image.digest not in kept]
 

@@ -106,6 +106,23 @@ class Registry:
         """Record a release, as the console does."""
         asyncio.run(self._create(f"apps/{app}/releases/{number}", {"release": number, "image": image}))
 
+    def put(self, path: str, document: Any) -> None:
+        """Create any document of the console."""
+        asyncio.run(self._create(path, document))
+
+    def delete(self, path: str) -> None:
+        """Delete a document of the console."""
+
+        async def delete() -> None:
+            connection = Connection(self._zookeeper, login=CONSOLE)
+            await connection.start()
+            try:
+                await Documents(lambda: connection, self._path).delete(path)
+            finally:
+                await connection.stop()
+
+        asyncio.run(delete())
+
     async def _create(self, path: str, document: Any) -> None:
         connection = Connection(self._zookeeper, login=CONSOLE)
         await connection.start()

@@ -7,11 +7,18 @@ import fcntl
 import subprocess
 import sys
 import threading
+import time
+from dataclasses import asdict, replace
 from pathlib import Path
 
 import pytest
 from registry_lab import ROOT, finish, push, upload
 from waiting import eventually
+
+from services.common.zookeeper import restore_mark
+from services.common.zookeeper.restore_mark import Mark
+from services.registry import garbage
+from services.registry.settings import load
 
 pytestmark = pytest.mark.services
 
@@ -88,3 +95,29 @@ def free(registry):
         except BlockingIOError:
             return False
     return True
+
+
+def test_a_lost_or_restored_store_removes_no_image_that_it_cannot_know(registry):
+    ann = ("ann", registry.token("ann", "shop"))
+    push(registry, ann, "shop/cart", "old", b"old")
+    live = push(registry, ann, "shop/cart", "live", b"live")
+    taken = time.time()
+    push(registry, ann, "shop/cart", "newer", b"newer")
+
+    def collected():
+        with pytest.raises(garbage.GarbageError) as caught:
+            asyncio.run(garbage.collect(load(registry.folder / "config.json")))
+        return str(caught.value)
+
+    registry.delete("people/ann")
+    assert "has lost its data, so nothing was removed" in collected()
+    mark = Mark("1", "20260101-000000", taken, time.time(), complete=False)
+    registry.put(restore_mark.NAME, asdict(mark))
+    registry.release("shop:cart", 1, f"registry.example.com:5000/shop/cart@{live}")
+    assert "is not complete, so nothing was removed" in collected()
+    assert layers(registry) == 7
+    registry.delete(restore_mark.NAME)
+    registry.put(restore_mark.NAME, asdict(replace(mark, complete=True)))
+    assert "removed 1 of 3 images" in collecting(registry).communicate(timeout=180)[1]
+    tags = Path(registry.folder).glob("docker/registry/v2/repositories/shop/cart/_manifests/tags/*")
+    assert {tag.name for tag in tags} == {"live", "newer"}
