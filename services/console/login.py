@@ -10,6 +10,7 @@ from services.common.accounts.people import Person
 from services.console.api.requests import CONSOLE, PERSON
 from services.console.errors import ConsoleError, Exit
 from services.console.pages import session
+from services.console.platform import recovery
 
 # Paths that need no login, as they are in the routes. All others need one.
 OPEN = frozenset(
@@ -27,6 +28,7 @@ OPEN = frozenset(
     }
 )
 API = "/v1/"
+_NEED_ACCOUNTS = frozenset({"/welcome/{code}", "/v1/login", "/v1/welcome/{code}", "/login"})
 
 
 @web.middleware
@@ -35,6 +37,10 @@ async def check(request: web.Request, handler: Handler) -> web.StreamResponse:
     resource = request.match_info.route.resource
     if resource is None or resource.canonical not in OPEN:
         request[PERSON] = await (session.check(request) if _from_browser(request) else _person(request))
+        if request.method != hdrs.METH_GET:
+            await recovery.restored(request.app[CONSOLE])  # the rest of a restore would overwrite the change
+    elif resource.canonical in _NEED_ACCOUNTS:
+        await recovery.refuse_if_lost(request.app[CONSOLE])
     return await handler(request)
 
 
@@ -49,6 +55,8 @@ async def _person(request: web.Request) -> Person:
     console = request.app[CONSOLE]
     if scheme.lower() == "bearer" and (person := await tokens.owner(console.store, token.strip())):
         return person
+    if token:
+        await recovery.refuse_if_lost(console)
     raise ConsoleError(
         "not logged in",
         status=Exit.NO_PERMISSION,

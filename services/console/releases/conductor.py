@@ -9,11 +9,12 @@ import time
 from collections.abc import Awaitable, Callable
 
 from services.console.errors import AwayError
+from services.console.platform import recovery
 from services.console.platform.context import Console
 from services.console.records import running, watches
 from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
-from services.console.releases import watching
+from services.console.releases import interrupted, watching
 from services.console.releases.deployment import Deployment
 from services.console.releases.recorder import Recorder
 
@@ -37,6 +38,7 @@ async def run(console: Console, begin: Begin = begin_deployment) -> None:
     try:
         while True:
             try:
+                await recovery.restored(console)
                 apps = await running.apps(console.store)
                 watched = await watches.active(console.store)
             except AwayError as error:
@@ -65,6 +67,9 @@ async def _conduct(console: Console, app: str, begin: Begin) -> None:
             found = await running.read(console.store, app)
             if found is None:
                 return
+            if (mark := await recovery.restored(console)) and found.job.at < mark.at:
+                await interrupted.end(console, found.job, mark)
+                return
             if recorder is None or deployment is None or recorder.job.id != found.job.id:
                 recorder, deployment = await begin(console, found.job)
             recorder.job = found.job  # a person may have stopped it
@@ -88,6 +93,9 @@ async def _watch(console: Console, app: str, release: int) -> None:
     """Check a release until its watch is over. After an error, `run` starts this again."""
     try:
         while watch := await watches.read(console.store, app, release):
+            if (mark := await recovery.restored(console)) and watch.since < mark.at:
+                await watching.abandon(console, watch, f"the platform was restored from the backup {mark.backup}")
+                return
             await watching.check(console, watch, time.time())
             await asyncio.sleep(LOOK_SECONDS)
     except AwayError as error:

@@ -7,6 +7,7 @@ ordinary one: it passes the same checks, and keeps the number of instances.
 from __future__ import annotations
 
 import logging
+import time
 from dataclasses import asdict, replace
 
 from services.console import audit
@@ -89,6 +90,12 @@ async def check(console: Console, watch: Watch, now: float) -> None:
         verdict = None if job else await _roll_back(console, watch, record, app, now)
     if verdict:
         await _end(console, watch, verdict, now)
+
+
+async def abandon(console: Console, watch: Watch, reason: str) -> None:
+    """End a watch without a rollback, whatever it has seen. Raise AwayError."""
+    verdict = verdicts.not_rolled_back(watch, reason) if watch.failure else verdicts.undecided(watch, reason)
+    await _end(console, watch, verdict, time.time())
 
 
 def _runs(app: App, watch: Watch) -> bool:
