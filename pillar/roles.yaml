@@ -31,7 +31,7 @@
 #   with        of a provider: role: additions for nodes that also have that role (components, restart). They get their
 #               own phase, ROLE+OTHER
 #
-# Every node has the role base.
+# Every node has the role base. The admin node has the role backup if the setting utopia-backup.destination is set.
 roles:
   base:
     summary: Host baseline under every other role
@@ -60,7 +60,7 @@ roles:
     ports: {client: 2181/tcp, secure: 2281/tcp, peer: 2888/tcp, election: 3888/tcp}
     callers:
       client: [mesos-master, mesos-agent, marathon, ingress, operator]  # Mesos, Marathon and Bamboo have no TLS
-      secure: [marathon, ingress, elasticsearch, console, registry, operator]
+      secure: [marathon, ingress, elasticsearch, console, registry, backup, operator]
       peer: [zookeeper]
       election: [zookeeper]
     probe: zookeeper
@@ -106,7 +106,7 @@ roles:
     needs: [mesos-master]
     beside: [docker]
     ports: {http: 5051/tcp, data: 5052/tcp}
-    callers: {http: [mesos-master, console, operator], data: [console, operator]}
+    callers: {http: [mesos-master, console, operator], data: [console, backup, operator]}
     connections: {http: 1000}
     probe: mesos-agent
     restart: {mesos-agent: "10%"}
@@ -126,7 +126,7 @@ roles:
     needs: [mesos-master]
     counts: [1, 3, 5]
     ports: {http: 8080/tcp}
-    callers: {http: [marathon, ingress, console, operator]}
+    callers: {http: [marathon, ingress, console, backup, operator]}
     probe: marathon
     secrets: [zookeeper-marathon, mesos-framework, marathon-operator]
     requires: {memory: 1024}
@@ -232,10 +232,10 @@ roles:
     needs: [admin, zookeeper]
     counts: [1]
     ports: {https: 5000/tcp}
-    callers: {https: [ingress, mesos-agent, console, operator]}
+    callers: {https: [ingress, mesos-agent, console, backup, operator]}
     probe: registry
     restart: {utopia-registry: "1"}
-    secrets: [zookeeper-console, registry-pull]
+    secrets: [zookeeper-console, registry-pull, registry-backup]
     artifacts: [base-image, service-wheels, services]
     site: {name: registry, port: https, health: /health}
     certificate: ["registry.{domain}"]
@@ -310,3 +310,27 @@ roles:
     pages:
       metrics: {port: prometheus, scheme: https, path: /, user: operator, secret: prometheus-operator}
       alerts: {port: alertmanager, scheme: https, path: /, user: operator, secret: prometheus-operator}
+
+  backup:
+    summary: Backs up the whole platform to one destination, on a schedule
+    components: [utopia-services, utopia-backup]
+    needs: [admin]  # and nothing else: a restore uses it before the other services start
+    counts: [1]
+    ports: {https: 8090/tcp}
+    callers: {https: [console, operator]}
+    probe: backup
+    restart: {utopia-backup: "1"}
+    secrets:
+      - backup-operator
+      - given-backup-password
+      - given-backup-s3
+      - given-backup-ssh-key
+      - zookeeper-super
+      - marathon-router
+      - registry-backup
+      - elasticsearch-operator
+    artifacts: [service-wheels, services]
+    certificate: ["backup.{domain}"]
+    requires: {memory: 512, disk: {/var/lib/utopia-backup: 2}}
+    pages:
+      backup: {port: https, scheme: https, path: /v1/status, user: operator, secret: backup-operator}

@@ -43,6 +43,12 @@ def with_aggregators(folder: Path, settings: Mapping[str, Any] | None = None) ->
     return _write(folder, "aggregators", document | changes)
 
 
+def with_backup(folder: Path, settings: Mapping[str, Any] | None = None) -> str:
+    """Write production with a destination for backups: environment `backed`. `settings`: those of utopia-backup."""
+    own = settings or {"destination": "s3:https://s3.example.com/backups/prod", "log_index": True}
+    return _write(folder, "backed", _production() | {"settings": {"utopia-backup": dict(own)}})
+
+
 def _production() -> dict[str, Any]:
     return dict(yaml.safe_load((paths.PILLAR / "env/prod/cluster.yaml").read_text()))
 

@@ -10,7 +10,8 @@ from bootstrap.topology.model import Cluster, Node, Role
 from bootstrap.topology.scraping import EXPORTER_ROLE, SCRAPE_SECRET
 
 # They start containers or open ports below 1024. dnsmasq and HAProxy's workers then take their own users.
-NEED_ROOT = {"container-names", "docker", "mesos-agent", "haproxy", "newrelic-infra"}
+# The backup service saves the state folder, which has the key of root on every node.
+NEED_ROOT = {"container-names", "docker", "mesos-agent", "haproxy", "newrelic-infra", "utopia-backup"}
 LEADER_ONLY = {"zookeeper": "peer"}  # role -> its port that only the leader opens
 
 

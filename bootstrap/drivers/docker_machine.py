@@ -17,6 +17,7 @@ from ipaddress import IPv4Network
 from typing import Any
 
 from bootstrap.drivers.docker_cli import ARGUMENTS_LABEL, ENV_LABEL, NODE_LABEL, REFITTED_LABEL
+from bootstrap.topology import backup
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.older import machines as older_machines
 
@@ -163,6 +164,8 @@ def _arguments(cluster: Cluster, node: Node, boot: Sequence[str], *, cgroup_v2: 
         arguments.append("--volume=/var/lib/docker")
     if "mesos-agent" in node.roles and cgroup_v2:
         arguments.append(f"--mount={_FREEZER}")
+    if backup.ROLE in node.roles and cluster.driver == "docker" and (folder := backup.folder(cluster)):
+        arguments.append(f"--volume={folder}:{folder}")  # the backups outlive the machine
     return arguments
 
 

@@ -9,9 +9,10 @@ from bootstrap.base.errors import OperatorError, SaltError
 from bootstrap.phases import Context
 from bootstrap.salt import whose_machines
 from bootstrap.salt.files import Files
-from bootstrap.state import secrets_key, shared_files
+from bootstrap.state import lineage, secrets_key, shared_files
 from bootstrap.state.secrets import Secrets
 from bootstrap.state.secrets_key import LostKeyError
+from bootstrap.topology import backup
 from bootstrap.topology.model import ADMIN_ROLE
 from services.common.secret_keys import key_id
 
@@ -28,6 +29,8 @@ def create_first_key(context: Context) -> None:
     env, wanted = context.cluster.env, {name for names in context.plan.secrets.values() for name in names}
     had = shared_files.known(env)
     Secrets(env).create(name for name in wanted if f"secrets/{name}" not in had)
+    if context.cluster.with_role(backup.ROLE):
+        lineage.create(env)
 
 
 def _create_key(context: Context) -> None:

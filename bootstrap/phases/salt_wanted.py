@@ -6,13 +6,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from bootstrap import __version__
 from bootstrap.artifacts.admin_packages import Repository
 from bootstrap.base import paths
-from bootstrap.phases import Context, key_record
+from bootstrap.phases import Context, key_record, topology_copy
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import keys as salt_keys
 from bootstrap.salt.files import Files
-from bootstrap.state import rotation, secrets_key
+from bootstrap.state import lineage, rotation, secrets_key
+from bootstrap.topology import backup
 from bootstrap.topology.model import ADMIN_ROLE
 
 
@@ -54,6 +56,7 @@ def derive(context: Context, nodes: Sequence[str], repository: Repository | None
             **_pillar(context, repository),
             **salt_files.accepted_keys(keys),
             **key_record.wanted(cluster.env),
+            **topology_copy.wanted(cluster),
         },
         master=salt_files.master(
             admin.name,
@@ -81,6 +84,12 @@ def _pillar(context: Context, repository: Repository | None) -> dict[str, tuple[
         name: {**values, "secrets": _secrets(context, name, ring, others), **_certificate(context, name)}
         for name, values in plan.node_pillar.items()
     }
+    for node in plan.cluster.with_role(backup.ROLE):
+        nodes[node.name]["backup"] = {
+            **plan.node_pillar[node.name]["backup"],
+            "lineage": lineage.read(plan.env),
+            "release": __version__,
+        }
     return salt_files.pillar(cluster, nodes)
 
 

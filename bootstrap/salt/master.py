@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from bootstrap.artifacts.store import Artifact
 from bootstrap.salt.files import ACCEPTED, ARTIFACTS, PILLAR, STATES, Files
+from bootstrap.topology.backup import TOPOLOGY
 
 REVISION = f"{ARTIFACTS}/state-revision"  # the id of the shared state, for commands that do not use SSH
 
@@ -17,7 +18,7 @@ set -eu
 list=$(mktemp); trap 'rm -f "$list"' EXIT; cat >"$list"
 echo "== sums"; xargs -r -d '\\n' -a "$list" sha256sum 2>/dev/null || true
 echo "== modes"; xargs -r -d '\\n' -a "$list" stat -c '%a %n' 2>/dev/null || true
-echo "== tree"; find {STATES} {PILLAR} {ACCEPTED} -type f 2>/dev/null || true
+echo "== tree"; find {STATES} {PILLAR} {ACCEPTED} {TOPOLOGY} -type f 2>/dev/null || true
 echo "== artifacts"; find {ARTIFACTS} -type f -printf '%s %p\\n' -o -type l -printf '%l %p\\n' 2>/dev/null || true
 echo "== unknown"; for state in pre denied rejected; do ls -1 {ACCEPTED}_$state 2>/dev/null || true; done
 """

@@ -11,7 +11,18 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Any
 
-from bootstrap.topology import component_settings, console, firewall, logins, parts, registry, scraping, sites, trees
+from bootstrap.topology import (
+    backup,
+    component_settings,
+    console,
+    firewall,
+    logins,
+    parts,
+    registry,
+    scraping,
+    sites,
+    trees,
+)
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, OWN_STATES, Cluster, Node, Role
 from bootstrap.topology.older import names as older_names
 
@@ -93,9 +104,12 @@ def make(cluster: Cluster) -> Plan:
     unused = {console.ROLE: console.unused_secrets(cluster)}
     if not cluster.with_role(registry.ROLE):
         unused[_AGENT] = {registry.PULL["secret"]}
+    if not cluster.with_role(backup.ROLE):
+        unused[registry.ROLE] = {registry.BACKUP["secret"]}
     if _logs(cluster)["aggregators"]:  # nodes that send to aggregators do not log in to the index
         unused[_LOGS] = {_SHIPPER_LOGIN}
-    roles = (_without(role, unused.get(role.name, set())) for role in _roles_in_use(cluster))
+    in_use = (backup.with_secrets(cluster, role) for role in _roles_in_use(cluster))
+    roles = (_without(role, unused.get(role.name, set())) for role in in_use)
     used = tuple(trees.with_secrets(cluster, logins.with_secrets(cluster, role)) for role in roles)
     kinds: dict[tuple[str, ...], tuple[list[str], tuple[str, ...]]] = {}
     for node in cluster.nodes:
@@ -323,6 +337,8 @@ def _node_pillar(
             pillars[node.name]["monitoring"] = exporters[node.name]
         if server := scraping.of_server(cluster, node, exporters):
             pillars[node.name]["alerts"] = server
+        if backup.ROLE in node.roles:
+            pillars[node.name]["backup"] = backup.of(cluster)
         if own := [state for state in cluster.states if node.name in state.nodes]:
             pillars[node.name]["components"] = [*kinds[node.roles][0], *(state.component for state in own)]
             pillars[node.name][OWN_STATES] = {state.name: state.settings for state in own}

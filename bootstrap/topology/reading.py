@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from ipaddress import AddressValueError, IPv4Address, IPv4Network
 from typing import Any
 
-from bootstrap.topology import ranges
+from bootstrap.topology import backup, ranges
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, unknown
-from bootstrap.topology.model import BASE_ROLE, Role
+from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Role
 from utopia.suggestions import nearest
 
 _TOP = (
@@ -36,6 +37,8 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
     driver, driver_settings = _driver(top)
     everywhere = _known(top, "everywhere", roles)
     entries, complete = _entries(top, roles, everywhere)
+    if backup.ROLE in roles and backup.destination(top.raw.get("settings")):
+        entries = tuple(replace(e, roles=(*e.roles, backup.ROLE)) if ADMIN_ROLE in e.roles else e for e in entries)
     return Draft(
         env=env,
         file=file,
@@ -177,10 +180,13 @@ def _known(fields: Fields, key: str, table: Mapping[str, Role]) -> tuple[str, ..
     for role in fields.texts(key):
         if role == BASE_ROLE:
             fields.add(key, role, "every node has the role base without saying so", "leave it out")
+        elif role == backup.ROLE:
+            fix = f"leave it out, and write settings: {{{backup.COMPONENT}: {{destination: ...}}}}"
+            fields.add(key, role, "the admin node has the role backup when the backup has a destination", fix)
         elif role in table:
             kept.append(role)
         else:
-            names = [name for name in table if name != BASE_ROLE]
+            names = [name for name in table if name not in (BASE_ROLE, backup.ROLE)]
             fields.findings.append(unknown(fields.file, (*fields.keys, key), role, names, kind="role"))
             kept.append(nearest(role, names))
     return tuple(dict.fromkeys(role for role in kept if role))

@@ -9,6 +9,7 @@ from bootstrap.topology.model import Cluster
 
 ROLE = "registry"
 PULL = {"user": "agent", "secret": "registry-pull"}  # the login of the Mesos agents, which may only pull
+BACKUP = {"user": "backup", "secret": "registry-backup"}  # that of the role backup, which pushes in a restore
 
 
 def of(cluster: Cluster) -> dict[str, Any]:
@@ -22,11 +23,12 @@ def of(cluster: Cluster) -> dict[str, Any]:
         return {}
     host = f"{site.name}.{cluster.domain}"
     outside = sites.published(cluster, ROLE, site.port.name)
+    backup = {"backup": BACKUP} if cluster.with_role("backup") else {}
     return {
         "host": host,
         "address": str(cluster.with_role(ROLE)[0].address),
         "port": site.port.number,
         "pull": f"{host}:{site.port.number}",
         "push": f"127.0.0.1:{outside}" if outside else host,
-        "logins": {"zookeeper": console.LOGIN, "pull": PULL},
+        "logins": {"zookeeper": console.LOGIN, "pull": PULL, **backup},
     }

@@ -36,6 +36,7 @@ _RELAYS: Mapping[str, _Source] = {
     "haproxy": _Source("ingress"),
     "router": _Source("ingress", "router-api"),
     "marathon": _Source("marathon", "marathon-operator"),
+    "backup": _Source("backup", "backup-operator"),
 }
 # Metrics that the exporter reads itself, with the login in the file of that name.
 _LOGINS: Mapping[str, tuple[_Source, ...]] = {
@@ -50,6 +51,7 @@ _TLS_PORTS: Mapping[str, tuple[str, ...]] = {
     "ingress": ("https",),
     "elasticsearch": ("http",),
     "log-aggregator": ("forward",),
+    "backup": ("https",),
     EXPORTER_ROLE: ("exporter",),
     SERVER_ROLE: ("prometheus", "alertmanager"),
 }

@@ -363,6 +363,10 @@ def _registry():
     return _healthy(__pillar__["registry"]["port"], "/health", "stores images")
 
 
+def _backup():
+    return _healthy(__pillar__["backup"]["port"], "/health", "takes backups")
+
+
 def _healthy(port, path, what, secret=""):
     """Send a request over TLS, verified with the environment's CA. `secret`: the operator's password, if needed."""
     password = __pillar__["secrets"][secret] if secret else ""
@@ -437,6 +441,7 @@ PORTS = {
     "alertmanager": lambda: __pillar__["alerts"]["ports"]["alertmanager"],
     "console": lambda: __pillar__["console"]["port"],
     "registry": lambda: __pillar__["registry"]["port"],
+    "backup": lambda: __pillar__["backup"]["port"],
 }
 PROBES = {
     "zookeeper": _zookeeper,
@@ -457,6 +462,7 @@ PROBES = {
     "alertmanager": _alertmanager,
     "console": _console,
     "registry": _registry,
+    "backup": _backup,
     "container-names": _container_names,
     "docker": _docker,
     "artifact-server": _artifact_server,

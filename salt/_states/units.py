@@ -1,5 +1,9 @@
 """Manage systemd's units."""
 
+from pathlib import Path
+
+OURS = Path("/etc/systemd/system")
+
 
 def running(name):
     """Start the unit `name`, and enable it at boot.
@@ -14,6 +18,18 @@ def running(name):
     if done["retcode"]:
         return _result(name, False, f"systemd could not start {name}: {done['stderr'] or done['stdout']}")
     return _result(name, True, "started", {name: "started"})
+
+
+def stopped(name):
+    """Stop our service `name`, and disable it. Where its file does not exist, this asks systemd nothing."""
+    if not (OURS / f"{name}.service").exists():
+        return _result(name, True, "is not installed")
+    if __opts__["test"]:
+        return _result(name, None, "would be stopped")
+    done = __salt__["cmd.run_all"](["systemctl", "disable", "--quiet", "--now", name], python_shell=False)
+    if done["retcode"]:
+        return _result(name, False, f"systemd could not stop {name}: {done['stderr'] or done['stdout']}")
+    return _result(name, True, "stopped", {name: "stopped"})
 
 
 def mod_watch(name, sfun, **_):

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 import salt_venv
-from more_topologies import with_aggregators, with_originals
+from more_topologies import with_aggregators, with_backup, with_originals
 
 from bootstrap.base import paths
 from bootstrap.topology import component_settings, config, plan
@@ -52,6 +52,8 @@ def minions_of(env: str) -> dict[str, dict[str, Any]]:
         pillar["artifacts"]["files"] = {name: dict(ARTIFACTS[name]) for name in made.artifacts}
         pillar |= TLS if node in made.certificates else {}
         pillar |= {"packages": PACKAGES} if plan.is_closed(made.cluster) else {}
+        if "backup" in pillar:
+            pillar["backup"] |= {"lineage": "0123456789abcdef", "release": "1.2.3"}
         minions[f"{made.env}/{node}"] = {"pillar": pillar, "sls": _outside_runs(pillar["components"])}
     return minions
 
@@ -111,7 +113,7 @@ def rendered(render: Render, tmp_path_factory: pytest.TempPathFactory) -> dict[s
     """Return the rendered states of all environments, by "<env>/<node>", and those of the image as "bake"."""
     minions: dict[str, Any] = {"bake": _bake()}
     folder = tmp_path_factory.mktemp("topologies")
-    for env in [*ENVIRONMENTS, with_originals(folder), with_aggregators(folder)]:
+    for env in [*ENVIRONMENTS, with_originals(folder), with_aggregators(folder), with_backup(folder)]:
         minions |= two_of_each_kind(minions_of(env))
     return render(paths.SALT, minions)
 

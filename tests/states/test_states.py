@@ -33,7 +33,7 @@ def nodes_of(rendered, env):
 
 
 def test_every_environment_compiles(rendered):
-    assert {node.split("/")[0] for node in rendered} == {*ENVIRONMENTS, "originals", "aggregators", "bake"}
+    assert {node.split("/")[0] for node in rendered} == {*ENVIRONMENTS, "originals", "aggregators", "backed", "bake"}
     assert {node: answer["errors"] for node, answer in rendered.items() if answer["errors"]} == {}
 
 
@@ -128,6 +128,7 @@ REREAD |= {"/usr/lib/utopia/restart/docker", "/usr/lib/utopia/restart/haproxy"} 
 REREAD |= {"/etc/utopia-scheduler/mesos-secret"}  # for each request
 REREAD |= {"/usr/lib/utopia/take-executor-key"}  # only a start runs it
 REREAD |= {"/usr/lib/utopia/zookeeper-drop-empty-log"}  # only a start runs it
+REREAD |= {"/etc/utopia-backup/agents.json"}  # for each backup
 REREAD |= {"/etc/utopia-console/agents.json", "/etc/utopia-data/config.json"}  # for each request
 REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", "@.service")}  # not of the agent itself
 REREAD |= {

@@ -37,11 +37,12 @@ _SECRETS: Mapping[str, tuple[str, ...]] = {
     "newrelic-infra": ("/etc/newrelic-infra.yml", "/etc/newrelic-infra"),
     "prometheus": ("/etc/prometheus",),
     "rsyslog": ("/etc/log-shipper",),
+    "utopia-backup": ("/etc/utopia-backup", "/var/lib/utopia-backup/topology"),
     "utopia-console": ("/etc/utopia-console",),
     "utopia-exporter": ("/etc/utopia-exporter",),
     "utopia-registry": ("/etc/utopia-registry",),
     "utopia-router": ("/etc/utopia-router",),
-    "utopia-scheduler": ("/etc/utopia-scheduler",),
+    "utopia-scheduler": ("/etc/utopia-scheduler", "/var/lib/utopia-scheduler"),
     "zookeeper": ("/etc/zookeeper",),
 }
 # Our units say so in their first line. Timers, sockets and paths come first, because they start services.

@@ -11,7 +11,7 @@ from bootstrap.base.errors import UsageError
 from bootstrap.state import secrets_key
 from bootstrap.state.rotation import CA, CERTIFICATES, SALT_KEYS, SSH_KEY
 from bootstrap.state.secrets import GIVEN, is_password
-from bootstrap.topology import logins, trees
+from bootstrap.topology import backup, logins, trees
 from bootstrap.topology.model import Cluster, Role
 from bootstrap.topology.plan import Plan
 
@@ -70,6 +70,8 @@ TABLE: Mapping[str, Password] = {
     "elasticsearch-retention": Password("retention", (_INDEX,), "old indices may wait for the next deletion"),
     _SHARED_KEY: Password(gap="lines wait in the shippers' buffers"),
     "registry-pull": Password("agent", (Door("registry", "https", "/v2/", tls=True),)),
+    "registry-backup": Password("backup", (Door("registry", "https", "/v2/", tls=True),)),
+    "backup-operator": Password("operator", (Door("backup", "https", "/v1/status", tls=True),)),
     "monitoring-scrape": Password("prometheus", (Door("monitoring", "exporter", "/", tls=True),)),
     "prometheus-operator": Password("operator", _ALERTS, "consoles cannot read metrics and alerts"),
     CONSOLE: Password(gap="the user operator must log in again"),
@@ -99,7 +101,7 @@ def secrets_of(plan: Plan) -> list[str]:
 
 def secrets_of_role(cluster: Cluster, role: Role) -> tuple[str, ...]:
     """Return the secrets that a role checks or presents."""
-    return trees.with_secrets(cluster, logins.with_secrets(cluster, role)).secrets
+    return trees.with_secrets(cluster, logins.with_secrets(cluster, backup.with_secrets(cluster, role))).secrets
 
 
 def expand(plan: Plan, words: Sequence[str]) -> tuple[str, ...]:
@@ -130,6 +132,8 @@ def _obstacles(plan: Plan) -> dict[str, str]:
     found = {
         name: f"you supply it: write the new value to {folder / name}, then run bootstrap cluster" for name in given
     }
+    if backup.PASSWORD in found:
+        found[backup.PASSWORD] = f"the destination must know the new password first: see {paths.doc('backup.md')}"
     found[secrets_key.OF_AGENT] = f"it is derived from {secrets_key.NAME}; rotate that"
     if plan.pillar["logs"]["aggregators"] and not cluster.with_role("log-aggregator"):
         found[_SHARED_KEY] = "third-party aggregators share it, and would reject a new one"

@@ -13,6 +13,7 @@ Rule = Callable[[Draft], Iterator[FileFinding]]
 def rules() -> tuple[Rule, ...]:
     """Return all rules, in the order of their findings in the output."""
     from bootstrap.topology.rules import (
+        backup,
         bridge,
         drivers,
         ensemble_steps,
@@ -57,6 +58,7 @@ def rules() -> tuple[Rule, ...]:
         versions.versions,
         waivers.waivers,
         settings.settings,
+        backup.settings,
         marathon_flags.flags,
         logins.logins,
         policy.policy,

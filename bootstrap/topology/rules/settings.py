@@ -34,6 +34,7 @@ DERIVED: Mapping[str, str] = {
     "utopia-scheduler.config.mesos_authentication_secret_file": _FILE,
     "utopia-scheduler.config.zk_credentials_file": _FILE,
     "utopia-scheduler.config.zk_ca_file": _FILE,
+    "utopia-scheduler.config.framework_id_file": _FILE,
     **dict.fromkeys(("utopia-scheduler.config." + key for key in ("certificate", "key", "ca")), _FILE),
     "utopia-router.config.http_port": _TABLE,
     "utopia-router.config.https_port": _TABLE,

@@ -1,0 +1,97 @@
+"""Use the backup service of an environment: run `utopia-backup` on the admin node, over SSH."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from bootstrap.base import paths
+from bootstrap.base.errors import BackupError, BusyError, OperatorError, UsageError
+from bootstrap.state.secrets import Secrets
+from bootstrap.topology import backup, component_settings
+from bootstrap.topology.model import ADMIN_ROLE, Cluster
+from services.backup import lines
+from services.backup.repository import errors
+from services.backup.repository.destination import Access
+from utopia import atomic
+
+if TYPE_CHECKING:
+    from bootstrap.phases import Context
+
+HOLD = f"{backup.FOLDER}/hold"  # while it exists, no backup is taken and none is removed
+_PROGRAM = "/opt/utopia/services/current/bin/utopia-backup"
+_CONFIG = f"{backup.CONFIG}/config.json"
+_SECONDS = 7 * 86400  # the size of the data decides; the service has its own limits for what hangs
+_NOT_INSTALLED = 69
+_PROGRESS = '{"progress"'
+_KINDS: dict[str, type[OperatorError]] = {errors.BusyError.kind: BusyError, errors.NoSuchBackupError.kind: UsageError}
+
+
+def call(context: Context, *words: str, progress: Callable[[str], None] = lambda _text: None) -> dict[str, Any]:
+    """Run a command of the service, and return its result. Raise BackupError, BusyError, UsageError, UnreachableError.
+
+    The command continues if the connection ends: `tee` keeps reading its output.
+    """
+    admin, ending = _admin(context.cluster), list[str]()
+
+    def hear(line: str) -> None:
+        if line.startswith(_PROGRESS):
+            progress(json.loads(line)["progress"])
+        else:
+            ending.append(line)
+
+    command = shlex.join([_PROGRAM, "--config", _CONFIG, *words])
+    script = f"[ -e {_CONFIG} ] || exit {_NOT_INSTALLED}; {command} 2>&1 | tee --output-error=warn-nopipe /dev/null"
+    ran = context.hosts.run(admin, script, sudo=True, stdin="", timeout=_SECONDS, on_line=hear)
+    if ran.status == _NOT_INSTALLED:
+        raise BackupError("the backup service is not set up yet", where=f"node {admin}", next_step="bootstrap cluster")
+    try:
+        return lines.read([*ending, *ran.err.splitlines()], progress)
+    except errors.BackupError as error:
+        raise translated(error, f"node {admin}") from error
+
+
+def translated(error: errors.BackupError, where: str) -> OperatorError:
+    """Return an error of the service, or of its repository, as one for operators."""
+    first, *rest = str(error).splitlines() or [error.kind]
+    step = "bootstrap backup --list" if isinstance(error, errors.NoSuchBackupError) else error.next_step
+    return _KINDS.get(error.kind, BackupError)(first, where=where, lines=rest, next_step=step)
+
+
+def hold(context: Context) -> None:
+    """Let the service take no backup and remove none. It need not be installed yet."""
+    _change(context, f"umask 077; mkdir -p {backup.FOLDER} && touch {HOLD} && sync {backup.FOLDER}")
+
+
+def release(context: Context) -> None:
+    """Undo `hold`."""
+    _change(context, f"rm -f {HOLD}")
+
+
+def access(cluster: Cluster) -> Access:
+    """Return what opens the environment's destination from this computer. Raise NotGivenError."""
+    own, secrets = component_settings.of(cluster, backup.COMPONENT), Secrets(cluster.env)
+    secrets.require(backup.given(cluster).values())
+    files = {key: str(secrets.path(name)) for key, name in backup.given(cluster).items()}
+    if own["ca"]:
+        files["ca_file"] = str(paths.state_dir(cluster.env) / "backup-ca.crt")
+        atomic.write(paths.state_dir(cluster.env) / "backup-ca.crt", own["ca"])
+    return Access(own["destination"], host_key=own["host_key"], **files)
+
+
+def _change(context: Context, command: str) -> None:
+    ran = context.hosts.run(_admin(context.cluster), command, sudo=True, stdin="")
+    if not ran.ok:
+        raise BackupError(
+            f"cannot change {HOLD}",
+            where=f"node {ran.name}",
+            lines=ran.tail(3),
+            cause=ran.cause,
+            next_step="correct what the lines report, then run the same command again",
+        )
+
+
+def _admin(cluster: Cluster) -> str:
+    return cluster.with_role(ADMIN_ROLE)[0].name

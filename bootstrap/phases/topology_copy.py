@@ -1,0 +1,23 @@
+"""Derive the admin node's copy of the environment's folder. A backup includes it, so a restore needs no laptop."""
+
+from __future__ import annotations
+
+from functools import reduce
+
+import yaml
+
+from bootstrap.salt.files import Files
+from bootstrap.topology import backup, component_settings, config, overlay
+from bootstrap.topology.model import Cluster
+
+
+def wanted(cluster: Cluster) -> Files:
+    """Return the files, or none without a backup. They include what the environment shares with its neighbours."""
+    if not cluster.with_role(backup.ROLE):
+        return {}
+    files = {"cluster.yaml": cluster.path.read_bytes()}
+    files |= {f"states/{name}": path.read_bytes() for name, path in cluster.state_files.items()}
+    if layers := [each.data for each in overlay.read(config.own_folders(cluster.path)) if each.data]:
+        files["artifacts.yaml"] = yaml.safe_dump(reduce(component_settings.merged, layers), sort_keys=False).encode()
+    copies = {f"{backup.TOPOLOGY}/{name}": (content, 0o600) for name, content in files.items()}
+    return {f"{backup.FOLDER}/": (b"", 0o700), **copies}

@@ -1,0 +1,115 @@
+"""Derive what the backup service must know: its secrets, and the services whose data it saves."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bootstrap.topology import component_settings, logins, registry, sites, trees
+from bootstrap.topology.model import CA_FILE, Cluster, Role
+from services.backup.repository import destination as destinations
+
+ROLE, COMPONENT = "backup", "utopia-backup"
+LOGIN = {"user": "operator", "secret": "backup-operator"}  # reads the status and metrics
+PASSWORD, S3_KEYS, SSH_KEY = "given-backup-password", "given-backup-s3", "given-backup-ssh-key"
+# On the admin node.
+FOLDER = "/var/lib/utopia-backup"
+TOPOLOGY = f"{FOLDER}/topology"
+CONFIG = "/etc/utopia-backup"
+_AGENT, _INDEX = "mesos-agent", "elasticsearch"
+_KEYS = {"folder": {}, "s3": {"s3_file": S3_KEYS}, "sftp": {"ssh_key_file": SSH_KEY}}
+
+
+def destination(settings: Any) -> Any:
+    """Return the destination in the `settings` of a topology, which may be invalid; "" if there is none."""
+    for key in (COMPONENT, "destination"):
+        settings = settings.get(key, "") if isinstance(settings, Mapping) else ""
+    return settings
+
+
+def folder(cluster: Cluster) -> str:
+    """Return the destination if it is a folder of the admin node, else ""."""
+    place = destinations.parse(destination(cluster.settings))
+    return place.path if place.kind == "folder" else ""
+
+
+def given(cluster: Cluster) -> dict[str, str]:
+    """Return setting of the service -> the secret that the operator supplies for it."""
+    return {"password_file": PASSWORD, **_KEYS[destinations.parse(destination(cluster.settings)).kind]}
+
+
+def with_secrets(cluster: Cluster, role: Role) -> Role:
+    """Return the role backup with only the secrets that this environment and its destination need."""
+    if role.name != ROLE or not cluster.with_role(ROLE):
+        return role
+    return replace(role, secrets=(*given(cluster).values(), *(each["secret"] for each in _logins(cluster).values())))
+
+
+def of(cluster: Cluster) -> dict[str, Any]:
+    """Return the pillar data of the node with the role. `config`: the service's file, without its lineage."""
+    own, port = component_settings.of(cluster, COMPONENT), cluster.port(ROLE, "https")
+    config = {
+        "environment": cluster.env,
+        **{key: own[key] for key in ("destination", "every", "keep", "host_key")},
+        **{key: f"{CONFIG}/{secret}" for key, secret in given(cluster).items()},
+        **({"s3_ca_file": f"{CONFIG}/s3-ca.crt"} if own["ca"] else {}),
+        "bind": f"{cluster.with_role(ROLE)[0].address}:{port}",
+        "certificate": f"{CONFIG}/node.crt",
+        "key": f"{CONFIG}/node.key",
+        "ca": CA_FILE,
+        "login_file": f"{CONFIG}/api-login",
+        "consoles": _addresses(cluster, "console"),
+        "edges": _addresses(cluster, sites.INGRESS),
+        **_sources(cluster),
+    }
+    return {
+        "port": port,
+        "folder": folder(cluster),
+        "given": list(given(cluster).values()),
+        "logins": _logins(cluster),
+        "config": config,
+    }
+
+
+def _logins(cluster: Cluster) -> dict[str, dict[str, str]]:
+    """Return its own login, and one for each service that it reads."""
+    found = {"api": LOGIN}
+    if cluster.with_role(trees.ROLE):
+        found["zookeeper"] = {"user": trees.SUPER, "secret": "zookeeper-super"}
+    if cluster.with_role(registry.ROLE):
+        found["registry"] = registry.BACKUP
+    if cluster.with_role(logins.MARATHON) and cluster.with_role(_AGENT):
+        found["scheduler"] = logins.of_marathon(cluster)["reader"]
+    if cluster.with_role(_INDEX) and component_settings.of(cluster, COMPONENT)["log_index"]:
+        found["index"] = {"user": "operator", "secret": "elasticsearch-operator"}
+    return found
+
+
+def _sources(cluster: Cluster) -> dict[str, Any]:
+    """Return the sections for these services."""
+    files = {name: {"login_file": f"{CONFIG}/{name}-login"} for name in _logins(cluster)}
+    found: dict[str, Any] = {}
+    if "zookeeper" in files:
+        servers = [f"{address}:{cluster.port(trees.ROLE, 'secure')}" for address in _addresses(cluster, trees.ROLE)]
+        found["zookeeper"] = {"servers": servers, "trees": list(trees.of(cluster)), "ca_file": CA_FILE}
+    if "registry" in files:
+        url = _urls(cluster, registry.ROLE, "https")[0]
+        found["registry"] = {"url": url, "name": registry.of(cluster)["pull"], "ca_file": CA_FILE}
+    if "scheduler" in files:
+        scheme = cluster.scheme(logins.MARATHON, "http")
+        urls = _urls(cluster, logins.MARATHON, "http", scheme)
+        found["scheduler"] = {"urls": urls, "ca": CA_FILE if scheme == "https" else ""}
+        found["agents"] = {"file": f"{CONFIG}/agents.json", "ca": CA_FILE}
+    if "index" in files:
+        prefix = component_settings.of(cluster, _INDEX)["index"]["prefix"]
+        found["index"] = {"urls": _urls(cluster, _INDEX, "http"), "prefix": prefix, "ca_file": CA_FILE}
+    return {name: {**section, **files.get(name, {})} for name, section in found.items()}
+
+
+def _addresses(cluster: Cluster, role: str) -> list[str]:
+    return [str(node.address) for node in cluster.with_role(role)]
+
+
+def _urls(cluster: Cluster, role: str, port: str, scheme: str = "https") -> list[str]:
+    return [f"{scheme}://{address}:{cluster.port(role, port)}" for address in _addresses(cluster, role)]

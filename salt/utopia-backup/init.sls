@@ -1,0 +1,4 @@
+include:
+  - utopia-backup.install
+  - utopia-backup.config
+  - utopia-backup.service
