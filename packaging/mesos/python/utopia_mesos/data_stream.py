@@ -34,22 +34,23 @@ def pack(top: Path) -> Iterator[bytes]:
         for entry in data_tree.entries(top):
             place, inode = {"depth": len(entry.path), "name": "".join(entry.path[-1:])}, entry.status.st_ino
             if entry.is_shared and inode in sent:
-                yield _line({**place, "link": inode})
+                yield line({**place, "link": inode})
                 continue
             if entry.is_shared:
                 sent.add(inode)
             shared = inode if entry.is_shared else None
-            yield _line({**place, **entry.facts(), "read": entry.status.st_atime_ns, "shared": shared})
+            yield line({**place, **entry.facts(), "read": entry.status.st_atime_ns, "shared": shared})
             for at, content in entry.blocks():
-                yield _line({"at": at, "bytes": len(content)})
+                yield line({"at": at, "bytes": len(content)})
                 yield content
     except OSError as error:
-        yield _line({"error": str(error)})
+        yield line({"error": str(error)})
     else:
-        yield _line({"end": True})
+        yield line({"end": True})
 
 
-def _line(document: Json) -> bytes:
+def line(document: Json) -> bytes:
+    """Return a line of a stream."""
     return json.dumps(document).encode() + b"\n"
 
 
@@ -121,12 +122,13 @@ class _Receiver:
         os.ftruncate(handle, size)
         while "at" in self.line:
             at, length = self.line["at"], self.line["bytes"]
-            if not 0 < length <= BLOCK:
+            if not 0 < length <= size:
                 raise ValueError(f"a part of {length} bytes")
-            content = self._stream.read(length)
-            while content:
-                written = os.pwrite(handle, content, at)
-                at, content = at + written, content[written:]
+            end = at + length
+            while at < end and (content := self._stream.read(min(BLOCK, end - at))):
+                while content:
+                    written = os.pwrite(handle, content, at)
+                    at, content = at + written, content[written:]
             self._advance()
 
     @staticmethod

@@ -8,7 +8,9 @@ import select
 import socket
 import struct
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
@@ -150,6 +152,19 @@ def start(docker_socket: str, request: Request) -> Command:
         if error.status in (http.HTTPStatus.NOT_FOUND, http.HTTPStatus.CONFLICT):  # it has just stopped, or is paused
             raise RefusedError(404, "no container", str(error)) from error
         raise
+
+
+def variables_of_users(docker_socket: str, folder: Path) -> Iterator[dict[str, str]]:
+    """Yield the variables of each running container that has this folder of the host. Raise DockerError."""
+    for listed in _call(docker_socket, "GET", "/containers/json"):
+        if any(Path(mount.get("Source") or "/").resolve() == folder.resolve() for mount in listed.get("Mounts") or ()):
+            try:
+                found = _call(docker_socket, "GET", f"/containers/{listed['Id']}/json")
+            except DockerError as error:
+                if error.status == http.HTTPStatus.NOT_FOUND:  # it has just ended
+                    continue
+                raise
+            yield dict(each.partition("=")[::2] for each in found["Config"]["Env"] or ())
 
 
 def _shell(docker_socket: str, container: str, request: Request) -> Command:

@@ -1,0 +1,94 @@
+"""Run the `backup` command of utopia.yaml in the instance that has a `data` folder.
+
+The command is a variable of the container, so it is part of the definition, like that of a health check. A caller
+cannot choose it. That is why this also works where `utopia exec` is switched off.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import select
+import socket
+import time
+from collections.abc import Generator
+from dataclasses import dataclass
+from pathlib import Path
+
+from . import exec_docker
+from .data_folders import Folder
+from .exec_request import RefusedError, Request
+from .values import Json
+
+VARIABLE = "UTOPIA_BACKUP"  # as in utopia/definition/labels.py
+MOST_SECONDS = 3600
+BEAT_SECONDS = 5.0
+LAST_BYTES = 4096  # of the output
+
+
+@dataclass(frozen=True)
+class _Wanted:
+    task: str
+    args: list[str]
+    timeout: int
+    folder: str
+
+
+def run(docker_socket: str, folder: Folder, locks: Path) -> Generator[bytes, None, None]:
+    """Yield spaces while the command runs, then {"folder"}, or {"error", "output"}. Closing this stops the command."""
+    output = bytearray()
+    try:
+        with (locks / f"backup-{folder.app.replace('/', ':')}").open("w") as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError as error:
+                raise OSError("the command of an earlier backup still runs") from error
+            wanted = _wanted(docker_socket, folder)
+            command = exec_docker.start(docker_socket, Request(f"/{folder.app}", wanted.task, wanted.args, "", 0, 0))
+            result = yield from _watch(command, wanted, output)
+    except (OSError, RefusedError) as error:
+        result = {"error": f"the backup command could not run: {error}"}
+    if "error" in result:
+        result["output"] = output.decode(errors="replace")
+    yield json.dumps(result).encode()
+
+
+def _wanted(docker_socket: str, folder: Folder) -> _Wanted:
+    """Raise OSError if no instance has a command. Jobs have the folder and the variable too, but no database."""
+    for variables in exec_docker.variables_of_users(docker_socket, folder.path):
+        task = variables.get("MESOS_TASK_ID", "")
+        if variables.get("MARATHON_APP_ID") == f"/{folder.app}" and ".run-" not in task and VARIABLE in variables:
+            try:
+                given = json.loads(variables[VARIABLE])
+                args, timeout = [str(word) for word in given["args"]], min(int(given["timeout"]), MOST_SECONDS)
+                if args:
+                    return _Wanted(task, args, timeout, str(given["folder"]))
+            except (ValueError, LookupError, TypeError, OverflowError, RecursionError) as error:
+                raise OSError(f"the variable {VARIABLE} is invalid: {error!r}") from error
+    raise OSError("no instance with this command is running")
+
+
+def _watch(command: exec_docker.Command, wanted: _Wanted, output: bytearray) -> Generator[bytes, None, Json]:
+    spoke = time.monotonic()
+    end, exited = spoke + wanted.timeout, False
+    try:
+        if not command.output_ended:
+            command.stream.shutdown(socket.SHUT_WR)  # a prompt for a password must fail, not wait
+        while True:
+            while data := command.take(1 << 16)[1]:
+                output[:] = (output + data)[-LAST_BYTES:]
+            if command.output_ended:
+                status, exited = command.exit_status(), True
+                break
+            if time.monotonic() >= end:
+                return {"error": f"the backup command was stopped at its time limit of {wanted.timeout} s"}
+            if time.monotonic() - spoke >= BEAT_SECONDS:
+                spoke = time.monotonic()
+                yield b" "
+            if select.select([command.stream], [], [], 0.2)[0]:
+                command.read()
+    finally:
+        if not exited:
+            command.processes.stop()
+        command.stream.close()
+    return {"error": f"the backup command exited with status {status}"} if status else {"folder": wanted.folder}
