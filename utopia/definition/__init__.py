@@ -6,6 +6,7 @@
 
 from utopia.definition.application import (
     Application,
+    BackupCommand,
     Build,
     BuildSecret,
     Health,
@@ -23,6 +24,7 @@ from utopia.definition.writing import text as file_text
 
 __all__ = [
     "Application",
+    "BackupCommand",
     "Build",
     "BuildSecret",
     "DefinitionError",

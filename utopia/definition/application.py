@@ -74,6 +74,15 @@ class ReleaseCommand:
 
 
 @dataclass(frozen=True, slots=True)
+class BackupCommand:
+    """Runs in the instance before `data` is saved. With `folder`, only its content is saved, as that of `data`."""
+
+    command: str | tuple[str, ...] = ()
+    timeout: int = 600
+    folder: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class ScheduledJob:
     """Runs at the times of a cron `schedule`. `timeout`: seconds for one attempt. `overlap`: runs need not wait."""
 
@@ -137,6 +146,7 @@ class Application:
     release: ReleaseCommand | None = None
     jobs: Mapping[str, ScheduledJob] = field(default_factory=dict)
     processes: Mapping[str, Process] = field(default_factory=dict)
+    backup: BackupCommand | None = None
 
     @property
     def id(self) -> str:

@@ -8,4 +8,5 @@ SPREAD = "UTOPIA_SPREAD"  # prefer the racks and hosts with the fewest instances
 GROW = "UTOPIA_GROW"  # when one new instance serves, several start at once
 ALONE = "UTOPIA_ALONE"  # a replacement starts only when the instance before it has stopped
 JOBS = "UTOPIA_JOBS"  # JSON: commands that run on a schedule, with the definition of the application
+BACKUP = "UTOPIA_BACKUP"  # for the backup service. The variable with this name has the command, for the agent
 PROCESS = "UTOPIA_PROCESS"  # the name in `processes`. Without a health check, it replaces another after 5 s

@@ -48,7 +48,7 @@ def marathon(
         **({} if app.cpu_capped else {"resourceLimits": {"cpus": "unlimited"}}),
         "mem": app.memory,
         "disk": app.disk,
-        "env": {**start.variables, **_variables(app), **_secret_variables(app)},
+        "env": {**start.variables, **_variables(app), **_backup(app), **_secret_variables(app)},
         **({"secrets": _secrets(app)} if app.secrets else {}),
         "labels": _labels(app, domains),
         "constraints": _constraints(app, host),
@@ -100,6 +100,7 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
         labels.AWAIT_EDGES: app.port is not None,
         labels.GROW: app.update.grow and app.update.extra > 0 and not app.data,
         labels.ALONE: bool(app.data),
+        labels.BACKUP: app.backup is not None,
     }
     found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on}
     if app.health and app.health.kind != "command":
@@ -115,6 +116,14 @@ def _variables(app: Application) -> dict[str, str]:
     """Return the environment variables. Both routers read the port of the edges from BAMBOO_TCP_PORT."""
     port = {"PORT": str(app.port)} if app.port else {}
     return port | dict(app.config) | ({"BAMBOO_TCP_PORT": str(app.tcp)} if app.tcp else {})
+
+
+def _backup(app: Application) -> dict[str, str]:
+    """Return the variable from which the agent takes the backup command."""
+    if app.backup is None:
+        return {}
+    folder, start = app.backup.folder.removeprefix(f"{app.data}/"), command.start(app.backup.command)
+    return {labels.BACKUP: json.dumps({"args": start.arguments, "timeout": app.backup.timeout, "folder": folder})}
 
 
 def _secrets(app: Application) -> Json:

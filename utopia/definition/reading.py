@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from utopia.definition import conflicts, processes, reading_runs, reading_secrets, values
+from utopia.definition import conflicts, processes, reading_backup, reading_runs, reading_secrets, values
 from utopia.definition.application import Application, Build, Health, Place, Process, Update
 from utopia.definition.environments import FIXED, idle_removals, merged
 from utopia.definition.finding import DefinitionError, Finding
@@ -94,7 +94,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         instances=top.take("instances", values.whole(0, values.MOST_INSTANCES), _DEFAULTS.instances),
         place=_place(top.section("place")),
         update=_update(top.section("update")),
-        data=top.take("data", values.folder, ""),
+        data=(data := top.take("data", values.folder, "")),
         routes=top.take("routes", values.listed(values.host_name), ()),
         tcp=top.take("tcp", values.whole(*values.TCP_PORTS), None),
         uses=top.take("uses", values.listed(values.application), ()),
@@ -104,6 +104,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         release=reading_runs.release(top),
         jobs=reading_runs.jobs(top),
         processes={name: _process(each) for name, each in top.sections("processes", MOST_PROCESSES, short="command")},
+        backup=reading_backup.backup(top, data),
         lines=lines,
     )
     _check_environments(top)

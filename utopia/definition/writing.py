@@ -9,14 +9,24 @@ from typing import Any
 import yaml
 
 from utopia.definition import reading_secrets
-from utopia.definition.application import Application, Build, Health, Process, ReleaseCommand, ScheduledJob, Update
+from utopia.definition.application import (
+    Application,
+    BackupCommand,
+    Build,
+    Health,
+    Process,
+    ReleaseCommand,
+    ScheduledJob,
+    Update,
+)
+from utopia.definition.labels import BACKUP
 from utopia.definition.reading import WATCH
 from utopia.definition.values import MAIN_PORT
 
 Json = Mapping[str, Any]
 
 _DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
-_OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT")  # variables that follow from other settings
+_OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT", BACKUP)  # variables that follow from other settings
 
 
 def text(settings: Json) -> str:
@@ -62,6 +72,7 @@ def settings_of(app: Application) -> dict[str, Any]:
         "place": _given(asdict(app.place)),
         "update": _given(update),
         "data": app.data,
+        "backup": _of_part(app.backup) if app.backup else None,
         "routes": list(app.routes),
         "tcp": app.tcp,
         "uses": list(app.uses),
@@ -75,7 +86,7 @@ def settings_of(app: Application) -> dict[str, Any]:
     return _given(settings)
 
 
-def _of_part(part: ReleaseCommand | ScheduledJob | Process) -> Any:
+def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> Any:
     """Return the settings without defaults, or only the command if that says everything."""
     defaults = asdict(type(part)())
     settings = {name: value for name, value in asdict(part).items() if value != defaults[name]}

@@ -63,6 +63,7 @@ def no_secret_in_config(subject: Subject, options: Options) -> Iterator[Breach]:
         if name not in known and looks_secret(name, value):
             yield Breach(f"build.args.{name}", HIDDEN, "to be a secret", "move it to `build.secrets`")
     commands = {"command": app.command, "release.command": app.release.command if app.release else ""}
+    commands |= {"backup.command": app.backup.command} if app.backup else {}
     commands |= {f"processes.{name}.command": each.command for name, each in app.processes.items()}
     commands |= {f"jobs.{name}.command": each.command for name, each in app.jobs.items()}
     texts = {key: each if isinstance(each, str) else " ".join(each) for key, each in commands.items()}

@@ -41,7 +41,8 @@ _NAMES: Mapping[Path, str] = {  # parts of Marathon's definition -> the setting 
     ("container", "docker", "parameters"): "uses",
 }
 _MAPS = {"env": "config", "labels": "labels"}
-_PARTS = {"release": 1, "jobs": 2, "processes": 2}  # settings that have a command, and the length of their path
+# Settings that have a command, and the length of their path.
+_PARTS = {"release": 1, "backup": 1, "jobs": 2, "processes": 2}
 _LONGEST = 60
 
 
