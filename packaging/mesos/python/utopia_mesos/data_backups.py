@@ -1,8 +1,9 @@
 """Answer the requests with which the backup service saves a `data` folder. They start with /v1/backups/TEAM/NAME.
 
-    POST /prepare            runs the application's backup command (data_prepare.py)
-    GET  /files?folder=PATH  the stream (data_live.py), also while containers write. PATH: a subfolder, or empty
-    GET  /summary            the last line of that stream
+    POST /prepare               runs the application's backup command (data_prepare.py)
+    GET  /files                 the stream (data_live.py), also while containers write
+    GET  /prepared?folder=PATH  the same, if the last command has succeeded. PATH: a subfolder, or empty
+    GET  /summary               the last line of /files
 
 Answers are chunked, so that the service notices a broken connection. As in data_moves.py, slow work sends spaces, and
 ends with 200 and {"error"} if it fails.
@@ -47,7 +48,10 @@ def answer(http: BaseHTTPRequestHandler, root: Path, docker_socket: str, locks: 
         case "POST", "prepare":
             _send(http, data_prepare.run(docker_socket, folder, locks), gathered=1)
         case "GET", "files":
-            _send(http, data_live.pack(folder.path, inside), gathered=1 << 16)
+            _send(http, data_live.pack(folder.path), gathered=1 << 16)
+        case "GET", "prepared":
+            with data_prepare.prepared(folder, locks):
+                _send(http, data_live.pack(folder.path, inside), gathered=1 << 16)
         case "GET", "summary":
             _send(http, _summary(folder.path), gathered=1)
         case _:

@@ -11,9 +11,12 @@ import json
 import select
 import socket
 import time
-from collections.abc import Generator
+from collections import deque
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from typing import IO
 
 from . import exec_docker
 from .data_folders import Folder
@@ -24,6 +27,8 @@ VARIABLE = "UTOPIA_BACKUP"  # as in utopia/definition/labels.py
 MOST_SECONDS = 3600
 BEAT_SECONDS = 5.0
 LAST_BYTES = 4096  # of the output
+COMMAND_WAITS, READER_WAITS = 600.0, 60.0  # s, for another backup. A reader is silent meanwhile
+_PREPARED = "prepared"  # in the lock's file
 
 
 @dataclass(frozen=True)
@@ -38,19 +43,52 @@ def run(docker_socket: str, folder: Folder, locks: Path) -> Generator[bytes, Non
     """Yield spaces while the command runs, then {"folder"}, or {"error", "output"}. Closing this stops the command."""
     output = bytearray()
     try:
-        with (locks / f"backup-{folder.app.replace('/', ':')}").open("w") as lock:
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError as error:
-                raise OSError("the command of an earlier backup still runs") from error
+        with _lock(folder, locks).open("a") as lock:
+            yield from _take(lock, fcntl.LOCK_EX, COMMAND_WAITS)
             wanted = _wanted(docker_socket, folder)
+            lock.truncate(0)
             command = exec_docker.start(docker_socket, Request(f"/{folder.app}", wanted.task, wanted.args, "", 0, 0))
             result = yield from _watch(command, wanted, output)
+            if "error" not in result:
+                lock.write(_PREPARED)
     except (OSError, RefusedError) as error:
         result = {"error": f"the backup command could not run: {error}"}
     if "error" in result:
         result["output"] = output.decode(errors="replace")
     yield json.dumps(result).encode()
+
+
+@contextmanager
+def prepared(folder: Folder, locks: Path) -> Iterator[None]:
+    """Keep commands away while their result is read. Raise OSError unless the last one has succeeded.
+
+    A developer's backup and that of the platform can overlap.
+    """
+    with _lock(folder, locks).open("a+") as lock:
+        deque(_take(lock, fcntl.LOCK_SH, READER_WAITS), maxlen=0)
+        lock.seek(0)
+        if lock.read() != _PREPARED:
+            raise OSError("the backup command has run again for another backup, and failed")
+        yield
+
+
+def _lock(folder: Folder, locks: Path) -> Path:
+    return locks / f"backup-{folder.app.replace('/', ':')}"
+
+
+def _take(lock: IO[str], kind: int, seconds: float) -> Iterator[bytes]:
+    """Yield spaces until the lock is ours. Raise OSError."""
+    end = time.monotonic() + seconds
+    while True:
+        try:
+            fcntl.flock(lock, kind | fcntl.LOCK_NB)
+        except BlockingIOError as error:
+            if time.monotonic() >= end:
+                raise OSError("another backup of this application is in progress") from error
+            yield b" "
+            time.sleep(0.5)
+        else:
+            return
 
 
 def _wanted(docker_socket: str, folder: Folder) -> _Wanted:
