@@ -13,7 +13,12 @@ CHOICES = (
     ["ports: {metrics: 9000}"],
     ["cpu: 0.1", "cpu: 2"],
     ["memory: 64\ndisk: 5"],
-    ["instances: 0", "data: /d", "processes: {a: b, c: {command: [d], instances: 0, cpu: 1, memory: 9, health: e}}"],
+    [
+        "instances: 0",
+        "data: /d",
+        "data: /d\nbackup: {command: [a], timeout: 1m, folder: /d/e}",
+        "processes: {a: b, c: {command: [d], instances: 0, cpu: 1, memory: 9, health: e}}",
+    ],
     ["secrets: [S, {F: {file: /f}}]"],
     ["release: a", "release: [a, b]", "release: {command: a, timeout: 1m, memory: 9}"],
     ["jobs: {a: {command: b, schedule: '* * * * *', timezone: Asia/Tokyo, timeout: 1m, retries: 1, overlap: true}}"],
