@@ -1,0 +1,1 @@
+"""Reach applications' `data` folders, for the part `data`."""

@@ -1,0 +1,89 @@
+"""Send requests about `data` folders to the agents. utopia_mesos/data_backups.py and data_moves.py describe them."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import ssl
+import threading
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+from services.backup.repository.errors import PartError
+from services.backup.settings import Settings
+
+Json = dict[str, Any]
+
+CONNECT_SECONDS = 20.0
+SILENT_SECONDS = 120.0  # an agent that works sends something every 5 s
+BLOCK = 1 << 18
+
+
+class AgentError(PartError):
+    """An agent does not answer, or reports a failure. `output`: of the application's command, only for its team."""
+
+    def __init__(self, host: str, reason: str, output: str = "") -> None:
+        super().__init__(f"{host}: {reason}")
+        self.output = output
+
+
+class Agents:
+    """All agents of the topology. Methods raise AgentError. After `stop` is set, answers are read no further."""
+
+    def __init__(self, settings: Settings) -> None:
+        if settings.agents is None:
+            raise PartError("the settings have no `agents`")
+        try:
+            self.urls: dict[str, str] = json.loads(Path(settings.agents.file).read_bytes())
+            self._tls = ssl.create_default_context(cafile=settings.agents.ca)
+            self._tls.load_cert_chain(settings.certificate, settings.key)
+        except (OSError, ValueError) as error:
+            raise PartError(f"no access to the agents: {error}", "run `bootstrap cluster`") from error
+        self.stop = threading.Event()
+
+    def ask(self, method: str, host: str, path: str, body: Iterable[bytes] | None = None) -> Json:
+        """Return the answer of a host, which has time as long as it works. Errors of `body` are passed on."""
+        try:
+            document: Json = json.loads(b"".join(self.read(method, host, path, body)))
+        except ValueError as error:
+            raise AgentError(host, "its answer is incomplete") from error
+        if "error" in document:
+            raise AgentError(host, document["error"], document.get("output", ""))
+        return document
+
+    def read(self, method: str, host: str, path: str, body: Iterable[bytes] | None = None) -> Iterator[bytes]:
+        """Yield the blocks of an answer."""
+        if host not in self.urls:
+            raise AgentError(host, "it is no agent of this environment")
+        address = urlsplit(self.urls[host]).netloc
+        connection = http.client.HTTPSConnection(address, timeout=CONNECT_SECONDS, context=self._tls)
+        try:
+            with contextlib.closing(connection):
+                connection.connect()
+                connection.sock.settimeout(SILENT_SECONDS)
+                connection.request(method, path, body)
+                with connection.getresponse() as response:
+                    if response.status != http.HTTPStatus.OK:
+                        raise AgentError(host, _refusal(response))
+                    while block := response.read1(BLOCK):
+                        if self.stop.is_set():
+                            raise AgentError(host, "the backup was stopped")
+                        yield block
+        except TimeoutError as error:
+            raise AgentError(host, "no answer in time") from error
+        except http.client.HTTPException as error:
+            raise AgentError(host, "the connection broke") from error
+        except OSError as error:
+            raise AgentError(host, f"no connection: {error.strerror or error}") from error
+
+
+def _refusal(response: http.client.HTTPResponse) -> str:
+    if response.status in (400, 403, 501):
+        return "it does not know the backup service; an operator must run `bootstrap cluster`"
+    try:
+        return str(json.loads(response.read(BLOCK))["error"])
+    except (ValueError, LookupError, TypeError):
+        return f"it answered with status {response.status}"

@@ -1,0 +1,96 @@
+"""Ask the scheduler which applications have a `data` folder, and on which host.
+
+The definition counts, not a release: people can also create applications with Marathon's API.
+"""
+
+from __future__ import annotations
+
+import http.client
+import json
+import ssl
+import urllib.error
+import urllib.request
+from base64 import b64encode
+from dataclasses import dataclass
+from typing import Any
+
+from services.backup.repository.errors import PartError
+from services.backup.settings import Settings
+from services.common import logins
+from services.common.settings import SettingsError
+from utopia.definition import labels
+from utopia.names import data_folder
+
+SECONDS = 30.0
+_BINDING = ("IS", "CLUSTER")  # operators of a constraint that names one host
+
+
+@dataclass(frozen=True, slots=True)
+class Application:
+    """`id`: TEAM/NAME. `host`: empty if it is bound to none. `serving`: the ids of running, healthy tasks."""
+
+    id: str
+    host: str
+    instances: int
+    has_command: bool
+    serving: frozenset[str]
+
+
+def every(settings: Settings) -> list[Application]:
+    """Return all applications with `data`. Raise PartError."""
+    found = _get(settings, "/v2/apps?embed=apps.tasks")
+    if found is None:
+        raise PartError("the scheduler has no list of applications")
+    return sorted(filter(None, map(_parse, found["apps"])), key=lambda each: each.id)
+
+
+def one(settings: Settings, app: str) -> Application | None:
+    """Return TEAM/NAME, or None if it does not exist or has no `data`. Raise PartError."""
+    found = _get(settings, f"/v2/apps/{app}?embed=app.tasks")
+    return None if found is None else _parse(found["app"])
+
+
+def _parse(document: dict[str, Any]) -> Application | None:
+    app, volumes = document["id"].strip("/"), (document.get("container") or {}).get("volumes") or ()
+    if app.count("/") != 1 or all(each.get("hostPath") != data_folder(app) for each in volumes):
+        return None
+    tasks = [each for each in document.get("tasks") or () if each.get("state") == "TASK_RUNNING"]
+    bound = (each[2:] for each in document.get("constraints") or () if each[0] == "hostname" and each[1] in _BINDING)
+    hosts = {host for each in bound for host in each} or {each["host"] for each in tasks}
+    checks = len(document.get("healthChecks") or ())
+    healthy = (each for each in tasks if sum(one["alive"] for one in each.get("healthCheckResults") or ()) >= checks)
+    return Application(
+        id=app,
+        host=hosts.pop() if len(hosts) == 1 else "",
+        instances=document["instances"],
+        has_command=labels.BACKUP in (document.get("labels") or {}),
+        serving=frozenset(each["id"] for each in healthy),
+    )
+
+
+def _get(settings: Settings, path: str) -> Any:
+    """Return the document of the first scheduler that answers, or None for status 404."""
+    if settings.scheduler is None:
+        raise PartError("the settings have no `scheduler`")
+    try:
+        login = logins.load_first(settings.scheduler.login_file) if settings.scheduler.login_file else None
+        tls = ssl.create_default_context(cafile=settings.scheduler.ca or None)
+    except (SettingsError, OSError) as error:
+        raise PartError(f"no access to the scheduler: {error}", "run `bootstrap cluster`") from error
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
+    reasons = []
+    for url in settings.scheduler.urls:
+        request = urllib.request.Request(url.rstrip("/") + path)  # noqa: S310 - from the settings
+        if login:
+            request.add_unredirected_header("Authorization", "Basic " + b64encode(":".join(login).encode()).decode())
+        try:
+            with opener.open(request, timeout=SECONDS) as response:
+                return json.load(response)
+        except urllib.error.HTTPError as error:
+            error.close()
+            if error.code == http.HTTPStatus.NOT_FOUND:
+                return None
+            reasons.append(f"{url}: status {error.code}")
+        except (OSError, http.client.HTTPException, ValueError) as error:
+            reasons.append(f"{url}: {getattr(error, 'reason', error)}")
+    raise PartError(f"no scheduler tells which applications have data ({'; '.join(reasons)})", "bootstrap status")

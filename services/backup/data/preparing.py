@@ -1,0 +1,109 @@
+"""Get applications ready for their backup: check the folder, and have the agent run the `backup` command.
+
+Each team has its own queue, so commands that hang keep only those of the same team waiting.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Generator, Sequence
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from dataclasses import dataclass
+
+from services.backup.data import applications
+from services.backup.data.agents import AgentError, Agents, Json
+from services.backup.data.applications import Application
+from services.backup.repository.errors import PartError
+from services.backup.settings import Settings
+
+OF_A_TEAM = 4  # applications at once
+ON_A_HOST = 12  # commands at once, and as many checks: an agent accepts 32 connections of one caller
+START_SECONDS = 3600.0  # no command starts later, so that a team's queue of hanging commands has an end
+INSTANCE_SECONDS = 120.0  # for a healthy instance, as during a deployment
+POLL_SECONDS = 1.0
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """`size`: of the folder, if known. `prepared`: the command has succeeded. `folder`: the subfolder to save."""
+
+    app: Application
+    exists: bool = True
+    size: int | None = None
+    prepared: bool = False
+    folder: str = ""
+    error: PartError | None = None
+
+
+def outcomes(settings: Settings, agents: Agents, apps: Sequence[Application]) -> Generator[Outcome, None, None]:
+    """Yield each application as soon as it is ready, or has failed. Closing this early stops the commands."""
+    work = _Work(settings, agents)
+    teams = {app.id.partition("/")[0] for app in apps}
+    queues = {team: ThreadPoolExecutor(OF_A_TEAM, f"backup-{team}") for team in teams}
+    try:
+        for done in as_completed([queues[app.id.partition("/")[0]].submit(work.outcome, app) for app in apps]):
+            yield done.result()
+    except BaseException:
+        agents.stop.set()
+        raise
+    finally:
+        for queue in queues.values():
+            queue.shutdown(wait=False, cancel_futures=True)
+
+
+class _Work:
+    """What the threads of one backup share."""
+
+    def __init__(self, settings: Settings, agents: Agents) -> None:
+        self._settings, self._agents = settings, agents
+        self._checks = {host: threading.Semaphore(ON_A_HOST) for host in agents.urls}
+        self._commands = {host: threading.Semaphore(ON_A_HOST) for host in agents.urls}
+        self._last_start = time.monotonic() + START_SECONDS
+
+    def outcome(self, app: Application) -> Outcome:
+        try:
+            room = self._room(app)
+            if not room["exists"] or not app.has_command:
+                return Outcome(app, room["exists"], room["bytes"])
+            app = self._settled(app)
+            try:
+                return self._prepared(app, room["bytes"])
+            except AgentError:
+                now = applications.one(self._settings, app.id)
+                if now is None or now.serving == app.serving:
+                    raise
+            app = self._settled(now)  # the instance was replaced under the command, so it gets a second attempt
+            return self._prepared(app, room["bytes"])
+        except PartError as error:
+            return Outcome(app, error=error)
+
+    def _room(self, app: Application) -> Json:
+        with self._checks[self._host(app)]:
+            return self._agents.ask("GET", app.host, f"/v1/moves/{app.id}/room")
+
+    def _host(self, app: Application) -> str:
+        if not app.host:
+            raise PartError("it is not bound to one host, so its current folder is unknown")
+        if app.host not in self._agents.urls:
+            raise AgentError(app.host, "it is no agent of this environment")
+        return app.host
+
+    def _settled(self, app: Application) -> Application:
+        """Return the application when it is healthy or stopped. After the wait, the command may try its luck."""
+        end = min(time.monotonic() + INSTANCE_SECONDS, self._last_start)
+        while True:
+            now = applications.one(self._settings, app.id)
+            if now is None:
+                raise PartError("it has lost its `data`, or was removed, during the backup")
+            if now.serving or not now.instances or time.monotonic() >= end or self._agents.stop.wait(POLL_SECONDS):
+                return now
+
+    def _prepared(self, app: Application, size: int | None) -> Outcome:
+        if not (app.has_command and app.instances):  # the files of a stopped application need no command
+            return Outcome(app, size=size)
+        with self._commands[self._host(app)]:
+            if time.monotonic() >= self._last_start or self._agents.stop.is_set():
+                raise PartError("the backup command was not started, because other commands took too long")
+            answer = self._agents.ask("POST", app.host, f"/v1/backups/{app.id}/prepare")
+        return Outcome(app, size=size, prepared=True, folder=answer["folder"])
