@@ -23,6 +23,7 @@ SHARED = ("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/s
 DEFINITION = ("utopia/definition/", "utopia/yaml_file.py")
 # Used by one service, besides its own folder.
 MORE = {
+    "backup": ("utopia/atomic.py",),
     "console": ("utopia/", "wheels/", "scripts/"),
     "router": ("utopia/atomic.py", *DEFINITION),
     "scheduler": DEFINITION,

@@ -27,6 +27,12 @@ def error(failure: BackupError) -> str:
     return json.dumps({"error": {"kind": failure.kind, "message": str(failure), "next_step": failure.next_step}})
 
 
+def said(line: str) -> str:
+    """Return the text of a line of progress, or "" for another line."""
+    document = _document(line)
+    return str(document.get("progress", "")) if isinstance(document, dict) else ""
+
+
 def read(lines: Iterable[str], say: Callable[[str], None]) -> dict[str, Any]:
     """Pass on the progress, and return the result. Raise the BackupError that the command reported."""
     other = ""
@@ -39,8 +45,8 @@ def read(lines: Iterable[str], say: Callable[[str], None]) -> dict[str, Any]:
             case {"error": {"kind": str(kind), "message": str(message), "next_step": str(next_step)}}:
                 kinds = {each.kind: each for each in BackupError.__subclasses__() if each.__module__ == _ERRORS}
                 raise kinds.get(kind, BackupError)(message, next_step)
-            case _:
-                other = line.strip() or other
+            case _ if line.strip() and not line.startswith("{"):  # a result that was cut off may have secrets
+                other = line.strip()
     raise BackupError(f"utopia-backup ended without a result: {other or 'it was killed'}", "run the same command again")
 
 

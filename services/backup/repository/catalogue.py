@@ -58,6 +58,10 @@ class Catalogue:
         self.snapshots = [entry for each in json.loads(output) or () if (entry := _entry(each))]
         self.unreadable = [line for line in warnings if re.search(r"could not load snapshot|^Ignoring ", line)]
 
+    def again(self) -> Catalogue:
+        """Return what the destination has now."""
+        return Catalogue(self.restic, self._manifests)
+
     def entries(self, *, kind: str = "", env: str = "", lineage: str = "") -> list[Entry]:
         """Return one entry for each backup, the oldest first. An empty argument matches all."""
         found = {
@@ -79,10 +83,10 @@ class Catalogue:
         hint = hint or (f"; it has backups of {', '.join(others)}" if others else "")
         raise NoSuchBackupError(f"{self.restic.access.destination} has no {wanted}{hint}")
 
-    def manifest(self, entry: Entry, *, fresh: bool = False) -> Manifest:
-        """Return the manifest of a backup. `fresh`: do not use a copy."""
+    def manifest(self, entry: Entry) -> Manifest:
+        """Return the manifest of a backup."""
         copy = self._manifests / entry.snapshot if self._manifests else None
-        if copy and not fresh:
+        if copy:
             with contextlib.suppress(FileNotFoundError, DamagedError):  # then the destination has it
                 return manifest.parse(copy.read_bytes(), entry.name)
         content = self.restic.run("dump", "--no-lock", entry.snapshot, f"/{FILE}")[0]

@@ -127,12 +127,12 @@ class Restic:
                 raise BackupError("restic ended before it had read the whole stream")
         return _summary(printed)
 
-    def store_whole(self, content: bytes, tags: Sequence[str]) -> str:
-        """Store a small file. If we are killed, restic stores all of it or nothing, unlike with a pipe."""
+    def store_whole(self, content: bytes, tags: Sequence[str], moment: float) -> None:
+        """Store a small file with a Unix time. If we are killed, restic stores all or nothing, unlike with a pipe."""
         with tempfile.TemporaryFile() as file:
             file.write(content)
             file.seek(0)
-            return _summary(self.run(*_backup(tags), stdin=file)[0])[0]
+            self.run(*_backup(tags), time.strftime("--time=%Y-%m-%d %H:%M:%S", time.gmtime(moment)), stdin=file)
 
     def create(self) -> None:
         """Create the repository. Raise NoRepositoryError if its folder is missing, which restic would create."""

@@ -1,0 +1,103 @@
+"""Do the commands that read backups. Each returns its result, and raises BackupError."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from services.backup import parts, store
+from services.backup.parts import Part, Say, Stored
+from services.backup.repository.catalogue import Catalogue, Entry
+from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError, NoRepositoryError
+from services.backup.repository.manifest import PLATFORM, Manifest
+from services.backup.settings import Settings
+
+
+def listing(settings: Settings) -> dict[str, Any]:
+    """Return the backups of environments with our name, the oldest first, and those that cannot be read."""
+    backups, damaged = [], []
+    try:
+        with store.reading(settings) as catalogue:
+            damaged += [{"name": "", "error": warning} for warning in catalogue.unreadable]
+            for entry in catalogue.entries(env=settings.environment):
+                try:
+                    backups.append(catalogue.manifest(entry).as_json())
+                except (DamagedError, NewerFormatError) as error:
+                    damaged.append({"name": entry.name, "error": str(error)})
+    except NoRepositoryError:
+        if store.had_repository(settings):
+            raise
+    return {"backups": backups, "damaged": damaged}
+
+
+def verify(settings: Settings, name: str, only: Sequence[str], say: Say) -> dict[str, Any]:
+    """Read a backup, or `only` these parts, from the destination. Return its manifest. A cache would hide damage."""
+    with store.reading(settings, cached=False) as catalogue:
+        backup = catalogue.manifest(_find(settings, catalogue, name))
+        streams = tuple(each for each in backup.streams if not only or each.part in only)
+        catalogue.verify(replace(backup, streams=streams), say)
+    return backup.as_json()
+
+
+def state(settings: Settings, name: str) -> dict[str, Any]:
+    """Return a backup's copy of the state folder. It has all secrets of that time."""
+    with store.reading(settings) as catalogue:
+        backup = _of_platform(settings, catalogue, name)
+        return {"name": backup.name, "content": catalogue.read(backup.of("state")[0]).decode()}
+
+
+def load(
+    settings: Settings, name: str, part: str, say: Say, named: Callable[[str], Part] = parts.named
+) -> dict[str, Any]:
+    """Put one part of a backup into its service."""
+    with store.reading(settings) as catalogue:
+        backup = _of_platform(settings, catalogue, name)
+        streams = stored(catalogue, backup, part)
+        if streams and part not in parts.configured(settings):
+            raise InvalidError(f"backup {name} has the part {part}, but this environment has no service for it")
+        facts = named(part).load(settings, streams, say) if streams else {}
+    return {"name": backup.name, "part": part, "facts": facts}
+
+
+def compare(
+    settings: Settings, name: str, only: Sequence[str], say: Say, named: Callable[[str], Part] = parts.named
+) -> dict[str, Any]:
+    """Return how the services differ from a backup. Without `only`, all of its parts are compared."""
+    differences = {}
+    with store.reading(settings) as catalogue:
+        backup = _of_platform(settings, catalogue, name)
+        for part in filter(backup.of, only or parts.LOADABLE):
+            say(f"comparing {part}")
+            if part in parts.configured(settings):
+                differences[part] = named(part).compare(settings, stored(catalogue, backup, part), say)
+            else:
+                differences[part] = ["this environment has no service for this part"]
+    return {"name": backup.name, "differences": differences}
+
+
+def stored(catalogue: Catalogue, backup: Manifest, part: str) -> list[Stored]:
+    """Return the streams of a part, for reading."""
+    gaps = {gap.key: gap for gap in backup.missing if gap.part == part}
+    return [
+        Stored(
+            stream,
+            partial(catalogue.open, stream),
+            None if stream.backup == backup.name else gaps.get(stream.key, gaps.get("")),
+        )
+        for stream in backup.of(part)
+    ]
+
+
+def _of_platform(settings: Settings, catalogue: Catalogue, name: str) -> Manifest:
+    entry = _find(settings, catalogue, name)
+    if entry.kind != PLATFORM:
+        raise InvalidError(f"backup {name} has only the data of {entry.application}", "use `utopia data restore`")
+    return catalogue.manifest(entry)
+
+
+def _find(settings: Settings, catalogue: Catalogue, name: str) -> Entry:
+    """Return our backup of that name, or else that of another environment."""
+    is_ours = not name or any(each.name == name for each in catalogue.entries(lineage=settings.lineage))
+    return catalogue.find(name, lineage=settings.lineage if is_ours else "")

@@ -1,0 +1,123 @@
+"""Remove old backups, and the snapshots that no backup names. Only those of the environment's own lineage."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Collection, Iterable
+
+from services.backup import status, store
+from services.backup.parts import Say
+from services.backup.repository.catalogue import DRAFT, MANIFEST, STREAM, Catalogue, Entry
+from services.backup.repository.errors import DamagedError, NewerFormatError
+from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, name_at
+from services.backup.settings import Settings
+
+_SPARED_SECONDS = 86400  # for the restore that follows a safety backup, and for repeating it
+_WAIT_SECONDS = 2.0  # for somebody who lists the backups
+_AT_ONCE = 1000  # snapshots on one command line
+
+
+def after_platform(settings: Settings, taken: str, say: Say) -> None:
+    """Apply the whole policy after the backup `taken`, and free the space."""
+    with store.removing(settings, _WAIT_SECONDS) as catalogue:
+        kept = {*_of_platform(settings, catalogue), *_of_applications(settings, catalogue), taken}
+        _keep(settings, catalogue, kept, say, prune=True)
+
+
+def after_application(settings: Settings, taken: str, say: Say) -> None:
+    """Apply the limit for applications. The next backup of the platform frees the space."""
+    with store.removing(settings, _WAIT_SECONDS) as catalogue:
+        platform = (each.name for each in catalogue.entries(kind=PLATFORM))
+        _keep(settings, catalogue, {*platform, *_of_applications(settings, catalogue), taken}, say, prune=False)
+
+
+def leftovers(settings: Settings, say: Say, *, prune: bool) -> None:
+    """Remove what failed runs have left, and no backup. Without `prune`, the next run reuses their data."""
+    with store.removing(settings, _WAIT_SECONDS) as catalogue:
+        _keep(settings, catalogue, {each.name for each in catalogue.entries()}, say, prune=prune)
+
+
+def remove(settings: Settings, name: str, say: Say) -> None:
+    """Remove one backup. Its streams stay as long as they stand in for gaps of later backups."""
+    with store.removing(settings, _WAIT_SECONDS) as catalogue:
+        catalogue.find(name, lineage=settings.lineage)
+        _keep(settings, catalogue, {each.name for each in catalogue.entries()} - {name}, say, prune=True)
+        status.refresh(settings, catalogue.again())
+
+
+def _of_platform(settings: Settings, catalogue: Catalogue) -> set[str]:
+    """Return the backups that restic's policy keeps. A draft does not count, so killed runs push out nothing."""
+    policy = [f"--keep-{key}={getattr(settings.keep, key)}" for key in ("last", "daily", "weekly", "monthly")]
+    tags = f"--tag=utopia={MANIFEST},kind={PLATFORM},lineage={settings.lineage}"
+    groups = json.loads(catalogue.restic.run("forget", "--dry-run", "--json", tags, *policy)[0] or "[]")
+    expired = {snapshot["id"] for group in groups for snapshot in group["remove"] or ()}
+    whole = [each for each in catalogue.entries(kind=PLATFORM, lineage=settings.lineage) if each.role == MANIFEST]
+    return {each.name for each in whole if each.snapshot not in expired} | _last_without_gap(catalogue, whole)
+
+
+def _last_without_gap(catalogue: Catalogue, entries: list[Entry]) -> set[str]:
+    """Return, for each part with a gap that no stream stands in for, the newest backup without such a gap."""
+    found: set[str] = set()
+    wanted: set[str] | None = None
+    for entry in reversed(entries):
+        backup = _readable(catalogue, entry)
+        there = {(stream.part, key) for stream in backup.streams for key in (stream.key, "")}
+        gaps = {gap.part for gap in backup.missing if (gap.part, gap.key) not in there}
+        if wanted is not None and wanted - gaps:
+            found.add(entry.name)
+        wanted = gaps if wanted is None else wanted & gaps
+        if not wanted:
+            break
+    return found
+
+
+def _of_applications(settings: Settings, catalogue: Catalogue) -> set[str]:
+    """Return the newest backups of each application, and those that are being restored."""
+    by_application: dict[str, list[Entry]] = {}
+    for entry in catalogue.entries(kind=APPLICATION, lineage=settings.lineage):
+        by_application.setdefault(entry.application, []).append(entry)
+    kept = [entry for entries in by_application.values() for entry in entries[-settings.keep.application :]]
+    recent = name_at(time.time() - _SPARED_SECONDS)
+    return {each.name for each in kept} | {each.spares for each in kept if each.name >= recent}
+
+
+def _readable(catalogue: Catalogue, entry: Entry) -> Manifest:
+    try:
+        return catalogue.manifest(entry)
+    except (DamagedError, NewerFormatError) as error:
+        raise type(error)(
+            f"nothing is removed, because backup {entry.name} may need it: {error}",
+            f"if that backup is not needed: utopia-backup remove {entry.name}",
+        ) from None
+
+
+def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say: Say, *, prune: bool) -> None:
+    """Remove all of our snapshots that the backups with these names do not need."""
+    if catalogue.unreadable:
+        raise DamagedError(
+            f"nothing is removed, because a snapshot is damaged: {catalogue.unreadable[0]}",
+            "run `restic check`, and delete the damaged file in the repository's folder `snapshots`",
+        )
+    entries = catalogue.entries(lineage=settings.lineage)
+    needed = {each.snapshot for each in entries if each.name in names}
+    needed |= {one.snapshot for each in entries if each.name in names for one in _readable(catalogue, each).streams}
+    others = [each for each in catalogue.snapshots if each.lineage == settings.lineage and each.snapshot not in needed]
+    if expired := [each.name for each in entries if each.name not in names]:
+        say(f"removing backup {', '.join(expired)}")
+    # In this order, an interruption leaves no backup without its streams, and brings no draft back.
+    for role in (DRAFT, MANIFEST, STREAM):
+        _forget(catalogue, (each for each in others if each.role == role))
+    listed = {each.snapshot for each in catalogue.snapshots} - {each.snapshot for each in others}
+    for copy in (store.records(settings) / "manifests").iterdir():
+        if copy.name not in listed:
+            copy.unlink()
+    if prune:
+        say("freeing the space that no backup needs")
+        catalogue.restic.run("prune", "--quiet")
+
+
+def _forget(catalogue: Catalogue, entries: Iterable[Entry]) -> None:
+    ids = [each.snapshot for each in entries]
+    for start in range(0, len(ids), _AT_ONCE):
+        catalogue.restic.run("forget", "--quiet", *ids[start : start + _AT_ONCE])

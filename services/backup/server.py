@@ -1,0 +1,82 @@
+"""Answer /health, /v1/status and /metrics, and run the schedule. No answer here waits for the destination."""
+
+from __future__ import annotations
+
+import asyncio
+import ssl
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from aiohttp import web
+
+from services.backup import schedule, status
+from services.backup.settings import Settings
+from services.common import daemon, http_server, logins
+from services.common.settings import SettingsError, address
+
+_NEEDED = ("bind", "certificate", "key", "ca", "login_file")
+
+
+def check(settings: Settings, config: str) -> tuple[ssl.SSLContext, logins.Logins]:
+    """Read the files that a start needs, and change nothing. Raise SettingsError."""
+    if lacking := [f"{key}: is missing" for key in _NEEDED if not getattr(settings, key)]:
+        raise SettingsError(config, lacking)
+    tls = daemon.server_tls(settings.certificate, settings.key)
+    assert tls  # noqa: S101 - both files are named
+    try:
+        tls.load_verify_locations(settings.ca)
+    except OSError as error:
+        raise SettingsError("TLS", [f"{settings.ca} cannot be used: {error}"]) from error
+    tls.verify_mode = ssl.CERT_OPTIONAL  # only consoles show a certificate
+    return tls, logins.load(settings.login_file, "login_file")
+
+
+async def serve(settings: Settings, config: str) -> None:
+    """Serve until SIGTERM or SIGINT. Raise SettingsError or OSError."""
+    tls, readers = check(settings, config)
+    async with http_server.listening(application(settings, readers), *address(settings.bind), tls=tls):
+        await daemon.until_signal(schedule.keep(settings, config))
+
+
+def application(settings: Settings, readers: Mapping[str, str]) -> web.Application:
+    """Return the routes."""
+
+    async def current(request: web.Request) -> dict[str, Any]:
+        if not logins.allowed(request.headers.get("Authorization", ""), readers):
+            raise web.HTTPUnauthorized(headers={"WWW-Authenticate": 'Basic realm="utopia-backup"'})
+        return await asyncio.to_thread(status.current, settings, time.time())
+
+    async def health(_request: web.Request) -> web.Response:
+        return web.json_response({"serving": True})
+
+    async def as_json(request: web.Request) -> web.Response:
+        return web.json_response(await current(request))
+
+    async def as_metrics(request: web.Request) -> web.Response:
+        return web.Response(text=metrics(await current(request)))
+
+    made = web.Application()
+    made.add_routes([web.get("/health", health), web.get("/v1/status", as_json), web.get("/metrics", as_metrics)])
+    return made
+
+
+def metrics(now: Mapping[str, Any]) -> str:
+    """Return a status in Prometheus' text format."""
+    newest = now["newest"] or {}
+    gauges = (
+        ("taken_seconds", "When the newest backup was begun, 0 = there is none", newest.get("taken", 0)),
+        ("duration_seconds", "How long the newest backup took", newest.get("seconds", 0)),
+        ("bytes", "Size of the newest backup, before deduplication", newest.get("bytes", 0)),
+        ("missing", "What the newest backup could not take", len(newest.get("missing", ()))),
+        ("failed", "1 = the last attempt failed", bool(now["failure"])),
+        ("old", "1 = the schedule has missed two backups", now["old"]),
+        ("held", "1 = a restore is unfinished, so no backup is taken", now["hold"]),
+        ("running", "1 = a backup is being taken", now["running"]),
+        ("retention_failed", "1 = old backups could not be removed", bool(now["retention"])),
+        ("every_seconds", "Time between scheduled backups, 0 = never", now["every_seconds"]),
+    )
+    return "".join(
+        f"# HELP utopia_backup_{name} {text}\n# TYPE utopia_backup_{name} gauge\nutopia_backup_{name} {float(value)}\n"
+        for name, text, value in gauges
+    )

@@ -1,0 +1,118 @@
+"""Remember the newest backup and the last attempt on the admin node, and judge them without asking the destination."""
+
+from __future__ import annotations
+
+import json
+import logging
+import time
+from typing import Any
+
+from services.backup import store
+from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.errors import BackupError
+from services.backup.repository.manifest import PLATFORM, Manifest
+from services.backup.settings import Settings, interval
+from utopia import atomic
+
+log = logging.getLogger(__name__)
+PAUSE_SECONDS = 900  # before the first backup, while a new environment is set up, and after a failed one
+_LEAST_OLD_SECONDS = 3600
+_KILLED = BackupError("the backup was interrupted", "take a backup again; earlier ones are unchanged")
+
+
+def note_start(settings: Settings) -> None:
+    """Record an attempt as interrupted. That stands unless the attempt lives to say otherwise."""
+    _write(settings, "attempt", {"before": _read(settings, "attempt").get("failure"), "failure": _failure(_KILLED)})
+
+
+def note_end(settings: Settings, error: BackupError | None) -> None:
+    """Record how an attempt ended."""
+    failure = _failure(error) if error else None
+    _write(settings, "attempt", {"before": failure, "failure": failure})
+
+
+def note_newest(settings: Settings, backup: Manifest | None) -> None:
+    """Record the newest backup of the platform."""
+    facts = backup.as_json() if backup else {}
+    summary = {key: facts[key] for key in ("name", "taken", "seconds", "bytes") if facts}
+    _write(settings, "newest", {**summary, "missing": [str(gap) for gap in backup.missing]} if backup else {})
+
+
+def refresh(settings: Settings, catalogue: Catalogue) -> None:
+    """Record the newest backup that the destination has. A restored admin node knows none."""
+    entries = catalogue.entries(kind=PLATFORM, lineage=settings.lineage)
+    note_newest(settings, catalogue.manifest(entries[-1]) if entries else None)
+
+
+def note_retention(settings: Settings, problem: str) -> None:
+    """Record why old backups could not be removed, or "" if they were."""
+    _write(settings, "retention", {"problem": problem})
+
+
+def current(settings: Settings, now: float) -> dict[str, Any]:
+    """Return the status. `state` is the worst that applies."""
+    every, newest = interval(settings.every), _read(settings, "newest") or None
+    is_running, is_held = store.is_taking(settings), store.is_held(settings)
+    failure = _read(settings, "attempt").get("before" if is_running else "failure")
+    since = newest["taken"] if newest else _first_start(settings, now)
+    is_old = every is not None and now - since > max(2 * every, _LEAST_OLD_SECONDS)
+    states = {
+        "held": is_held,
+        "failed": failure,
+        "old": is_old,
+        "none": not newest,
+        "incomplete": newest and newest["missing"],
+    }
+    return {
+        "state": next((state for state, applies in states.items() if applies), "ok"),
+        "destination": settings.destination,
+        "every": settings.every,
+        "every_seconds": every or 0,
+        "running": is_running,
+        "hold": is_held,
+        "old": is_old,
+        "newest": newest,
+        "failure": failure,
+        "retention": _read(settings, "retention").get("problem", ""),
+    }
+
+
+def is_due(settings: Settings, now: float) -> bool:
+    """Return whether the schedule takes a backup now. A record from the future does not stop it."""
+    status = current(settings, now)
+    every = status["every_seconds"]
+    if not every or status["running"] or status["hold"]:
+        return False
+    if status["failure"]:
+        since, wait = status["failure"]["at"], min(every, PAUSE_SECONDS)
+    elif status["newest"]:
+        since, wait = status["newest"]["taken"], every
+    else:
+        since, wait = 0, 0
+    is_settled = abs(now - _first_start(settings, now)) >= min(every, PAUSE_SECONDS)
+    return is_settled and bool(abs(now - since) >= wait)
+
+
+def _first_start(settings: Settings, now: float) -> float:
+    if not (first := _read(settings, "first")):
+        _write(settings, "first", first := {"at": now})
+    return float(first["at"])
+
+
+def _failure(error: BackupError) -> dict[str, Any]:
+    return {"at": time.time(), "kind": error.kind, "message": str(error), "next_step": error.next_step}
+
+
+def _read(settings: Settings, name: str) -> dict[str, Any]:
+    path = store.records(settings) / f"{name}.json"
+    try:
+        return dict(json.loads(path.read_bytes()))
+    except FileNotFoundError:
+        return {}
+    except (ValueError, TypeError) as error:  # it must not stop the schedule, which writes it anew
+        log.warning("%s is damaged: %s", path, error)
+        return {}
+
+
+def _write(settings: Settings, name: str, document: dict[str, Any]) -> None:
+    atomic.write(store.records(settings) / f"{name}.json", json.dumps(document))

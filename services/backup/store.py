@@ -1,0 +1,132 @@
+"""Open the destination on the admin node, with the locks that keep its users apart.
+
+Readers and takes share it. Only the removal of snapshots needs it alone: streams that wait for their manifest look like
+leftovers. The locks are flocks, so they end with the last process that has them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import hashlib
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+from services.backup.parts import Say
+from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.errors import BusyError, HeldError, NoRepositoryError
+from services.backup.repository.restic import Restic
+from services.backup.settings import Settings
+from utopia import atomic
+
+TAKE, _USE = "take.lock", "use.lock"
+_SEEN = "repository"
+
+
+def records(settings: Settings) -> Path:
+    """Return the folder for what we remember about this destination. Another destination starts afresh."""
+    digest = hashlib.sha256(f"{settings.destination}\n{settings.lineage}".encode()).hexdigest()[:16]
+    folder = _folder(settings) / f"destination-{digest}"
+    (folder / "manifests").mkdir(parents=True, exist_ok=True)
+    return folder
+
+
+def is_held(settings: Settings) -> bool:
+    """Return whether a restore is unfinished."""
+    return Path(settings.folder, "hold").exists()
+
+
+def had_repository(settings: Settings) -> bool:
+    """Return whether we have ever seen a repository at this destination."""
+    return (records(settings) / _SEEN).exists()
+
+
+def refuse_if_held(settings: Settings) -> None:
+    """Raise HeldError during a restore. A backup of a half-restored platform would become the newest one."""
+    if is_held(settings):
+        raise HeldError(f"a restore is unfinished ({settings.folder}/hold exists), so no backup is taken or removed")
+
+
+@contextlib.contextmanager
+def lock(settings: Settings, name: str, *, shared: bool = False, seconds: float | None = None) -> Iterator[int]:
+    """Hold a lock, and give its file descriptor. Raise BusyError if it is not free within the `seconds`."""
+    mode = fcntl.LOCK_SH if shared else fcntl.LOCK_EX
+    deadline = time.monotonic() + (seconds or 0)
+    with (_folder(settings) / name).open("a") as file:
+        while True:
+            try:
+                fcntl.flock(file, mode if seconds is None else mode | fcntl.LOCK_NB)
+                break
+            except BlockingIOError:
+                if time.monotonic() >= deadline:
+                    work = "taken" if name == TAKE else "taken, read or removed"
+                    raise BusyError(f"another backup is being {work}") from None
+                time.sleep(0.05)
+        yield file.fileno()
+
+
+def is_taking(settings: Settings) -> bool:
+    """Return whether a backup of the platform is being taken."""
+    try:
+        with lock(settings, TAKE, shared=True, seconds=0):
+            return False
+    except BusyError:
+        return True
+
+
+@contextlib.contextmanager
+def reading(settings: Settings, *, cached: bool = True) -> Iterator[Catalogue]:
+    """Give the backups; none is removed meanwhile. Raise BackupError. `cached`: use local copies of metadata."""
+    with lock(settings, _USE, shared=True):
+        yield _catalogue(settings) if cached else Catalogue(Restic(settings.access))
+
+
+@contextlib.contextmanager
+def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
+    """Give the backups, for adding one. Create the repository if this destination never had one."""
+    refuse_if_held(settings)
+    with lock(settings, _USE, shared=True) as held:
+        with lock(settings, "create.lock"):
+            catalogue = _existing_or_new(settings, held, say)
+        catalogue.restic.run("unlock")  # only the locks of dead processes
+        yield catalogue
+
+
+@contextlib.contextmanager
+def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
+    """Give the backups, for removing snapshots. Raise BusyError if others use them for longer than the `seconds`."""
+    refuse_if_held(settings)
+    with lock(settings, _USE, seconds=seconds) as held:
+        catalogue = _catalogue(settings, held)
+        catalogue.restic.run("unlock")
+        yield catalogue
+
+
+def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
+    try:
+        catalogue = _catalogue(settings, held)
+    except NoRepositoryError:
+        if had_repository(settings):  # a disk that is not mounted leaves an empty folder
+            raise NoRepositoryError(
+                f"the backups at {settings.destination} are gone",
+                f"mount their disk; to start there without them, remove {records(settings) / _SEEN} on the admin node",
+            ) from None
+        say(f"creating the repository at {settings.destination}")
+        Restic(settings.access, locks=(held,)).create()
+        catalogue = _catalogue(settings, held)
+    return catalogue
+
+
+def _catalogue(settings: Settings, *locks: int) -> Catalogue:
+    folder = records(settings)
+    catalogue = Catalogue(Restic(settings.access, folder / "restic-cache", locks), folder / "manifests")
+    if not had_repository(settings):
+        atomic.write(folder / _SEEN, f"{settings.destination}\n")
+    return catalogue
+
+
+def _folder(settings: Settings) -> Path:
+    folder = Path(settings.folder)
+    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    return folder

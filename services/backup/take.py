@@ -1,0 +1,114 @@
+"""Take a backup of the platform, or of one application's data."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Generator
+from functools import partial
+
+from services.backup import parts, retention, status, store
+from services.backup.parts import Part, Say, Source
+from services.backup.repository.catalogue import DRAFT
+from services.backup.repository.errors import BackupError, FullError, InvalidError, PartError
+from services.backup.repository.manifest import Manifest, Missing, is_name
+from services.backup.settings import Settings
+from services.backup.writer import Writer
+from utopia.names import is_label
+
+DATA = "data"
+_LOCK_SECONDS = 2.0  # the status holds the lock for a moment
+_NOT_YET = Missing(DATA, "", "the backup has not finished this part")
+
+
+def platform(settings: Settings, say: Say, *, by: str = "", named: Callable[[str], Part] = parts.named) -> Manifest:
+    """Take a backup of all parts, then remove old ones. Raise BackupError. `named` returns a part."""
+    store.refuse_if_held(settings)
+    failure = status.current(settings, time.time())["failure"]
+    with store.lock(settings, store.TAKE, seconds=_LOCK_SECONDS):
+        status.note_start(settings)
+        try:
+            if failure:
+                _tidy(partial(retention.leftovers, settings, say, prune=failure["kind"] == FullError.kind), say)
+            backup = _all_parts(settings, say, by, named)
+        except BackupError as error:
+            status.note_end(settings, error)
+            raise
+        except Exception as error:
+            status.note_end(settings, BackupError(f"{type(error).__name__}: {error}"))
+            raise
+        status.note_newest(settings, backup)
+        status.note_end(settings, None)
+        status.note_retention(settings, _tidy(partial(retention.after_platform, settings, backup.name, say), say))
+    return backup
+
+
+def application(settings: Settings, source: Source, say: Say, *, by: str = "", spares: str = "") -> Manifest:
+    """Take a backup of the data of one application, whose TEAM/NAME is the source's key. Raise BackupError.
+
+    `spares`: the backup that is restored next. Retention leaves it for a day.
+    """
+    team, _, name = source.key.partition("/")
+    if not (is_label(team) and is_label(name)):
+        raise InvalidError(f"expected TEAM/NAME, found {source.key!r}")
+    if spares and not is_name(spares):
+        raise InvalidError(f"expected the name of a backup, found {spares!r}")
+    with store.writing(settings, say) as catalogue:
+        writer = Writer(settings, catalogue, say, application=source.key, spares=spares)
+        writer.add(DATA, source)
+        backup = writer.commit((), by)
+    _tidy(partial(retention.after_application, settings, backup.name, say), say)
+    return backup
+
+
+def _all_parts(settings: Settings, say: Say, by: str, named: Callable[[str], Part]) -> Manifest:
+    with store.writing(settings, say) as catalogue:
+        writer = Writer(settings, catalogue, say)
+        say(f"taking backup {writer.name}")
+        missing: list[Missing] = []
+        for name in parts.configured(settings):
+            if name == DATA:  # from here on, the platform can be restored, however long a team's command takes
+                writer.commit([*missing, _NOT_YET], by, DRAFT)
+            missing += _one_part(settings, writer, name, named(name), say)
+        return writer.commit(missing, by)
+
+
+def _one_part(settings: Settings, writer: Writer, name: str, part: Part, say: Say) -> list[Missing]:
+    """Store the streams of a part, and return its gaps. Raise PartError if an essential part has one."""
+    missing: list[Missing] = []
+
+    def note(key: str, error: Exception, facts: dict[str, object]) -> None:
+        if name in parts.ESSENTIAL:
+            raise PartError(f"no backup was taken: {name}: {error}", getattr(error, "next_step", "")) from error
+        missing.append(Missing(name, key, str(error), facts))
+        say(f"missing: {missing[-1]}")
+
+    found = part.save(settings, say)
+    try:
+        while True:
+            try:
+                item = next(found, None)
+            except (PartError, OSError) as error:
+                note("", error, {})
+                return missing
+            if item is None:
+                return missing
+            if isinstance(item, Missing):
+                note(item.key, PartError(item.reason), item.facts)
+                continue
+            try:
+                writer.add(name, item)
+            except PartError as error:
+                note(item.key, error, dict(item.facts))
+    finally:
+        if isinstance(found, Generator):
+            found.close()
+
+
+def _tidy(work: Callable[[], None], say: Say) -> str:
+    """Remove snapshots, and return why that failed, if it did. It fails no backup, and the next one tries again."""
+    try:
+        work()
+    except BackupError as error:
+        say(problem := f"old snapshots stay for now: {error}; {error.next_step}")
+        return problem
+    return ""
