@@ -110,7 +110,7 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         return status.current(settings, time.time())
 
     return {
-        "take": lambda: take.platform(settings, _say, by=options.by).as_json(),
+        "take": lambda: take.platform(settings, _say, by=options.by).as_json() | status.last_retention(settings),
         "list": lambda: commands.listing(settings),
         "status": current,
         "verify": lambda: commands.verify(settings, options.name, options.parts, _say),

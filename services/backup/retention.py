@@ -18,24 +18,25 @@ _WAIT_SECONDS = 2.0  # for somebody who lists the backups
 _AT_ONCE = 1000  # snapshots on one command line
 
 
-def after_platform(settings: Settings, taken: str, say: Say) -> None:
+def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the whole policy after the backup `taken`, and free the space."""
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
         kept = {*_of_platform(settings, catalogue), *_of_applications(settings, catalogue), taken}
-        _keep(settings, catalogue, kept, say, prune=True)
+        return _keep(settings, catalogue, kept, say, prune=True)
 
 
-def after_application(settings: Settings, taken: str, say: Say) -> None:
+def after_application(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the limit for applications. The next backup of the platform frees the space."""
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
         platform = (each.name for each in catalogue.entries(kind=PLATFORM))
-        _keep(settings, catalogue, {*platform, *_of_applications(settings, catalogue), taken}, say, prune=False)
+        kept = {*platform, *_of_applications(settings, catalogue), taken}
+        return _keep(settings, catalogue, kept, say, prune=False)
 
 
-def leftovers(settings: Settings, say: Say, *, prune: bool) -> None:
+def leftovers(settings: Settings, say: Say, *, prune: bool) -> list[str]:
     """Remove what failed runs have left, and no backup. Without `prune`, the next run reuses their data."""
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
-        _keep(settings, catalogue, {each.name for each in catalogue.entries()}, say, prune=prune)
+        return _keep(settings, catalogue, {each.name for each in catalogue.entries()}, say, prune=prune)
 
 
 def remove(settings: Settings, name: str, say: Say) -> None:
@@ -92,8 +93,8 @@ def _readable(catalogue: Catalogue, entry: Entry) -> Manifest:
         ) from None
 
 
-def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say: Say, *, prune: bool) -> None:
-    """Remove all of our snapshots that the backups with these names do not need."""
+def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say: Say, *, prune: bool) -> list[str]:
+    """Remove all of our snapshots that the backups with these names do not need. Return the removed backups."""
     if catalogue.unreadable:
         raise DamagedError(
             f"nothing is removed, because a snapshot is damaged: {catalogue.unreadable[0]}",
@@ -115,6 +116,7 @@ def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say:
     if prune:
         say("freeing the space that no backup needs")
         catalogue.restic.run("prune", "--quiet")
+    return expired
 
 
 def _forget(catalogue: Catalogue, entries: Iterable[Entry]) -> None:

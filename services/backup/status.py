@@ -44,9 +44,14 @@ def refresh(settings: Settings, catalogue: Catalogue) -> None:
     note_newest(settings, catalogue.manifest(entries[-1]) if entries else None)
 
 
-def note_retention(settings: Settings, problem: str) -> None:
-    """Record why old backups could not be removed, or "" if they were."""
-    _write(settings, "retention", {"problem": problem})
+def note_retention(settings: Settings, removed: list[str], problem: str) -> None:
+    """Record the old backups that were removed, or why none was."""
+    _write(settings, "retention", {"removed": removed, "retention": problem})
+
+
+def last_retention(settings: Settings) -> dict[str, Any]:
+    """Return `removed` and `retention`, the problem, for the last backup of the platform."""
+    return {"removed": [], "retention": "", **_read(settings, "retention")}
 
 
 def current(settings: Settings, now: float) -> dict[str, Any]:
@@ -73,7 +78,7 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "old": is_old,
         "newest": newest,
         "failure": failure,
-        "retention": _read(settings, "retention").get("problem", ""),
+        "retention": last_retention(settings)["retention"],
     }
 
 

@@ -38,7 +38,7 @@ def platform(settings: Settings, say: Say, *, by: str = "", named: Callable[[str
             raise
         status.note_newest(settings, backup)
         status.note_end(settings, None)
-        status.note_retention(settings, _tidy(partial(retention.after_platform, settings, backup.name, say), say))
+        status.note_retention(settings, *_tidy(partial(retention.after_platform, settings, backup.name, say), say))
     return backup
 
 
@@ -104,11 +104,10 @@ def _one_part(settings: Settings, writer: Writer, name: str, part: Part, say: Sa
             found.close()
 
 
-def _tidy(work: Callable[[], None], say: Say) -> str:
-    """Remove snapshots, and return why that failed, if it did. It fails no backup, and the next one tries again."""
+def _tidy(work: Callable[[], list[str]], say: Say) -> tuple[list[str], str]:
+    """Return the backups that `work` removed, or why it failed. That fails no backup, and the next one tries again."""
     try:
-        work()
+        return work(), ""
     except BackupError as error:
         say(problem := f"old snapshots stay for now: {error}; {error.next_step}")
-        return problem
-    return ""
+        return [], problem
