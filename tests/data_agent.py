@@ -20,6 +20,7 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "packaging/mesos/python"))
 from utopia_mesos import data_server
 
 CONSOLE = "192.0.2.11"  # in the certificate of a console
+BACKUP = "192.0.2.10"  # in that of the backup service
 
 
 @dataclass
@@ -49,7 +50,14 @@ def running(pem: Path, ca: Path) -> Iterator[Agent]:
 
     def serve(connection: socket.socket, *_: object) -> None:
         settings = data_server.Settings(
-            str(pem), str(pem), str(ca), [CONSOLE], str(agent.docker_socket), str(agent.root)
+            str(pem),
+            str(pem),
+            str(ca),
+            [CONSOLE],
+            str(agent.docker_socket),
+            str(agent.root),
+            locks=folder,
+            backups=[BACKUP],
         )
         try:
             data_server.serve(connection, settings)

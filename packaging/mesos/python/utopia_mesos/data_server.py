@@ -1,12 +1,14 @@
-"""Answer one request of a console: `data` folders, or `utopia exec`. systemd starts this for each connection.
+"""Answer one request about `data` folders, or of `utopia exec`. systemd starts this for each connection.
 
     GET /v1/data?of=TEAM&of=TEAM/NAME    {"folders": [{"app", "bytes", "in_use", "whole"}]}; without `of`, all
                                          and {"former": [...]}, the same with "label", for those that restores set aside
     DELETE /v1/data/TEAM/NAME[@LABEL]    {"finished"}; 404 without such a folder, 409 while a container uses it
     /v1/moves/TEAM/NAME/...              see data_moves.py
+    /v1/backups/TEAM/NAME/...            see data_backups.py; only for the backup service
     POST /v1/exec                        101 and a session (exec_session.py), or {"reason", "error"}
 
 A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
+The backup service logs in the same way, and has fewer rights.
 """
 
 from __future__ import annotations
@@ -21,13 +23,13 @@ import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs
 
-from . import data_folders, data_moves, exec_docker, exec_request
+from . import data_backups, data_folders, data_moves, exec_docker, exec_request
 from .data_folders import Folder
 from .docker_client import Daemon
 from .exec_request import RefusedError
@@ -43,7 +45,7 @@ MEASURED_AT_ONCE = 8
 
 @dataclass(frozen=True)
 class Settings:
-    """The names are those of the JSON file. A client's certificate must have one of the addresses in `consoles`."""
+    """The names are those of the JSON file. A client's certificate needs an address of `consoles` or `backups`."""
 
     certificate: str
     key: str
@@ -53,6 +55,7 @@ class Settings:
     root: str = str(data_folders.ROOT)
     exec: bool = False
     locks: str = "/run/utopia-data"
+    backups: list[str] = field(default_factory=list)
 
 
 def main() -> int:
@@ -99,12 +102,17 @@ class _Handler(BaseHTTPRequestHandler):
         self._for_consoles(self._move)
 
     def _for_consoles(self, work: Callable[[], None]) -> None:
+        is_backup = self.path.startswith(f"{data_backups.PATH}/")
+        allowed = [] if is_backup else self._settings.consoles
+        if data_backups.may(self.command, self.path):
+            allowed = [*allowed, *self._settings.backups]
         names = (self.connection.getpeercert() or {}).get("subjectAltName", ())
-        if not any(("IP Address", address) in names for address in self._settings.consoles):
-            self._answer(403, {"error": "this needs the certificate of a console"})
+        if not any(("IP Address", address) in names for address in allowed):
+            caller = "the backup service" if is_backup else "a console"
+            self._answer(403, {"error": f"this needs the certificate of {caller}"})
             return
         try:
-            (self._move if self.path.startswith(f"{data_moves.PATH}/") else work)()
+            (self._backup if is_backup else self._move if self.path.startswith(f"{data_moves.PATH}/") else work)()
         except OSError as error:
             if not self._answered:
                 self._answer(500, {"error": str(error)})
@@ -157,6 +165,11 @@ class _Handler(BaseHTTPRequestHandler):
 
         if not data_moves.Moves(self, Path(self._settings.root), used, WORK_SECONDS).answer():
             self._answer(400, {"error": f"expected a request below {data_moves.PATH}/TEAM/NAME"})
+
+    def _backup(self) -> None:
+        settings = self._settings
+        if not data_backups.answer(self, Path(settings.root), settings.docker_socket, Path(settings.locks)):
+            self._answer(400, {"error": f"expected a request below {data_backups.PATH}/TEAM/NAME"})
 
     def _exec(self) -> None:
         length = self.headers.get("Content-Length", "")
