@@ -13,7 +13,7 @@ from services.common.settings import address, secret
 from services.common.zookeeper.connection import Connection
 from services.common.zookeeper.election import Election
 from services.common.zookeeper.sessions import Sessions
-from services.console.data import move
+from services.console.data import restore
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.releases import conductor
@@ -69,7 +69,7 @@ async def _one_term(console: Console, connection: Connection, own_name: str) -> 
 async def _conduct(console: Console, election: Election) -> None:
     await election.elected.wait()
     try:
-        await conductor.run(console, move.begin)
+        await conductor.run(console, restore.begin)
     except Exception:
         log.exception("the conductor failed; another console leads")
 

@@ -10,6 +10,7 @@ from services.common.accounts.accounts import Accounts
 from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
 from services.console.api import about, data, deployments, limits, paths, people, reading, robots, streams, welcome
+from services.console.api import backups as backups_api
 from services.console.api import config as config_api
 from services.console.api import exec as exec_api
 from services.console.api import rules as rules_api
@@ -26,7 +27,7 @@ from services.console.pages import platform as platform_pages
 from services.console.pages.sections import SECTIONS, Sections
 from services.console.platform.context import Console
 
-MODULES = (about, config_api, secrets_api, data, deployments, people, reading, welcome, robots, runs_api)
+MODULES = (about, config_api, secrets_api, data, deployments, people, reading, welcome, robots, runs_api, backups_api)
 PAGES = (
     files,
     login_page,

@@ -74,6 +74,8 @@ class Deployment:
             request = {**request, "image": plan["image"]}
         if plan.get("move"):  # the console might choose another host now
             request = {**request, "to": plan["move"]["to"]}
+        if request["do"] == "restore":  # or a newer backup
+            request = {**request, "backup": plan["move"]["backup"]}
         return self.start({**request, "base": plan["base"]})
 
     def start(self, request: Mapping[str, Any]) -> int:

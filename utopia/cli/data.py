@@ -1,4 +1,4 @@
-"""List, move and delete the `data` folders of applications."""
+"""List, move, back up, restore and delete the `data` folders of applications."""
 
 from __future__ import annotations
 
@@ -6,20 +6,21 @@ import argparse
 from pathlib import Path
 from typing import Any
 
+from utopia.cli import _backups
 from utopia.cli._parser import common
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 from utopia.sizes import byte_size
 
-HELP = "List, move or delete data folders, also those of removed applications"
+HELP = "List, move, back up, restore or delete data folders"
 
 Json = dict[str, Any]
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add the actions: `list`, `move` and `remove`."""
-    actions = parser.add_subparsers(required=True, metavar="list|move|remove")
+    """Add the actions: `list`, `move`, `backup`, `backups`, `restore` and `remove`."""
+    actions = parser.add_subparsers(required=True, metavar="list|move|backup|backups|restore|remove")
     listing = actions.add_parser("list", help="show the folders with host, size and state")
     listing.add_argument("--all", action="store_true", help="those of all applications of your teams")
     listing.add_argument("--host", default="", help="only on this host")
@@ -28,8 +29,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     moving.add_argument("--to", default="", metavar="HOST", help="default: a host with room that is not drained")
     moving.add_argument("--plan", action="store_true", help="only show what would happen")
     moving.add_argument("--yes", action="store_true", help="do not ask")
+    _backups.add_actions(actions)
     removal = actions.add_parser("remove", help="delete a folder for good")
     removal.add_argument("--host", default="", help="default: the only host with a folder of the application")
+    removal.add_argument("--former", default="", metavar="NAME", help="instead, a folder that a restore has set aside")
     removal.add_argument("--yes", action="store_true", help="do not ask")
     for each, action in ((listing, _list), (moving, _move), (removal, _remove)):
         common(each, below=True)
@@ -51,7 +54,8 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     app = _context.app(args) if chosen or (not args.all and Path(args.file).exists()) else ""
     found = _context.console(args).get(f"{app_path(app) if app else '/v1'}/data", {"host": args.host})
     screen.json(found)
-    screen.lines(_table(found["folders"]) or [f"Found no data of {app or 'your teams'}."])
+    folders = sorted([*found["folders"], *found.get("former", ())], key=lambda each: (each["app"], each["host"]))
+    screen.lines(_table(folders) or [f"Found no data of {app or 'your teams'}."])
     if not found["unanswered"]:
         return Exit.OK
     screen.lines(["", "The folders of these hosts are missing in the list:", *layout.indented(_unanswered(found))])
@@ -89,20 +93,22 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
         raise UsageError("there is no terminal to ask; nothing was deleted", "run the same command with --yes")
     console, app = _context.console(args), _context.app(args)
     path = f"{app_path(app)}/data"
-    folder = _only_folder(app, console.get(path, {"host": args.host}), args.host)
+    found = console.get(path, {"host": args.host})
+    folder = _former(app, found, args.former) if args.former else _only_folder(app, found, args.host)
     screen.lines(_table([folder]))
     environment = console.environment.name or console.environment.url
     if not (args.yes or screen.confirm_name(f"Delete this data on {environment} for good?", app)):
         screen.line("Nothing was deleted.")
         return Exit.OK
-    answer = console.delete(f"{path}/{quote(folder['host'], safe='')}")
+    answer = console.delete(f"{path}/{quote(folder['host'], safe='')}" + (args.former and f"/{folder['name']}"))
     screen.json(answer)
     screen.gap()
     if folder["state"] in ("host removed", "missing"):
         screen.line(f"Gave up the data of {app} on {folder['host']}. No files were deleted.")
     else:
         rest = "" if answer["finished"] else " The host is still freeing its disk space."
-        screen.line(f"Deleted the data of {app} on {folder['host']}.{rest}")
+        what = f"the former folder {args.former}" if args.former else "the data"
+        screen.line(f"Deleted {what} of {app} on {folder['host']}.{rest}")
     return Exit.OK
 
 
@@ -123,9 +129,26 @@ def _only_folder(app: str, found: Json, host: str) -> Json:
     return dict(found["folders"][0])
 
 
+def _former(app: str, found: Json, name: str) -> Json:
+    """Return the former folder with this name. Raise UtopiaError."""
+    for each in found.get("former", ()):
+        if each["name"] == name:
+            return dict(each)
+    raise UtopiaError(
+        f"found no former folder {name} of {app}; nothing was deleted",
+        Exit.UNREACHABLE if found["unanswered"] else Exit.USAGE,
+        lines=_unanswered(found),
+        next_steps=[f"utopia data list -a {app}"],
+    )
+
+
 def _table(folders: list[Json]) -> list[str]:
-    rows = [(each["app"], each["host"], _size(each["bytes"]), each["state"]) for each in folders]
+    rows = [(each["app"], each["host"], _size(each["bytes"]), _state(each)) for each in folders]
     return layout.table([("application", "host", "size", "state"), *rows]) if rows else []
+
+
+def _state(folder: Json) -> str:
+    return f"{folder['state']}: {folder['name']}" if "name" in folder else str(folder["state"])
 
 
 def _unanswered(found: Json) -> list[str]:

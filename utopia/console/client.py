@@ -84,11 +84,11 @@ class Console:
         finally:
             connection.close()
 
-    def stream(self, path: str, query: Mapping[str, object] | None = None) -> Iterator[Json]:
+    def stream(self, path: str, query: Mapping[str, object] | None = None, method: str = "GET") -> Iterator[Json]:
         """Yield the documents of a stream; empty ones are heartbeats. Raise LostError if it ends early."""
         connection = self._connected()
         try:
-            response = self._answer(connection, "GET", _with(path, query), None)
+            response = self._answer(connection, method, _with(path, query), None)
             if response.status != http.client.OK:
                 self._document(response, response.read())
             if connection.sock is not None:

@@ -111,8 +111,8 @@ def releases(documents: Sequence[Json]) -> list[str]:
 
 def _result(release: Json) -> str:
     marks = ["current"] if release.get("current") else []
-    if release.get("do") == "move":
-        marks.append("move of the data")
+    if release.get("do") in ("move", "restore"):
+        marks.append(f"{release['do']} of the data")
     elif release.get("copy_of"):
         marks.append(f"rollback to {release['copy_of']}")
     return str(release["result"] or "in progress") + (f" ({', '.join(marks)})" if marks else "")

@@ -16,7 +16,7 @@ from bootstrap.topology import registry
 from utopia.names import data_folder
 
 _ROOT = shlex.quote(data_folder(""))
-# Names with a dot in front are unfinished copies.
+# Names with a dot in front are unfinished copies. NAME@LABEL is a folder that a restore has set aside.
 _FOLDERS = f"if [ -d {_ROOT} ]; then find {_ROOT} -mindepth 2 -maxdepth 2 -type d ! -name '.*' -printf '%P\\n'; fi"
 _NAMED = 5  # indices in a message
 
@@ -52,8 +52,13 @@ def _folders(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
             raise found
         if not found.ok:
             raise UnreachableError(f"the data folders of {host} cannot be listed", where=_ROOT, lines=found.tail())
-        for app in sorted(app for app in found.out.splitlines() if (host, app) not in used):
-            yield Copy(app, f"{host} has data that {app} left behind", f"utopia data remove {app} --host {host}")
+        for name in sorted(name for name in found.out.splitlines() if (host, name) not in used):
+            app, _, label = name.partition("@")
+            remedy = f"utopia data remove -a {app} --host {host}"
+            if label:
+                yield Copy(app, f"{host} has the former folder {label} of {app}", f"{remedy} --former {label}")
+            else:
+                yield Copy(app, f"{host} has data that {app} left behind", remedy)
 
 
 def _shards(context: Context, nodes: Collection[str], shards_move: bool) -> Iterator[Copy]:

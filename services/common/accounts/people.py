@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 CHANGES = ("deploy", "rollback", "scale", "restart")  # of applications
 ACTIONS = (*CHANGES, "push")  # what a CI token can be limited to. `push`: images to the platform's registry
-ON_REQUEST = ("config", "secret", "job", "exec")  # a CI token has these only if its creator names them
+ON_REQUEST = ("config", "secret", "job", "exec", "backup")  # a CI token has these only if its creator names them
 OPERATOR = "operator"  # the first operator of each environment; the password comes from the platform's secrets
 
 _NAME = re.compile(r"[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?")

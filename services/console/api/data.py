@@ -20,23 +20,26 @@ async def listed(request: web.Request) -> web.Response:
     elif person.operator or person.teams:
         wanted = [] if person.operator else list(person.teams)
     else:
-        return web.json_response({"folders": [], "unanswered": []})
+        return web.json_response({"folders": [], "former": [], "unanswered": []})
     return web.json_response(await listing.folders(console, wanted, request.query.get("host", "")))
 
 
 async def remove(request: web.Request) -> web.Response:
-    """Delete the folder of an application on one host, and record the attempt."""
-    app, host = app_of(request), request.match_info["host"]
+    """Delete the folder of an application on one host, or a former one, and record the attempt."""
+    console, app = request.app[CONSOLE], app_of(request)
+    host, former = request.match_info["host"], request.match_info.get("former", "")
     result = "interrupted; the data may be deleted"
     try:
         permit(request, ACTION, request.match_info["team"])
-        finished = await removal.remove(request.app[CONSOLE], app, host)
+        finished = await (
+            removal.remove_former(console, app, host, former) if former else removal.remove(console, app, host)
+        )
         result = "ok"
     except ConsoleError as error:
         result = error.what
         raise
     finally:
-        audit.record(request[PERSON].name, ACTION, result, source=source(request), app=app, host=host)
+        audit.record(request[PERSON].name, ACTION, result, source=source(request), app=app, host=host, backup=former)
     return web.json_response({"app": app, "host": host, "finished": finished})
 
 
@@ -44,4 +47,5 @@ ROUTES = (
     web.get("/v1/data", listed),
     web.get("/v1/apps/{team}/{name}/data", listed),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}", remove),
+    web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}/{former}", remove),
 )

@@ -11,7 +11,7 @@ from services.console import audit
 from services.console.api import streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, shown, source
 from services.console.config.editing import audit_names
-from services.console.data import move_plan
+from services.console.data import move_plan, restore_plan
 from services.console.errors import ConsoleError, Exit
 from services.console.records.documents import Json
 from services.console.records.running import Running
@@ -20,15 +20,17 @@ from services.console.releases import requests, stream
 from services.console.releases.request import Request
 
 _APP = "/v1/apps/{team}/{name}"
+_PLANS = {"move": move_plan.make, "restore": restore_plan.make}
+_STARTS = {"move": move_plan.start, "restore": restore_plan.start}
 
 
 async def plan(request: web.Request) -> web.Response:
     """Return what a request would change."""
     console, app, wanted = request.app[CONSOLE], app_of(request), await body(request, Request)
-    if wanted.do in ("config", "move"):  # "nothing to change" would confirm a guessed value; a move reads disks
+    if wanted.do in ("config", *_PLANS):  # "nothing to change" would confirm a guessed value; the others read disks
         permit(request, wanted.do, request.match_info["team"])
     try:
-        make = move_plan.make if wanted.do == "move" else planning.make
+        make = _PLANS.get(wanted.do, planning.make)
         found = planning.document(console, await make(console, app, wanted))
     except ConsoleError as error:
         if audit.broken_rules(error):  # `utopia` ends here, so no attempt to start follows
@@ -50,7 +52,7 @@ async def begin(request: web.Request, app: str, wanted: Request) -> requests.Sta
     person = permit(request, wanted.do, app.partition("/")[0])
     record = partial(audit.record, person.name, wanted.do, source=source(request), app=app)
     try:
-        launch = move_plan.start if wanted.do == "move" else requests.start
+        launch = _STARTS.get(wanted.do, requests.start)
         plan, started = await launch(request.app[CONSOLE], app, wanted, person.name)
     except ConsoleError as error:
         record(audit.refusal(error), **_details(wanted))
@@ -65,9 +67,10 @@ def _details(wanted: Request, plan: Json | None = None) -> Json:
     if wanted.do == "scale":
         planned = (each["text"] for each in (plan["changes"] if plan else ()) if each["name"] == "instances")
         details["instances"] = next(planned, "file" if wanted.instances is None else str(wanted.instances))
-    if wanted.do == "move":
+    if wanted.do in _PLANS:
         move = (plan or {}).get("move")
         details["host"] = f"{move['from']} -> {move['to']}" if move else wanted.to
+        details["backup"] = move.get("backup", "") if move else wanted.backup
     return details
 
 

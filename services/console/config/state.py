@@ -64,7 +64,7 @@ def of(facts: Facts, found: Sequence[Revision], newest: int) -> State:
     spec = load(base.spec) if base and base.spec else None
     lost = []
     for each in releases:
-        if each.result in (LIVE, "") and each.do not in ("rollback", "move"):
+        if each.result in (LIVE, "") and each.do not in ("rollback", "move", "restore"):
             break
         if taken(each) and each is not base:
             lost.append(each)

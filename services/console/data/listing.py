@@ -12,16 +12,17 @@ from services.console.platform.context import Console
 from services.console.records import data_hosts
 from services.console.records.documents import Json
 
-GONE, MISSING, UNFINISHED = "host removed", "missing", "unfinished"
+GONE, MISSING, UNFINISHED, FORMER = "host removed", "missing", "unfinished", "former"
 
 
 async def folders(console: Console, wanted: Sequence[str], only_host: str = "") -> Json:
-    """Return `folders`, and the `unanswered` hosts. Raise ConsoleError.
+    """Return `folders`, the `former` ones that restores have set aside, and the `unanswered` hosts.
 
-    `wanted`: each a TEAM or TEAM/NAME; none for all.
+    `wanted`: each a TEAM or TEAM/NAME; none for all. Raise ConsoleError.
     """
     live = {app["id"][1:]: marathon.parse(app) for app in await marathon_lists.apps(console)}
     found: list[Json] = []
+    former: list[Json] = []
     unanswered: dict[str, str] = {}
 
     async def read(host: str) -> None:
@@ -36,6 +37,9 @@ async def folders(console: Console, wanted: Sequence[str], only_host: str = "") 
             if state == claims.LEFT and not each.get("whole", True):  # an older agent does not report this
                 state = UNFINISHED
             found.append({"app": app, "host": host, "bytes": each["bytes"], "state": state})
+        for each in answer.document.get("former", ()):
+            described = {"app": each["app"], "host": host, "bytes": each["bytes"], "name": each["label"]}
+            former.append({**described, "state": FORMER if each["whole"] else UNFINISHED})
 
     async with agents.connected(console.settings) as known:
         await asyncio.gather(*(read(host) for host in known.urls if only_host in ("", host)))
@@ -52,5 +56,6 @@ async def folders(console: Console, wanted: Sequence[str], only_host: str = "") 
         )
     return {
         "folders": sorted(found, key=lambda each: (each["app"], each["host"])),
+        "former": sorted(former, key=lambda each: (each["app"], each["host"], each["name"])),
         "unanswered": [{"host": host, "reason": reason} for host, reason in sorted(unanswered.items())],
     }

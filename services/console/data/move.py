@@ -9,7 +9,7 @@ import asyncio
 import contextlib
 import logging
 import time
-from collections.abc import Callable, Coroutine, Iterable
+from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -80,9 +80,11 @@ class Move(Deployment):
     def _state(self) -> State:
         return State.of(self._record.journal)
 
+    def _steps(self) -> dict[str, Callable[[], Awaitable[None]]]:
+        return {PREPARING: self._prepare, STOPPING: self._halt, COPYING: self._copy, SWITCHING: self._switch}
+
     async def _advance(self) -> None:
-        step = self._record.journal.step
-        own = {PREPARING: self._prepare, STOPPING: self._halt, COPYING: self._copy, SWITCHING: self._switch}
+        step, own = self._record.journal.step, self._steps()
         if step == SETTLING:
             await self._ending.advance()
         elif step == ENDED:
@@ -132,13 +134,19 @@ class Move(Deployment):
         elif app and app.version == job.base and app.wanted:
             await marathon.scale(service, job.app_id, 0)
         elif app is None or app.wanted or app.config_version > job.base:
-            raise MoveError(f"{job.app} was changed outside `utopia` during the move")
-        elif app.instances or app.leaving or app.deployments or await self._renew():
+            raise MoveError(f"{job.app} was changed outside `utopia` during the {job.do}")
+        elif self._has_instances(app) or app.deployments or await self._renew():
             seconds = job.patience + await self._stop_seconds(app) + DRAIN_SECONDS
             await self._wait(seconds, f"a container on {job.source} still has the folder")
         else:
-            event = Event(f"copying from {job.source} to {job.target}")
-            await self._record.save([event], step=COPYING, move=self._state.changed(stopped=app.version))
+            await self._halted(app)
+
+    def _has_instances(self, app: App) -> bool:
+        return bool(app.instances or app.leaving)
+
+    async def _halted(self, app: App) -> None:
+        event = Event(f"copying from {self.job.source} to {self.job.target}")
+        await self._record.save([event], step=COPYING, move=self._state.changed(stopped=app.version))
 
     async def _copy(self) -> None:
         await self._renew()
@@ -215,7 +223,7 @@ class Move(Deployment):
     async def _unchanged(self, version: str) -> App:
         app = await marathon.read(self._console.marathon, self.job.app_id)
         if app is None or app.version != version:
-            raise MoveError(f"{self.job.app} was changed outside `utopia` during the move")
+            raise MoveError(f"{self.job.app} was changed outside `utopia` during the {self.job.do}")
         return app
 
     def _check_wanted(self) -> None:

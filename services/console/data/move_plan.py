@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from services.console.config import state as config_state
@@ -22,7 +23,7 @@ from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import data, image
-from services.console.rules.finding import Proposal, refuse
+from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.surroundings import Surroundings
 from utopia.sizes import byte_size
 
@@ -42,7 +43,7 @@ async def make(console: Console, app: str, request: Request) -> Plan:
     if request.base is not None and request.base != facts.base:
         raise plan.stale(app)
     before, source = draft.live_spec(facts), facts.data_host
-    await _check(console, facts, before)
+    await check(console, facts, before, "only the folder that the live release uses can be moved")
     if request.to == source:
         return Plan(
             facts=facts,
@@ -57,22 +58,29 @@ async def make(console: Console, app: str, request: Request) -> Plan:
     )
     target = move_target.choose(app, offers, size or 0, request.to)
     spec = replace(before, host=target)
-    proposal = Proposal(spec=spec, before=before, do=request.do, around=Surroundings(images=images))
-    findings = [each for check in (data.one_writer, data.follows_move, image.exists) for each in check(proposal)]
-    refuse(findings)
+    warnings = findings(before, spec, request.do, images)
     move = {"from": source, "to": target, "bytes": size}
     config = await config_state.read(console.store, facts)
     drafted = from_config.completed(_drafted(facts, spec, move), request, facts, config)
-    return Plan(facts=facts, draft=drafted, capacity=plan.UNKNOWN, warnings=findings, move=move)
+    return Plan(facts=facts, draft=drafted, capacity=plan.UNKNOWN, warnings=warnings, move=move)
 
 
-async def _check(console: Console, facts: Facts, spec: Spec) -> None:
+def findings(before: Spec, spec: Spec, do: str, images: Mapping[str, registries.Lookup]) -> list[Finding]:
+    """Return the warnings. Raise ConsoleError if the application could not start again."""
+    proposal = Proposal(spec=spec, before=before, do=do, around=Surroundings(images=images))
+    found = [each for rule in (data.one_writer, data.follows_move, image.exists) for each in rule(proposal)]
+    refuse(found)
+    return found
+
+
+async def check(console: Console, facts: Facts, spec: Spec, cause: str) -> None:
+    """Raise ConsoleError if the last release is being watched, or with `cause` if the application has no `data`."""
     if not (spec.application.data and facts.data_host):
         raise ConsoleError(
             f"{facts.app} has no `data` on a host; nothing was changed",
             status=Exit.INVALID,
             http=409,
-            cause="only the folder that the live release uses can be moved",
+            cause=cause,
             next_steps=(f"utopia data list -a {facts.app}",),
         )
     if any(app == facts.app for app, _ in await watches.active(console.store)):  # it would blame the release
@@ -86,10 +94,9 @@ async def _check(console: Console, facts: Facts, spec: Spec) -> None:
 
 async def _size(console: Console, app: str, source: str) -> int | None:
     """Return the bytes of the folder, or None if counting takes too long for a plan."""
-    empty = (
-        "or start WITHOUT the data: set `place: {only: {host: ANOTHER}}` in utopia.yaml, run `utopia deploy`,"
-        " and restore your backup"
-    )
+    restore = f"or return to the last backup: utopia data restore -a {app} --to ANOTHER"
+    empty = "or start WITHOUT the data: set `place: {only: {host: ANOTHER}}` in utopia.yaml, run `utopia deploy`"
+    ways = (restore, empty) if console.settings.backup else (f"{empty}, and restore your backup",)
     try:
         found = await Hosts(console.settings, app).ask("GET", source, "room", agents.SECONDS)
     except AgentError as error:
@@ -98,20 +105,20 @@ async def _size(console: Console, app: str, source: str) -> int | None:
             status=Exit.UNREACHABLE,
             http=503,
             cause=str(error),
-            next_steps=(f"ask an operator about {source}, and try again when it answers", empty),
+            next_steps=(f"ask an operator about {source}, and try again when it answers", *ways),
         ) from error
     if not found["exists"]:
         raise ConsoleError(
             f"{source} has no data of {app}; nothing was changed",
             status=Exit.INVALID,
             http=409,
-            next_steps=(f"ask an operator whether {source} has lost a disk", empty),
+            next_steps=(f"ask an operator whether {source} has lost a disk", *ways),
         )
     return None if found["bytes"] is None else int(found["bytes"])
 
 
 def _drafted(facts: Facts, spec: Spec, move: Json) -> Draft:
-    source, target, record = move["from"], move["to"], facts.record
+    source, target = move["from"], move["to"]
     size = "its size is not counted yet" if move["bytes"] is None else byte_size(move["bytes"])
     lines = [Change("data", f"{source} -> {target} ({size})", "host", source, target)]
     if spec.application.instances:
@@ -119,8 +126,14 @@ def _drafted(facts: Facts, spec: Spec, move: Json) -> Draft:
     if spec.application.jobs:
         lines.append(Change("note", "a job that is due during the move fails"))
     lines.append(Change("note", f"the old copy stays on {source} until you remove it"))
-    kept: Json = {"overruled": spec.application.place.only.get("host", "")}
+    return repeated(facts, spec, lines, f"data moves to {target}")
+
+
+def repeated(facts: Facts, spec: Spec, lines: Sequence[Change], remark: str) -> Draft:
+    """Draft the live release once more, on the host of `spec`."""
+    record, leaves = facts.record, spec.host != facts.data_host
+    kept: Json = {"overruled": spec.application.place.only.get("host", "")} if leaves else {}
     if record:
         kept |= {"file_instances": record.file_instances, "scaled": record.scaled, "instances": record.instances}
         kept["copy_of"] = record.copy_of or record.release  # so `rollback` goes to the release before that one
-    return draft.of_release(facts, spec, lines, f"data moves to {target}", **kept)
+    return draft.of_release(facts, spec, lines, remark, **kept)

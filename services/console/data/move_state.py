@@ -16,6 +16,7 @@ from services.console.records.documents import Journal, Json, load
 
 PREPARING, STOPPING, COPYING = "move: preparing", "move: stopping", "move: copying"
 SWITCHING, SETTLING = "move: switching", "move: settling"
+HOLDING = "move: holding"  # only in a restore, whose order restore.py describes
 # An older console takes an unknown step for the end of a rollback. It then reports this, and moves nothing.
 FIRST = Journal(
     id="",
@@ -37,6 +38,12 @@ class State:
     result: str = ""
     left: str = ""
     tidy: bool = False  # the hosts have been told the result
+    # a restore
+    backup: str = ""  # the name of the backup or former folder
+    sha256: str = ""  # of the backup's stream
+    origin: str = ""  # the host of the former folder
+    kept: str = ""  # the label of the folder that was set aside last
+    undone: bool = False  # after a failure, the replaced folder is back
 
     @classmethod
     def of(cls, journal: Journal) -> State:

@@ -30,12 +30,22 @@ class Offer:
     has_data: bool = False
 
 
-async def offers(console: Console, spec: Spec, source: str, wanted: str) -> list[Offer]:
-    """Return the wanted host, or else the other hosts, those with the most free memory first. Raise AwayError."""
+async def offers(console: Console, spec: Spec, source: str, wanted: str, *, replaces: bool = False) -> list[Offer]:
+    """Return the wanted host, or else the other hosts, those with the most free memory first. Raise AwayError.
+
+    `replaces`: other data of the application is no obstacle.
+    """
+    fitting, refused = await candidates(console, spec, source, wanted)
+    hosts = Hosts(console.settings, spec.application.id)
+    return [*await asyncio.gather(*(offer(hosts, each, replaces=replaces) for each in fitting)), *refused]
+
+
+async def candidates(console: Console, spec: Spec, source: str, wanted: str) -> tuple[list[str], list[Offer]]:
+    """Return the hosts that can run the instance, and those that cannot. None of them is asked. Raise AwayError."""
     known, drained = await asyncio.gather(mesos.usable(console, spec.definition()), drains.read(console))
     others = [each for each in known if each.hostname != source and wanted in ("", each.hostname)]
     if wanted and not others:
-        return [Offer(wanted, obstacle=f"{wanted}: no host with this name is connected")]
+        return [], [Offer(wanted, obstacle=f"{wanted}: no host with this name is connected")]
     fitting: list[str] = []
     refused: list[Offer] = []
     for agent in sorted(others, key=lambda each: (-each.free["mem"], each.hostname)):
@@ -45,8 +55,7 @@ async def offers(console: Console, spec: Spec, source: str, wanted: str) -> list
             refused.append(Offer(agent.hostname, obstacle=f"{agent.hostname}: {reason}"))
         else:
             fitting.append(agent.hostname)
-    hosts = Hosts(console.settings, spec.application.id)
-    return [*await asyncio.gather(*(_offer(hosts, each) for each in fitting)), *refused]
+    return fitting, refused
 
 
 def _misfit(spec: Spec, agent: Agent) -> str:
@@ -58,14 +67,15 @@ def _misfit(spec: Spec, agent: Agent) -> str:
     return cause.replace("no host has enough", "it has not enough").replace("no host matches", "it does not match")
 
 
-async def _offer(hosts: Hosts, host: str) -> Offer:
+async def offer(hosts: Hosts, host: str, *, replaces: bool = False) -> Offer:
+    """Ask a host for its free disk space."""
     try:
         found = await hosts.ask("GET", host, "room", agents.SECONDS)
     except AgentError as error:
         return Offer(host, obstacle=str(error))
-    if found["exists"]:
+    if found["exists"] and not replaces:
         return Offer(host, obstacle=f"{host}: it has other data of {hosts.app}", has_data=True)
-    return Offer(host, found["free"])
+    return Offer(host, found["free"], has_data=found["exists"])
 
 
 def choose(app: str, found: Sequence[Offer], size: int, wanted: str) -> str:
@@ -76,7 +86,7 @@ def choose(app: str, found: Sequence[Offer], size: int, wanted: str) -> str:
     steps = [
         f"utopia data remove -a {app} --host {each.host}    if you no longer need that data"
         for each in found
-        if each.has_data
+        if each.has_data and each.obstacle
     ]
     lines = [each.obstacle for each in judged[:SHOWN]] or ["the platform has no other host"]
     raise ConsoleError(

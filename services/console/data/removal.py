@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.console.data import agents, claims
+from services.console.data import agents, claims, restore_origin
 from services.console.errors import ConsoleError, Exit
 from services.console.platform import marathon
 from services.console.platform.context import Console
@@ -19,12 +19,7 @@ async def remove(console: Console, app: str, host: str) -> bool:
     if state == claims.IN_USE:
         raise _in_use(app, host, "", f"utopia scale 0 -a {app}", f"or: utopia remove -a {app}")
     if job or (watched and live and state == claims.LEFT):  # its rollback could return to this folder
-        raise ConsoleError(
-            f"a deployment of {app} is in progress, or can still be rolled back; nothing was deleted",
-            status=Exit.IN_PROGRESS,
-            http=409,
-            next_steps=(f"wait for its end: utopia status -w -a {app}",),
-        )
+        raise _in_progress(app)
     answer = await _delete(console, app, host)
     if answer.status == 409:
         raise _in_use(app, host, "a container with this folder still runs", "try again when it has stopped")
@@ -44,12 +39,25 @@ async def remove(console: Console, app: str, host: str) -> bool:
     return bool(answer.document.get("finished", True))
 
 
-async def _delete(console: Console, app: str, host: str) -> Answer:
+async def remove_former(console: Console, app: str, host: str, name: str) -> bool:
+    """Delete a folder that a restore has set aside. Otherwise the same as `remove`."""
+    if await running.job_of(console.store, app):  # a restore may read this folder, or return to it
+        raise _in_progress(app)
+    answer = await _delete(console, app, host, f"@{name}") if restore_origin.is_former(name) else Answer(404, {})
+    if answer.status == 409:
+        raise _in_use(app, host, "a container with this folder still runs", "try again when it has stopped")
+    if answer.status == 404:
+        what = f"{app} has no former folder {name!r} on {host}"
+        raise ConsoleError(what, status=Exit.USAGE, http=404, next_steps=(f"utopia data list -a {app}",))
+    return bool(answer.document["finished"])
+
+
+async def _delete(console: Console, app: str, host: str, label: str = "") -> Answer:
     async with agents.connected(console.settings) as known:
         if host not in known.urls:
             return Answer(404, {})
         try:
-            return await known.request("DELETE", host, f"/{app}")
+            return await known.request("DELETE", host, f"/{app}{label}")
         except agents.AgentError as error:
             raise ConsoleError(
                 f"{host} did not confirm that the data of {app} is deleted",
@@ -58,6 +66,15 @@ async def _delete(console: Console, app: str, host: str) -> Answer:
                 cause=str(error),
                 next_steps=(f"utopia data list -a {app}    shows what is left",),
             ) from error
+
+
+def _in_progress(app: str) -> ConsoleError:
+    return ConsoleError(
+        f"a deployment of {app} is in progress, or can still be rolled back; nothing was deleted",
+        status=Exit.IN_PROGRESS,
+        http=409,
+        next_steps=(f"wait for its end: utopia status -w -a {app}",),
+    )
 
 
 def _in_use(app: str, host: str, cause: str, *next_steps: str) -> ConsoleError:

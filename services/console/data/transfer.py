@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass, field
 
 import aiohttp
@@ -23,6 +23,8 @@ from services.console.settings import Settings
 CONNECT_SECONDS = 30.0
 SILENT_SECONDS = 120.0  # an agent that works sends something every 5 s
 PART = 1 << 18
+
+Stream = AbstractAsyncContextManager[aiohttp.ClientResponse]
 
 
 @dataclass(slots=True)
@@ -47,6 +49,14 @@ class Hosts:
 
     async def copy(self, source: str, move: str, target: str, copy: str, flow: Flow) -> int:
         """Stream the folder to the target, and return the inode of the copy."""
+        return int((await self.send(self.files(source, move), target, f"copies/{copy}", flow))["inode"])
+
+    def files(self, host: str, move: str) -> Stream:
+        """Return the stream of the folder."""
+        return self._request("GET", host, f"files/{move}")
+
+    async def send(self, stream: Stream, target: str, path: str, flow: Flow) -> Json:
+        """Pass a stream on to the target, and return its answer."""
         broken: list[Exception] = []
 
         async def parts(files: aiohttp.ClientResponse) -> AsyncIterator[bytes]:
@@ -57,10 +67,10 @@ class Hosts:
             except (aiohttp.ClientError, TimeoutError) as error:  # the target sees an incomplete stream, and drops it
                 broken.append(error)
 
-        async with self._request("GET", source, f"files/{move}") as files:
+        async with stream as files:
             try:
-                async with self._request("PUT", target, f"copies/{copy}", body=parts(files)) as response:
-                    return int((await _document(response))["inode"])
+                async with self._request("PUT", target, path, body=parts(files)) as response:
+                    return await _document(response)
             except AgentError:
                 if broken:
                     raise broken[0] from None
@@ -93,7 +103,7 @@ class Hosts:
 async def _check(response: aiohttp.ClientResponse) -> None:
     """Raise ValueError unless the agent has accepted the request."""
     if response.status in (400, 501):
-        raise ValueError("it is too old to move data; an operator must run `bootstrap cluster`")
+        raise ValueError("it is too old to move or restore data; an operator must run `bootstrap cluster`")
     if response.status != 200:
         await _document(response)
         raise ValueError(f"status {response.status}")

@@ -43,7 +43,7 @@ def completed(drafted: Draft, request: Request, facts: Facts, state: State, made
     spec = drafted.spec
     if spec is None or drafted.definition is None:
         return drafted
-    if request.do in ("rollback", "move"):
+    if request.do in ("rollback", "move", "restore"):
         took, lines = [], list(_waits(state))
     else:
         took = [each.revision for each in (*state.waiting, *([made] if made else []))]

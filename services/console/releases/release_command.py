@@ -47,7 +47,7 @@ class State:
 
 def is_due(do: str, new: Spec | None) -> bool:
     """Return whether a deployment runs the command. A rollback must not depend on it, and may find a newer schema."""
-    repeats = do in ("rollback", "scale", "restart", "move")
+    repeats = do in ("rollback", "scale", "restart", "move", "restore")
     return new is not None and new.application.release is not None and not repeats
 
 

@@ -11,8 +11,9 @@ from utopia.definition.processes import MAIN
 from utopia.definition.values import MOST_INSTANCES, is_image
 from utopia.names import is_label
 
-ACTIONS = (*CHANGES, "config", "remove", "move")  # no CI token may remove an application, or move its data
+ACTIONS = (*CHANGES, "config", "remove", "move", "restore")  # no CI token may do the last three
 _HOST = re.compile(r"[\w.-]{1,253}", re.ASCII)
+_BACKUP = re.compile(r"[a-z0-9-]{1,64}")
 _CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 
 
@@ -39,8 +40,10 @@ class Request:
     config: dict[str, str | None] = field(default_factory=dict, repr=False)
     # scale and restart; without a name: the main process is scaled, and all are restarted
     process: str = ""
-    # move; without a host: the console chooses one
+    # move and restore; without a host: the console chooses one
     to: str = ""
+    # restore: the name of a backup or of a former folder; without it: the newest backup
+    backup: str = ""
 
     @property
     def worker(self) -> str:
@@ -56,8 +59,10 @@ class Request:
             problem = f"only: expected image, found {self.only}"
         elif self.process and (self.do not in ("scale", "restart") or not is_label(self.process)):
             problem = "process: expected the name of a process, for scale or restart"
-        elif self.to and (self.do != "move" or not _HOST.fullmatch(self.to)):
-            problem = "to: expected the name of a host, for move"
+        elif self.to and (self.do not in ("move", "restore") or not _HOST.fullmatch(self.to)):
+            problem = "to: expected the name of a host, for move or restore"
+        elif self.backup and (self.do != "restore" or not _BACKUP.fullmatch(self.backup)):
+            problem = "backup: expected a name from `utopia data backups`, such as 20261226-084015, for restore"
         elif self.do == "deploy" and not self.file:
             problem = "file: is missing"
         elif len(self.why) > 200 or _CONTROL.search(self.why):  # others see it in their terminals

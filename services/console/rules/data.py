@@ -42,7 +42,7 @@ def avoids_drains(proposal: Proposal) -> Iterator[Finding]:
 def follows_move(proposal: Proposal) -> Iterator[Finding]:
     """Warn that `place` is out of date after `utopia data move`."""
     named, host = proposal.spec.application.place.only.get("host"), proposal.spec.host
-    if proposal.do in ("deploy", "move") and named and host and named != host:
+    if proposal.do in ("deploy", "move", "restore") and named and host and named != host:
         text = f"`place` names {named}, but the application follows its data to {host}; update utopia.yaml"
         yield Finding("place", text, refuses=False)
 

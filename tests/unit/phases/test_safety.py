@@ -90,6 +90,16 @@ def test_each_last_copy_is_named_and_accepted_by_itself(context: Any) -> None:
     assert "left behind" in reasons(context, "agent-1", for_good=True, lost=["shop/db"])
 
 
+def test_a_former_folder_is_a_last_copy(context: Any) -> None:
+    found = {"agent-1": Result("agent-1", 0, "shop/old@before-20261226-084015\n", "")}
+    context._hosts = SimpleNamespace(run_all=lambda *_, **__: found)
+    assert reasons(context, "agent-1", for_good=True, lost=["shop/db"]) == (
+        "agent-1 has the former folder before-20261226-084015 of shop/old: utopia data remove -a shop/old"
+        " --host agent-1 --former before-20261226-084015, or add --accept-data-loss shop/old"
+    )
+    assert reasons(context, "agent-1", for_good=True, lost=["shop/db", "shop/old"]) == ""
+
+
 def test_the_scheduler_knows_the_data_of_a_dead_agent(context: Any) -> None:
     context.lose({"agent-1": "down"})
     assert reasons(context, "agent-1", for_good=True).endswith("--accept-data-loss shop/db")

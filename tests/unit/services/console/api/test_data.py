@@ -165,6 +165,27 @@ def test_the_old_folder_stays_while_a_move_is_watched(platform):
     assert (platform.send("DELETE", f"{DB}/one")[1]["error"]["status"], folder.exists()) == (15, True)
 
 
+def test_a_former_folder_is_listed_apart_and_deleted_alone(platform):
+    name = "before-20261226-084015"
+    live, former = platform.one.store("shop/db"), platform.one.store(f"shop/db@{name}")
+    platform.one.store(f"bank/db@{name}")
+    platform.define("one")
+    platform.released_on("one")
+    assert platform.listed() == [("shop/db", "one", "in use")]
+    found = platform.send("GET", "/v1/data")[1]["former"]
+    assert [(each["app"], each["name"], each["state"]) for each in found] == [("shop/db", name, "former")]
+
+    assert platform.send("DELETE", f"{DB}/one/{name}", teams=("bank",))[0] == 403
+    for wrong in ("before-20261226-084016", "..%2Fdb", "x%3F"):
+        assert platform.send("DELETE", f"{DB}/one/{wrong}")[0] == 404
+    job = Job(id="1", app="shop/db", do="restore", release=1, by="dev2", at=0)
+    asyncio.run(running.start(platform.console.store, job))
+    assert (platform.send("DELETE", f"{DB}/one/{name}")[0], former.exists()) == (409, True)
+    asyncio.run(running.finish(platform.console.store, job))
+    assert platform.send("DELETE", f"{DB}/one/{name}")[0] == 200
+    assert (list(live.parent.iterdir()), platform.remembered()) == ([live], "one")
+
+
 def test_other_teams_and_ci_tokens_delete_nothing(platform):
     folder = platform.one.store("shop/db")
     token = asyncio.run(Robots(platform.console.store).create(Owner("shop", "ci"), days=1, by="dev1", actions=ACTIONS))

@@ -119,3 +119,96 @@ transcripts:
         0:05   copied 40.0 MiB, verifying
 
       The data of shop/db is on agent-2.
+
+  - title: a backup shows its progress, and warns of files that changed
+    command: data backup -a shop/db
+    console:
+      - POST /v1/apps/shop/db/backups:
+          - {progress: reading the folder on agent-1}
+          - {}
+          - {backup: {name: 20261226-084015, bytes: 41943040, command: false, changed: 2}}
+    status: 0
+    screen: |2
+        0:00   reading the folder on agent-1
+
+      Backup 20261226-084015 of shop/db is complete: 40.0 MiB.
+      warning: files changed while they were read; a database needs a `backup` command in utopia.yaml
+
+  - title: a backup whose end does not arrive is no success
+    command: data backup -a shop/db
+    console:
+      - POST /v1/apps/shop/db/backups: [{}]
+    status: 23
+    screen: |
+      error: the connection was lost; the backup of shop/db continues if it has started
+        cause: the console has stopped
+        next:  utopia data backups -a shop/db    shows the result
+
+  - title: the list of backups shows those without data, and why
+    command: data backups -a shop/db
+    console:
+      - GET /v1/apps/shop/db/backups:
+          backups:
+            - {name: 20261226-120000, at: 1798286400, problem: the command failed, output: [no login]}
+            - {name: 20261226-060000, at: 1798264800, bytes: 41943040, command: true, changed: 2, by: dev1}
+            - {name: 20261226-000000, at: 1798243200, bytes: 41943040, command: false, changed: 2}
+    status: 0
+    screen: |
+      name              taken          by         size       content
+      20261226-120000   26 Dec 12:00   platform   -          NO DATA: the command failed
+      20261226-060000   26 Dec 06:00   dev1       40.0 MiB   files, after the backup command
+      20261226-000000   26 Dec 00:00   platform   40.0 MiB   files; 2 changed while they were read
+
+      Last lines of the command in 20261226-120000:
+        no login
+
+  - title: a restore needs a terminal or --yes
+    command: data restore -a shop/db
+    console: []
+    status: 2
+    screen: |
+      error: a restore replaces the data, and there is no terminal to ask; nothing was changed
+        next:  run the same command with --yes, or with --plan
+
+  - title: a restore asks, and starts with the planned backup and host
+    command: data restore -a shop/db
+    typed: [y]
+    console:
+      - POST /v1/apps/shop/db/plan:
+          app: shop/db
+          environment: prod
+          production: false
+          title: release 3 -> 4, data from 20261226-084015
+          changes:
+            - {name: data, text: "backup 20261226-084015, 3 hours old (40.0 MiB) -> agent-1"}
+          changed: true
+          capacity: {fits: true, text: "", lines: []}
+          base: v1
+          running: null
+          move: {from: agent-1, to: agent-1, backup: 20261226-084015}
+      - POST /v1/apps/shop/db/deployments: {release: 4}
+      - GET /v1/apps/shop/db/deployments/4/events:
+          - {n: 1, at: 9, end: {status: 0, text: shop/db has the data of 20261226-084015.}}
+    sent: [{do: restore, backup: 20261226-084015, to: agent-1, base: v1}]
+    status: 0
+    screen: |
+      shop/db on prod        release 3 -> 4, data from 20261226-084015
+        data        backup 20261226-084015, 3 hours old (40.0 MiB) -> agent-1
+
+      Replace the data of shop/db, and restart it? (y/n) y
+      shop/db has the data of 20261226-084015.
+
+  - title: a former folder is deleted by its name
+    command: data remove -a shop/db --former before-20261226-084015 --yes
+    console:
+      - GET /v1/apps/shop/db/data:
+          folders: [{app: shop/db, host: agent-1, bytes: 41943040, state: in use}]
+          former: [{app: shop/db, host: agent-1, bytes: 41943040, state: former, name: before-20261226-084015}]
+          unanswered: []
+      - DELETE /v1/apps/shop/db/data/agent-1/before-20261226-084015: {finished: true}
+    status: 0
+    screen: |
+      application   host      size       state
+      shop/db       agent-1   40.0 MiB   former: before-20261226-084015
+
+      Deleted the former folder before-20261226-084015 of shop/db on agent-1.

@@ -1,0 +1,128 @@
+"""List, take and read the backups of one application, at the backup service.
+
+The service trusts each console. So the caller checks that a person may see the application.
+"""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import AsyncGenerator, AsyncIterator
+from contextlib import asynccontextmanager
+
+import aiohttp
+import orjson
+
+from services.console.data import agents, transfer
+from services.console.data.agents import AgentError
+from services.console.errors import ConsoleError, Exit
+from services.console.records.documents import Json
+from services.console.settings import Endpoints, Settings
+
+SERVICE = "the backup service"
+
+
+class _RefusedError(ValueError):
+    """The service has answered with an error. The text is its reason."""
+
+
+def service(settings: Settings) -> Endpoints:
+    """Return where the backup service is. Raise ConsoleError if the environment has none."""
+    if settings.backup is None or not settings.backup.urls:
+        raise ConsoleError(
+            f"{settings.environment} has no destination for backups; nothing was changed",
+            status=Exit.INVALID,
+            http=409,
+            next_steps=("ask an operator to set `settings.utopia-backup.destination`, and to run `bootstrap cluster`",),
+        )
+    return settings.backup
+
+
+async def listed(settings: Settings, app: str) -> list[Json]:
+    """Return the backups of TEAM/NAME, the newest first. One with a `problem` has no data. Raise ConsoleError."""
+    try:
+        async with _request(settings, "GET", app, seconds=agents.SECONDS) as response:
+            return list(orjson.loads(await response.read())["backups"])
+    except (aiohttp.ClientError, OSError, ValueError) as error:
+        raise ConsoleError(
+            f"cannot list the backups of {app}; nothing was changed",
+            status=Exit.UNREACHABLE,
+            http=503,
+            cause=_reason(error),
+            next_steps=("try again in a minute, or ask an operator to run `bootstrap status`",),
+        ) from error
+
+
+async def take(settings: Settings, app: str, by: str) -> AsyncGenerator[Json, None]:
+    """Yield {"progress": text}, and at the end {"backup": entry}. Raise ConsoleError.
+
+    The backup goes on if the caller stops listening.
+    """
+    try:
+        async with _request(settings, "POST", app, body={"by": by}) as response:
+            async for line in response.content:
+                document = orjson.loads(line)
+                if "error" in document:
+                    raise _failed(app, document["error"], document.get("output") or [])
+                if "result" in document:
+                    yield {"backup": document["result"]}
+                    return
+                if "progress" in document:
+                    yield {"progress": document["progress"]}
+    except _RefusedError as error:
+        raise _failed(app, str(error), []) from error
+    except (aiohttp.ClientError, OSError, ValueError) as error:
+        raise _unconfirmed(app, _reason(error)) from error
+    raise _unconfirmed(app, f"{SERVICE}: its answer broke off")
+
+
+@asynccontextmanager
+async def files(settings: Settings, app: str, name: str) -> AsyncIterator[aiohttp.ClientResponse]:
+    """Yield the answer with the stream of a backup. Raise AgentError, also if the stream breaks."""
+    try:
+        async with _request(settings, "GET", app, f"/{name}/files") as response:
+            yield response
+    except (aiohttp.ClientError, OSError, ValueError) as error:
+        raise AgentError(_reason(error)) from error
+    except ConsoleError as error:
+        raise AgentError(f"{settings.environment} no longer has a destination for backups") from error
+
+
+@asynccontextmanager
+async def _request(
+    settings: Settings, method: str, app: str, path: str = "", *, body: Json | None = None, seconds: float | None = None
+) -> AsyncIterator[aiohttp.ClientResponse]:
+    found = service(settings)
+    tls = ssl.create_default_context(cafile=found.ca or None)
+    tls.load_cert_chain(settings.certificate, settings.key)
+    limits = aiohttp.ClientTimeout(seconds, sock_connect=transfer.CONNECT_SECONDS, sock_read=transfer.SILENT_SECONDS)
+    url = f"{found.urls[0]}/v1/apps/{app}/backups{path}"
+    async with (
+        aiohttp.ClientSession(timeout=limits) as session,
+        session.request(method, url, json=body, ssl=tls, allow_redirects=False) as response,
+    ):
+        if response.status != 200:
+            document = await response.json() if response.content_type == "application/json" else {}
+            raise _RefusedError(document.get("error") or f"status {response.status}")
+        yield response
+
+
+def _reason(error: Exception) -> str:
+    broke = isinstance(error, aiohttp.ClientPayloadError)
+    return f"{SERVICE}: {'its answer broke off' if broke else agents.reason(error)}"
+
+
+def _unconfirmed(app: str, cause: str) -> ConsoleError:
+    steps = (f"utopia data backups -a {app}    shows whether it exists",)
+    what = f"the backup of {app} is not confirmed"
+    return ConsoleError(what, status=Exit.UNREACHABLE, http=503, cause=cause, next_steps=steps)
+
+
+def _failed(app: str, cause: str, output: list[str]) -> ConsoleError:
+    return ConsoleError(
+        f"the backup of {app} failed; earlier backups are unchanged",
+        status=Exit.PROBLEM,
+        http=409,
+        lines=output,
+        cause=cause,
+        next_steps=(f"utopia data backups -a {app}    shows the earlier ones",),
+    )

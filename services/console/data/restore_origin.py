@@ -1,0 +1,72 @@
+"""Find what a restore copies: a backup, or a former folder that an earlier restore has set aside."""
+
+from __future__ import annotations
+
+import re
+import time
+from dataclasses import dataclass
+
+from services.console.data import backups, listing
+from services.console.errors import ConsoleError, Exit
+from services.console.phrases import count, duration
+from services.console.platform.context import Console
+from services.console.records.documents import Json
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Origin:
+    """A former folder has a `host`. A backup has the `sha256` of its stream."""
+
+    name: str
+    bytes: int | None
+    text: str
+    host: str = ""
+    sha256: str = ""
+    warnings: tuple[str, ...] = ()
+
+
+def is_former(name: str) -> bool:
+    """Return whether this is the label of a former folder."""
+    return re.fullmatch(r"(before|failed)-[0-9]{8}-[0-9]{6}", name) is not None
+
+
+async def find(console: Console, app: str, name: str) -> Origin:
+    """Return what has this name, or else the newest backup with data. Raise ConsoleError."""
+    if is_former(name):
+        return _former(app, name, await listing.folders(console, [app]))
+    return _backup(app, name, await backups.listed(console.settings, app))
+
+
+def _backup(app: str, name: str, found: list[Json]) -> Origin:
+    chosen = next((each for each in found if each["name"] == name or not (name or each.get("problem"))), None)
+    if chosen is None or chosen.get("problem"):
+        raise ConsoleError(
+            f"{app} has no backup {f'{name} ' if name else ''}with data; nothing was changed",
+            status=Exit.INVALID,
+            http=404,
+            cause=chosen["problem"] if chosen else "",
+            next_steps=(f"utopia data backups -a {app}",),
+        )
+    warnings = []
+    if not name and (failed := found.index(chosen)):
+        warnings.append(f"{count(failed, 'newer backup')} failed; see `utopia data backups`")
+    if chosen.get("changed") and not chosen.get("command"):
+        files = count(chosen["changed"], "file")
+        warnings.append(f"{files} changed during this backup, and no `backup` command ran: a database may be damaged")
+    text = f"backup {chosen['name']}, {duration(max(0.0, time.time() - chosen['at']))} old"
+    return Origin(
+        name=chosen["name"], bytes=chosen["bytes"], text=text, sha256=chosen["sha256"], warnings=tuple(warnings)
+    )
+
+
+def _former(app: str, name: str, found: Json) -> Origin:
+    for each in found["former"]:
+        if each["name"] == name and each["state"] == listing.FORMER:
+            return Origin(name=name, bytes=each["bytes"], text=f"{name} on {each['host']}", host=each["host"])
+    raise ConsoleError(
+        f"found no former folder {name} of {app}; nothing was changed",
+        status=Exit.UNREACHABLE if found["unanswered"] else Exit.INVALID,
+        http=503 if found["unanswered"] else 404,
+        lines=[f"{each['host']}: {each['reason']}" for each in found["unanswered"]],
+        next_steps=(f"utopia data list -a {app}",),
+    )

@@ -1,0 +1,122 @@
+"""Plan and start the restore of an application's `data`. As for a move, no house rule applies."""
+
+from __future__ import annotations
+
+import asyncio
+from dataclasses import replace
+
+from services.console.config import state as config_state
+from services.console.data import agents, backups, move_plan, move_state, move_target, restore_origin, room
+from services.console.data.move_target import Offer
+from services.console.data.restore_origin import Origin
+from services.console.data.transfer import Hosts
+from services.console.errors import ConsoleError, Exit
+from services.console.platform import registries
+from services.console.platform.context import Console
+from services.console.records.changes import Change
+from services.console.records.documents import Journal
+from services.console.records.facts import Facts, gather
+from services.console.records.spec import Spec
+from services.console.releases import draft, from_config, from_processes, plan, requests
+from services.console.releases.draft import Draft
+from services.console.releases.plan import Plan
+from services.console.releases.request import Request
+from services.console.rules.finding import Finding
+from utopia.sizes import byte_size
+
+# An older console takes an unknown step for the end of a rollback. It then reports this, and restores nothing.
+_TOO_OLD = {"cause": "the leading console is too old to restore data", "advice": "try again after the upgrade"}
+
+
+async def start(console: Console, app: str, request: Request, by: str) -> requests.Started:
+    """Plan the restore and start it. Raise ConsoleError and AwayError."""
+    made, origin = await _make(console, app, request)
+    first = None
+    if origin:
+        state = move_state.State(bytes=origin.bytes, backup=origin.name, sha256=origin.sha256, origin=origin.host)
+        first = Journal(id="", step=move_state.PREPARING, failure=_TOO_OLD, move=state.changed())
+        # Each version of `utopia releases` shows the reason.
+        request = replace(request, why=request.why or f"restore of {origin.name}")
+    return await requests.launch(console, made, request, by, first)
+
+
+async def make(console: Console, app: str, request: Request) -> Plan:
+    """Return the plan for TEAM/NAME. Raise ConsoleError and AwayError."""
+    return (await _make(console, app, request))[0]
+
+
+async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Origin | None]:
+    request.check()
+    if not restore_origin.is_former(request.backup):
+        backups.service(console.settings)
+    facts = await gather(console, app)
+    from_processes.refuse_worker(facts)
+    if facts.running:  # clients show it, and can wait for it
+        return Plan(facts=facts, draft=Draft(title="restore"), capacity=plan.UNKNOWN), None
+    if request.base is not None and request.base != facts.base:
+        raise plan.stale(app)
+    before = draft.live_spec(facts)
+    await move_plan.check(console, facts, before, "add `data` to utopia.yaml, and deploy it before the restore")
+    origin, offers, images = await asyncio.gather(
+        restore_origin.find(console, app, request.backup),
+        _offers(console, facts, before, request.to),
+        registries.look_up(console.settings, {before.application.image}),
+    )
+    target = _target(facts, offers, origin.bytes or 0, request.to)
+    spec = replace(before, host=target)
+    findings = move_plan.findings(before, spec, request.do, images)
+    findings += [Finding("data", text, refuses=False) for text in origin.warnings]
+    lines = _lines(facts, spec, origin, next(each for each in offers if each.host == target))
+    drafted = move_plan.repeated(facts, spec, lines, f"data from {origin.name}")
+    drafted = from_config.completed(drafted, request, facts, await config_state.read(console.store, facts))
+    move = {"from": facts.data_host, "to": target, "bytes": origin.bytes, "backup": origin.name}
+    return Plan(facts=facts, draft=drafted, capacity=plan.UNKNOWN, warnings=findings, move=move), origin
+
+
+async def _offers(console: Console, facts: Facts, spec: Spec, wanted: str) -> list[Offer]:
+    """Return the hosts to choose from. Only a person gives up a host that is still part of the platform."""
+    source, (known, _) = facts.data_host, agents.access(console.settings, "the data folders")
+    if wanted not in ("", source) or source not in known:
+        return await move_target.offers(console, spec, "" if wanted else source, wanted, replaces=True)
+    own, (others, _) = await asyncio.gather(
+        move_target.offer(Hosts(console.settings, facts.app), source, replaces=True),
+        move_target.candidates(console, spec, source, ""),
+    )
+    if own.obstacle:
+        steps = [f"add --to {host}    restores onto this host instead" for host in others[:3]]
+        raise ConsoleError(
+            f"{source}, the host of {facts.app}, cannot take the restored data; nothing was changed",
+            status=Exit.UNREACHABLE,
+            http=503,
+            cause=own.obstacle,
+            next_steps=(f"ask an operator about {source}, and try again when it answers", *steps),
+        )
+    return [own]
+
+
+def _target(facts: Facts, offers: list[Offer], size: int, wanted: str) -> str:
+    if [each.host for each in offers] != [facts.data_host] or offers[0].obstacle:
+        return move_target.choose(facts.app, offers, size, wanted)
+    if lack := room.lack(facts.data_host, size, offers[0].free):
+        raise ConsoleError(
+            f"{facts.data_host} has no room for the restored data beside the present data; nothing was changed",
+            status=Exit.NO_CAPACITY,
+            http=409,
+            lines=[lack],
+            next_steps=(f"utopia data list -a {facts.app}    shows former folders", "or add --to ANOTHER_HOST"),
+        )
+    return facts.data_host
+
+
+def _lines(facts: Facts, spec: Spec, origin: Origin, target: Offer) -> list[Change]:
+    source, size = facts.data_host, "" if origin.bytes is None else f" ({byte_size(origin.bytes)})"
+    lines = [Change("data", f"{origin.text}{size} -> {target.host}", "backup", "", origin.name)]
+    if spec.application.instances:
+        lines.append(Change("downtime", f"{facts.app} restarts after the copy is verified"))
+    if spec.application.jobs:
+        lines.append(Change("note", "a job that is due during the switch fails"))
+    if target.host != source:
+        lines.append(Change("note", f"{facts.app} leaves {source}; its folder stays there until you remove it"))
+    if target.has_data:
+        lines.append(Change("note", f"the present folder on {target.host} is set aside until you remove it"))
+    return lines

@@ -1,0 +1,116 @@
+"""Take, list and restore the backups of an application's `data`: three actions of `utopia data`."""
+
+from __future__ import annotations
+
+import argparse
+import time
+from typing import Any
+
+from utopia.cli._parser import common
+from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.screen import layout
+from utopia.screen.output import Screen
+from utopia.sizes import byte_size
+
+Json = dict[str, Any]
+
+
+def add_actions(actions: argparse._SubParsersAction[Any]) -> None:
+    """Add `backup`, `backups` and `restore`."""
+    taking = actions.add_parser("backup", help="back up the folder now, while the application runs")
+    listing = actions.add_parser("backups", help="show the backups, the newest first")
+    restoring = actions.add_parser("restore", help="replace the folder with a backup, and restart the application")
+    name = "a backup, or a former folder from `data list`; default: the newest backup"
+    restoring.add_argument("name", nargs="?", default="", metavar="NAME", help=name)
+    restoring.add_argument("--to", default="", metavar="HOST", help="default: the host that has the data")
+    restoring.add_argument("--plan", action="store_true", help="only show what would happen")
+    restoring.add_argument("--yes", action="store_true", help="do not ask")
+    for each, action in ((taking, _take), (listing, _list), (restoring, _restore)):
+        common(each, below=True)
+        each.set_defaults(action=action)
+
+
+def _take(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+    from utopia.console.client import LostError, app_path, error_of
+
+    console, app, began = _context.console(args), _context.app(args), time.monotonic()
+    reason = "the console has stopped"
+    try:
+        for document in filter(None, console.stream(app_path(app, "backups"), method="POST")):
+            if "error" in document:
+                raise error_of(document)
+            screen.json(document)
+            if "backup" in document:
+                return _taken(app, document["backup"], screen)
+            screen.lines(layout.event({"at": time.monotonic() - began, "text": document["progress"]}))
+    except LostError as error:
+        reason = str(error)
+    raise UtopiaError(
+        f"the connection was lost; the backup of {app} continues if it has started",
+        Exit.CONTINUES,
+        cause=reason,
+        next_steps=[f"utopia data backups -a {app}    shows the result"],
+    )
+
+
+def _taken(app: str, backup: Json, screen: Screen) -> int:
+    screen.gap()
+    screen.line(f"Backup {backup['name']} of {app} is complete: {byte_size(backup['bytes'])}.")
+    if backup.get("changed") and not backup.get("command"):
+        screen.warn("files changed while they were read; a database needs a `backup` command in utopia.yaml")
+    return Exit.OK
+
+
+def _list(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+    from utopia.console.client import app_path
+
+    app = _context.app(args)
+    found = _context.console(args).get(app_path(app, "backups"))
+    screen.json(found)
+    if not found["backups"]:
+        screen.lines([f"{app} has no backup yet.", *layout.steps("next: ", [f"utopia data backup -a {app}"])])
+        return Exit.OK
+    screen.lines(layout.table([("name", "taken", "by", "size", "content"), *map(_row, found["backups"])]))
+    newest = found["backups"][0]
+    if newest.get("output") and newest.get("problem"):
+        screen.lines(["", f"Last lines of the command in {newest['name']}:", *layout.indented(newest["output"])])
+    return Exit.OK
+
+
+def _row(backup: Json) -> tuple[str, ...]:
+    taken = time.strftime("%d %b %H:%M", time.localtime(backup["at"]))
+    by = backup.get("by") or "platform"
+    if backup.get("problem"):
+        return backup["name"], taken, by, "-", f"NO DATA: {backup['problem']}"
+    content = "files, after the backup command" if backup.get("command") else "files"
+    if backup.get("changed") and not backup.get("command"):
+        content += f"; {backup['changed']} changed while they were read"
+    return backup["name"], taken, by, byte_size(backup["bytes"]), content
+
+
+def _restore(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+    from utopia.cli._deployment import Deployment
+
+    if "/" in args.name:  # `data move` takes the application in this place
+        raise UsageError(f"{args.name} is not the name of a backup", f"utopia data restore [NAME] -a {args.name}")
+    if not (args.yes or args.plan or screen.asks):
+        raise UsageError(
+            "a restore replaces the data, and there is no terminal to ask; nothing was changed",
+            "run the same command with --yes, or with --plan",
+        )
+    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args))
+    request = {"do": "restore", "backup": args.name, "to": args.to}
+    question = f"Replace the data of {deployment.app}, and restart it?"
+    try:
+        if args.plan:
+            deployment.free_plan(request)
+            return Exit.OK
+        return deployment.run(request, agree=lambda _: args.yes or screen.confirm(question))
+    except UtopiaError as error:
+        if error.status == Exit.USAGE and any("backup: no such setting" in line for line in error.lines):
+            what = "this console is too old to restore data; nothing was changed"
+            raise UsageError(what, "ask an operator to upgrade the platform") from error
+        raise
