@@ -23,7 +23,6 @@ CA = "/etc/utopia/ca.crt"
 FLUENTD_MONITOR = 24220  # on loopback
 MASTER_CREDENTIALS = "/etc/mesos/master-credentials.json"
 AGENT_CREDENTIALS = "/etc/mesos/agent-http-credentials.json"
-_LOST_STORE = re.compile(rb'"store": ?"(lost|loading)"')
 _EXPIRED = 10  # OpenSSL's X509_V_ERR_CERT_HAS_EXPIRED
 
 
@@ -215,15 +214,15 @@ def _marathon():
     """Return ready if the leader is known and its framework is registered. A standby queries the leader."""
     port = __pillar__["marathon"]["port"]
     leader = json.loads(_expect(_either(port, "/v2/leader", login=_marathon_login()), "/v2/leader")).get("leader", "")
-    response = _either(port, "/v2/info", login=_marathon_login())
+    info = json.loads(_expect(_either(port, "/v2/info", login=_marathon_login()), "/v2/info"))
     mode = "leader" if leader == f"{_address()}:{port}" else "follower"
-    if response[0] == http.HTTPStatus.SERVICE_UNAVAILABLE and (store := _LOST_STORE.search(response[2])):
-        # Neither a restart nor the previous files help, and a run must be able to repair the nodes first.
-        return _answer(True, f"{leader} leads, and its store is {store[1].decode()}", mode)
-    info = json.loads(_expect(response, "/v2/info"))
     if not leader:
         return _answer(False, "knows no leader")
     if not info.get("frameworkId"):
+        status, _, body = _either(port, "/v2/recovery", login=_marathon_login())
+        if status == http.HTTPStatus.OK and (store := json.loads(body)["state"]) in ("lost", "loading"):
+            # Neither a restart nor the previous files help, and a run must be able to repair the nodes first.
+            return _answer(True, f"{leader} leads, and its store is {store}", mode)
         return _answer(False, f"{leader} leads, and Mesos has not registered it", mode)
     return _answer(True, "leads" if mode == "leader" else f"stands by for {leader}", mode)
 

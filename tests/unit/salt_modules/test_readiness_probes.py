@@ -254,6 +254,13 @@ def test_marathon(serve, applications, leader, info, ready, mode, detail):
     assert applications(port).probe("marathon") == {"ready": ready, "mode": mode, "detail": detail}
 
 
+@pytest.mark.parametrize(("store", "ready"), [("lost", True), ("loading", True), ("checking", False)])
+def test_a_scheduler_without_its_store_needs_a_restore_and_no_restart(serve, applications, store, ready):
+    answers = {"/v2/leader": {"leader": "10.0.0.2:8080"}, "/v2/info": {}, "/v2/recovery": {"state": store}}
+    port = serve(Api({path: (200, body) for path, body in answers.items()})).server_address[1]
+    assert applications(port).probe("marathon")["ready"] == ready
+
+
 def test_marathon_without_a_leader_to_pass_the_question_on_to(serve, applications):
     port = serve(Api({"/v2/leader": (503, {})})).server_address[1]
     assert applications(port).probe("marathon")["detail"] == "/v2/leader answers with status 503"
