@@ -5,10 +5,11 @@ from __future__ import annotations
 import json
 import shlex
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from bootstrap.base import paths
 from bootstrap.base.errors import BackupError, BusyError, OperatorError, UsageError
+from bootstrap.ssh.hosts import Hosts
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup, component_settings
 from bootstrap.topology.model import ADMIN_ROLE, Cluster
@@ -17,9 +18,6 @@ from services.backup.repository import errors
 from services.backup.repository.destination import Access
 from utopia import atomic
 
-if TYPE_CHECKING:
-    from bootstrap.phases import Context
-
 HOLD = f"{backup.FOLDER}/hold"  # while it exists, no backup is taken and none is removed
 _PROGRAM = "/opt/utopia/services/current/bin/utopia-backup"
 _CONFIG = f"{backup.CONFIG}/config.json"
@@ -27,6 +25,18 @@ _SECONDS = 7 * 86400  # the size of the data decides; the service has its own li
 _NOT_INSTALLED = 69
 _PROGRESS = '{"progress"'
 _KINDS: dict[str, type[OperatorError]] = {errors.BusyError.kind: BusyError, errors.NoSuchBackupError.kind: UsageError}
+
+
+class Context(Protocol):
+    """An environment and its connections, as phases have them."""
+
+    @property
+    def cluster(self) -> Cluster:
+        """Return the environment."""
+
+    @property
+    def hosts(self) -> Hosts:
+        """Return the SSH connections."""
 
 
 def call(context: Context, *words: str, progress: Callable[[str], None] = lambda _text: None) -> dict[str, Any]:
@@ -42,8 +52,8 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
         else:
             ending.append(line)
 
-    command = shlex.join([_PROGRAM, "--config", _CONFIG, *words])
-    script = f"[ -e {_CONFIG} ] || exit {_NOT_INSTALLED}; {command} 2>&1 | tee --output-error=warn-nopipe /dev/null"
+    installed = f"[ -e {_CONFIG} ] || exit {_NOT_INSTALLED}"
+    script = f"{installed}; {command(*words)} 2>&1 | tee --output-error=warn-nopipe /dev/null"
     ran = context.hosts.run(admin, script, sudo=True, stdin="", timeout=_SECONDS, on_line=hear)
     if ran.status == _NOT_INSTALLED:
         raise BackupError("the backup service is not set up yet", where=f"node {admin}", next_step="bootstrap cluster")
@@ -51,6 +61,11 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
         return lines.read([*ending, *ran.err.splitlines()], progress)
     except errors.BackupError as error:
         raise translated(error, f"node {admin}") from error
+
+
+def command(*words: str) -> str:
+    """Return a command line of the service."""
+    return shlex.join([_PROGRAM, "--config", _CONFIG, *words])
 
 
 def translated(error: errors.BackupError, where: str) -> OperatorError:
@@ -81,8 +96,8 @@ def access(cluster: Cluster) -> Access:
     return Access(own["destination"], host_key=own["host_key"], **files)
 
 
-def _change(context: Context, command: str) -> None:
-    ran = context.hosts.run(_admin(context.cluster), command, sudo=True, stdin="")
+def _change(context: Context, script: str) -> None:
+    ran = context.hosts.run(_admin(context.cluster), script, sudo=True, stdin="")
     if not ran.ok:
         raise BackupError(
             f"cannot change {HOLD}",

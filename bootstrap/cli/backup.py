@@ -6,14 +6,16 @@ import argparse
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
+from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.report import Report
+from bootstrap.cli import _guard as guard
 
 if TYPE_CHECKING:
     from bootstrap.backups import Backup, Keeper
     from bootstrap.health import View
 
-HELP = "Take a snapshot of the log index, list snapshots, or test one"
+HELP = "Take a backup of the platform or the log index, list backups, or test one"
 LATEST = "latest"
 
 
@@ -24,13 +26,29 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     what.add_argument(
         "--verify",
         metavar="NAME",
-        help=f"test a backup: restore a part of it under another name ('{LATEST}': the newest)",
+        help=f"test that a backup can be read ('{LATEST}': the newest)",
     )
-    parser.add_argument("--only", action="append", default=[], metavar="ROLE", help="only this role")
+    what.add_argument("--remove", metavar="NAME", help="remove a backup from the destination")
+    parser.add_argument(
+        "--only", action="append", default=[], metavar="ROLE", help="only this role's own snapshots: elasticsearch"
+    )
+    guard.add_argument(parser)
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the command. Return status 18 if a backup fails or is incomplete."""
+    from bootstrap.topology import backup, config
+
+    cluster = config.load(args.env)
+    if cluster.with_role(backup.ROLE) and not args.only:
+        from bootstrap.cli import _platform_backup
+
+        return _platform_backup.run(cluster, args, report)
+    if args.remove is not None:
+        raise UsageError(
+            "--remove is for backups at a destination, not for snapshots of the log index",
+            next_step="leave out --only" if cluster.with_role(backup.ROLE) else f"see {paths.doc('backup.md')}",
+        )
     view, keepers = chosen(args)
     if args.list:
         return show_all(view, keepers, report)
@@ -82,7 +100,11 @@ def chosen(args: argparse.Namespace) -> tuple[View, dict[str, Keeper]]:
     there = {role: keeper for role, keeper in backups.keepers().items() if cluster.with_role(role)}
     known("backup of role", args.only, there, f"bootstrap nodes --env {args.env}")
     if not there:
-        raise UsageError("no role of this environment has data to back up", next_step="bootstrap nodes")
+        raise UsageError(
+            "no role of this environment has data to back up",
+            cause=f"there is no log index, and the platform's backup needs a destination: {paths.doc('backup.md')}",
+            next_step="bootstrap nodes",
+        )
     _address.follow(cluster)
     _fresh.ensure(cluster, Report())
     whose_machines.refuse(cluster)
@@ -123,7 +145,7 @@ def _show(found: list[Backup], report: Report, **more: object) -> None:
             backup.name,
             backup.taken,
             len(backup.parts),
-            _bytes(backup.size),
+            size(backup.size),
             f"{backup.seconds:.1f}",
             "whole" if backup.whole else "NOT COMPLETE",
         )
@@ -132,7 +154,8 @@ def _show(found: list[Backup], report: Report, **more: object) -> None:
     report.table(["role", "name", "taken", "indices", "size", "seconds", "state"], rows)
 
 
-def _bytes(count: float) -> str:
+def size(count: float) -> str:
+    """Return a number of bytes for people."""
     for unit in ("B", "KB", "MB", "GB"):
         if count < 1024:
             return f"{count:.0f} {unit}" if unit == "B" else f"{count:.1f} {unit}"

@@ -1,0 +1,125 @@
+"""The part of `bootstrap backup` for environments with a destination: the admin node does the work."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import closing
+from datetime import UTC, datetime
+from functools import partial
+from typing import Any
+
+from bootstrap.backups import Backup, Proof, service
+from bootstrap.base.errors import ExitStatus, UsageError
+from bootstrap.base.events import amount
+from bootstrap.base.report import Report
+from bootstrap.cli import _address, _fresh
+from bootstrap.cli import _guard as guard
+from bootstrap.cli.backup import LATEST, size
+from bootstrap.phases import Context
+from bootstrap.salt import whose_machines
+from bootstrap.topology import backup, plan
+from bootstrap.topology.model import Cluster
+from services.backup.repository import manifest
+from services.backup.repository.manifest import Manifest
+
+Call = Callable[..., dict[str, Any]]
+
+
+def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatus:
+    """Run the command. Return status 18 if a new backup is incomplete, or a listed one cannot be read."""
+    for name in (args.remove, None if args.verify == LATEST else args.verify):
+        if name is not None and not manifest.is_name(name):
+            raise UsageError(f"{name!r} is not the name of a backup", next_step="bootstrap backup --list")
+    if args.remove:
+        action = f"removes the backup {args.remove} for good"
+        guard.confirm(cluster.env, production=cluster.production, action=action, given=args.yes)
+    _address.follow(cluster)
+    _fresh.ensure(cluster, report)
+    whose_machines.refuse(cluster)
+    with closing(Context(plan.make(cluster), report.progress)) as context:
+        call = partial(service.call, context, progress=partial(report.progress, backup.ROLE))
+        if args.list:
+            return _list(call, report)
+        if args.verify:
+            return _verify(call, args.verify, cluster.env, report)
+        return _remove(call, args.remove, report) if args.remove else _take(call, report)
+
+
+def _take(call: Call, report: Report) -> ExitStatus:
+    result = call("take", "--by=operator")
+    taken = manifest.from_json(result)
+    if report.as_json:
+        report.json({"backups": [_as_json(taken)], "deleted": result["removed"]})
+    _table([taken], report)
+    _gaps(taken, report)
+    for name in result["removed"]:
+        report.line(f"deleted: {name}")
+    if result["retention"]:
+        report.warning(f"{taken.name} was taken, but older backups were not removed: {result['retention']}")
+    return ExitStatus.BACKUP if taken.missing or result["retention"] else ExitStatus.OK
+
+
+def _list(call: Call, report: Report) -> ExitStatus:
+    result = call("list")
+    found = [manifest.from_json(each) for each in result["backups"]]
+    if report.as_json:
+        report.json({"backups": [_as_json(each) for each in found], "damaged": result["damaged"]})
+    _table(found, report)
+    for each in result["damaged"]:
+        report.warning(each["error"])
+    return ExitStatus.BACKUP if result["damaged"] else ExitStatus.OK
+
+
+def _verify(call: Call, name: str, env: str, report: Report) -> ExitStatus:
+    started = datetime.now(UTC)
+    found = manifest.from_json(call("verify", *([] if name == LATEST else [name])))
+    seconds, facts = (datetime.now(UTC) - started).total_seconds(), _as_json(found)
+    if report.as_json:
+        proof = Proof(found.kind, found.name, 1, len(facts["indices"]), "", 0, seconds).as_json()
+        report.json({"env": env, "verified": [proof | {key: facts[key] for key in ("bytes", "complete", "missing")}]})
+    read = f"{amount(len(found.streams), 'stream')} with {size(facts['bytes'])}"
+    report.line(f"{found.name}: read {read}; all checksums are right ({seconds:.1f} s)")
+    _gaps(found, report)
+    return ExitStatus.OK
+
+
+def _remove(call: Call, name: str, report: Report) -> ExitStatus:
+    call("remove", name)
+    if report.as_json:
+        report.json({"deleted": [name]})
+    report.line(f"deleted: {name}")
+    return ExitStatus.OK
+
+
+def _as_json(found: Manifest) -> dict[str, Any]:
+    """Return the keys that a snapshot of the log index has, and ours. No facts: they may have a team's output."""
+    sums, indices = found.as_json(), tuple(stream.key for stream in found.of("logs"))
+    taken = f"{datetime.fromtimestamp(found.taken, UTC):%Y-%m-%dT%H:%M:%SZ}"
+    sizes = sums["bytes"], sums["bytes_added"]
+    return Backup(found.kind, found.name, taken, indices, *sizes, found.seconds, not found.missing).as_json() | {
+        "application": found.application,
+        "by": found.by,
+        "lineage": found.lineage,
+        "release": found.release,
+        "streams": [{"part": s.part, "key": s.key, "bytes": s.bytes, "backup": s.backup} for s in found.streams],
+        "missing": [{"part": gap.part, "key": gap.key, "reason": gap.reason} for gap in found.missing],
+    }
+
+
+def _table(found: Sequence[Manifest], report: Report) -> None:
+    def row(each: Manifest, facts: Mapping[str, Any]) -> Sequence[str]:
+        parts = " ".join(dict.fromkeys(stream.part for stream in each.streams))
+        sizes = size(facts["bytes"]), size(facts["bytes_added"])
+        state = "NOT COMPLETE" if each.missing else "whole"
+        return each.name, each.application or each.kind, *sizes, f"{each.seconds:.1f}", state, parts
+
+    rows = [row(each, each.as_json()) for each in found]
+    report.table(["name", "of", "size", "new", "seconds", "state", "parts"], rows)
+
+
+def _gaps(found: Manifest, report: Report) -> None:
+    for gap in found.missing:
+        earlier = {s.backup for s in found.of(gap.part) if s.backup != found.name and gap.key in ("", s.key)}
+        instead = f"; a restore uses that of {', '.join(sorted(earlier))}" if earlier else ""
+        report.warning("".join(c if c.isprintable() else " " for c in f"{found.name} lacks {gap}{instead}"))
