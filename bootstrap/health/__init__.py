@@ -15,7 +15,7 @@ from bootstrap.health.net import SECONDS, Login
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import Cluster
 
-# `unasked`: unknown, because it cannot be queried from outside. `firing`: an alert about the last minutes.
+# `unasked`: unknown, because it cannot be queried from outside. `firing`: an alert, or a warning.
 State = Literal["ok", "degraded", "failed", "unasked", "firing"]
 STOPPED = "its machine does not run"  # replaces the detail of every finding about such a node
 
@@ -80,6 +80,7 @@ def checks() -> dict[str, Check]:
     from bootstrap.health import (
         admin,
         alerts,
+        backup,
         base,
         elasticsearch,
         ingress,
@@ -101,6 +102,7 @@ def checks() -> dict[str, Check]:
         "ingress": ingress.check,
         "console": sites.check_of("console"),
         "registry": sites.check_of("registry"),
+        "backup": backup.check,
         "elasticsearch": elasticsearch.check,
         "log-aggregator": log_aggregator.check,
         "logs": logs.check,

@@ -20,7 +20,7 @@ from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """An operation under way. `kind`: drain, lock or rotation. `node` is "" if it concerns the whole environment."""
+    """`kind`: drain, lock, rotation, or backup (there is none). `node` is "" if it concerns the whole environment."""
 
     kind: str
     node: str

@@ -13,7 +13,7 @@ from typing import Any
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
-from bootstrap.health import STOPPED, Health, View, notices
+from bootstrap.health import STOPPED, Health, View, backup, notices
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, Login, gather
@@ -28,7 +28,7 @@ from bootstrap.topology.release_record import Record
 
 DEADLINE = 2.3  # seconds; with the start of the program, the answer arrives within three
 OPERATOR = "mesos-operator"  # secret; the principal is `operator`
-LOGINS = ("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator")
+LOGINS = ("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator", backup.SECRET)
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +91,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     strange: list[OperatorError] = []
     jobs["whose"] = partial(_whose, cluster, strange)
     noticed: list[Notice] = []
-    sources = {f"notices {index}": source for index, source in enumerate(notices.SOURCES)}
+    sources = {f"notices {index}": source for index, source in enumerate((*notices.SOURCES, backup.unconfigured))}
     jobs |= {name: partial(_notices, source, view, noticed) for name, source in sources.items()}
     answers = gather(jobs, seconds)
     if strange:

@@ -1,0 +1,87 @@
+"""Ask the backup service about the newest backup and its last attempt. It answers without asking the destination."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from bootstrap.base import paths
+from bootstrap.base.events import amount
+from bootstrap.health import Health, View
+from bootstrap.health.net import UnansweredError, get
+from bootstrap.health.notices import Notice
+from bootstrap.topology.backup import COMPONENT, LOGIN, ROLE
+
+SECRET = LOGIN["secret"]
+_OF_A_TEAM = "data "  # the start of a gap that names one application
+_NAMED = 3
+
+
+def check(view: View) -> list[Health]:
+    """Return the row of the service, then its warnings."""
+    node = view.cluster.with_role(ROLE)[0]
+    if SECRET not in view.logins:
+        return [Health(ROLE, node.name, "failed", f"{COMPONENT} is not set up yet", view.converge)]
+    where, ca = (str(node.address), view.cluster.port(ROLE, "https")), paths.state_dir(view.cluster.env) / "ca/ca.crt"
+    try:
+        answer = get(*where, "/v1/status", login=view.logins[SECRET], ca=ca, seconds=view.seconds)
+        if answer.status == 200:
+            return judged(view, node.name, answer.json(), time.time())
+        why = f"answers {answer.status} to /v1/status"
+    except UnansweredError as error:
+        why = str(error)
+    return [Health(ROLE, node.name, "failed", f"{COMPONENT} {why}", view.journal(node.name, COMPONENT))]
+
+
+def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list[Health]:
+    """Return the rows for the service's answer.
+
+    A team's command may fail for weeks. That is a warning, so that no team decides the exit status of `status`.
+    """
+    newest = status["newest"] or {}
+    summary = f"newest backup {newest['name']}, {_age(now - newest['taken'])} old" if newest else "no backup yet"
+    rows = [Health(ROLE, node, "degraded", text, step) for text, step in _problems(view, status, summary)]
+    if not rows:
+        schedule = f"every {status['every']}" if status["every_seconds"] else "no schedule"
+        rows = [Health(ROLE, node, "ok", f"{summary}; {schedule}" + ("; one runs" if status["running"] else ""))]
+    gaps = [gap for gap in newest.get("missing", ()) if gap.startswith(_OF_A_TEAM)]
+    warnings = [f"the newest backup lacks {_some(gaps)}"] if gaps else []
+    warnings += [f"old backups were not removed: {status['retention']}"] if status["retention"] else []
+    return rows + [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
+
+
+def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[tuple[str, str]]:
+    take = view.command("backup")
+    if status["hold"]:
+        yield "a restore is unfinished, so no backup is taken: run its command again", view.command("restore --help")
+        return
+    if failure := status["failure"]:
+        yield _line(f"the last backup failed: {failure['message']}; {summary}"), take
+    elif status["old"]:
+        yield f"{summary}, although one is due every {status['every']}", take
+    if gaps := [gap for gap in (status["newest"] or {}).get("missing", ()) if not gap.startswith(_OF_A_TEAM)]:
+        yield _line(f"the newest backup lacks {_some(gaps)}"), take
+
+
+def unconfigured(view: View) -> list[Notice]:
+    """Return a notice if production has no backup. It is no problem, because scripts rely on the exit status."""
+    if not view.cluster.production or view.cluster.with_role(ROLE):
+        return []
+    return [Notice("backup", "", f"not configured: set {COMPONENT}.destination ({paths.doc('backup.md')})")]
+
+
+def _some(gaps: list[str]) -> str:
+    return "; ".join(gaps[:_NAMED]) + (f"; and {len(gaps) - _NAMED} more" if len(gaps) > _NAMED else "")
+
+
+def _line(text: str) -> str:
+    """Return one line without control characters: other programs supply parts of it."""
+    return " ".join("".join(char if char.isprintable() else " " for char in text).split())
+
+
+def _age(seconds: float) -> str:
+    minutes = max(0, int(seconds // 60))
+    if minutes < 120:
+        return amount(minutes, "minute")
+    return amount(minutes // 60, "hour") if minutes < 48 * 60 else amount(minutes // (24 * 60), "day")
