@@ -38,6 +38,7 @@ IN_LIMITS = (
 )
 FRAMEWORK = "mesos-framework"  # the secret with which the smoke registers
 PART_DOWN = re.compile(rb"^utopia_part_up\{.*\} 0(\.0)?$", re.M)
+KEY_FRAME = 40  # characters
 INDEX_HEALTH = b"elasticsearch_cluster_health_status"  # is missing if a busy member answered its exporter too late
 
 Result = TypeVar("Result")
@@ -113,7 +114,9 @@ def _words(error: Exception) -> str:
 
 def _hunt(cluster: Cluster, names: Collection[str], sudo_of: Callable[[str], str | None]) -> PerNode[Leaks]:
     config, secrets = ssh_config.path_of(cluster.env), Secrets(cluster.env)
-    values = [secrets.value(name) for name in secrets.names()]
+    # Each line is a pattern. Of an SSH key, the frame and the short last line would be found in other files.
+    keys = (secrets.value(name).splitlines() for name in secrets.names())
+    values = [line for lines in keys for line in lines if len(lines) == 1 or len(line) > KEY_FRAME]
     assert values, f"environment {cluster.env} has no secrets: it is not made"
     return at_once(names, lambda name: node_facts.hunt(name, config, values, sudo=sudo_of(name)))
 

@@ -16,7 +16,7 @@ def given_secrets(cluster: Cluster) -> Iterator[HostFinding]:
     """Report secrets that are missing, empty, or readable by others."""
     names = {name for secrets in plan.make(cluster).secrets.values() for name in secrets}
     for lack in Secrets(cluster.env).not_given(names):
-        why = "it comes from a third party, for example a vendor, so it is not generated"
+        why = "it comes from a vendor, or must outlive the state folder, so it is not generated"
         yield HostFinding(
             ERROR, "", f"the secret {lack.path} {lack.message}", f"{lack.file}, mode 0600", why, lack.fix, RULE
         )

@@ -15,11 +15,15 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import secrets_key
+from bootstrap.topology import backup
 from bootstrap.topology.finding import FileFinding
+from services.backup.repository.destination import s3_keys
+from services.backup.repository.errors import InvalidError
 from utopia import atomic
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
 GIVEN = "given-"  # prefix of secrets that the operator supplies; they are never generated
+_SHORTEST = 16  # characters of the password of backups, which anyone with a copy of them can try out
 _BYTES = 32  # random bytes, written as 64 hexadecimal digits, which fit into every file format
 SECOND = "-2"  # ending of a password that belongs to the user NAME-2; see salt/_modules/passwords.py
 
@@ -32,7 +36,7 @@ class NotGivenError(PreflightError):
             f"{amount(len(findings), 'secret')} that only you can supply must be corrected first",
             where=str(folder),
             lines=[str(finding) for finding in findings],
-            cause="they come from a third party, for example a vendor, so they are not generated",
+            cause="they come from a vendor, or must outlive this folder, so they are not generated",
             next_step="correct them, and run the same command again",
         )
         self.findings = tuple(findings)
@@ -139,6 +143,31 @@ def _look_at(path: Path) -> FileFinding | None:
     mode = path.stat().st_mode & 0o777
     if mode & 0o077:
         return FileFinding(file, keys, f"mode {mode:04o}", "can be read by others", f"chmod 600 {path}")
-    if not path.read_text().strip():
+    if not (text := path.read_text(errors="replace").strip()):
         return FileFinding(file, keys, None, "is empty, and only you can supply it", put)
-    return None
+    return FileFinding(file, keys, None, problem, put) if (problem := _misshapen(path.name, text)) else None
+
+
+def _misshapen(name: str, text: str) -> str:
+    """Return why the backup service could not use a secret, or ""."""
+    if name == backup.PASSWORD and (len(text) < _SHORTEST or not text.isprintable() or "\ufffd" in text):
+        return f"must be one line of at least {_SHORTEST} characters"
+    if name == backup.SSH_KEY and not _is_open_key(text):
+        return "must be a private key in OpenSSH's format, without a passphrase"
+    try:
+        if name == backup.S3_KEYS:
+            s3_keys(text)
+    except InvalidError:
+        return "must be one line, ACCESS_KEY:SECRET_KEY"
+    return ""
+
+
+def _is_open_key(text: str) -> bool:
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.serialization import load_ssh_private_key
+
+    try:
+        load_ssh_private_key(text.encode(), None)
+    except (ValueError, TypeError, UnsupportedAlgorithm):
+        return False
+    return True

@@ -70,4 +70,9 @@ nodes:
 # Example:
 #   settings:
 #     zookeeper: {heap: 2g}
+#
+# Production needs a backup of the whole platform (docs/backup.md). One setting turns it on:
+#     utopia-backup: {destination: "s3:https://s3.example.com/backups/prod"}
+# Before the next run, put its password into secrets/given-backup-password of the state folder, and the keys for S3
+# into secrets/given-backup-s3. Keep a copy of both somewhere else.
 settings: {}

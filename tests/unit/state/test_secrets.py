@@ -119,3 +119,20 @@ def test_all_given_secrets_are_reported_at_once(state: Path) -> None:
     assert all(str(state) in finding.file and finding.fix for finding in caught.value.findings)
     assert "salt-api" not in secrets.names(), "looking makes nothing"
     secrets.require(["salt-api", "given-d"])
+
+
+def test_the_secrets_of_a_backup_must_have_their_shapes() -> None:
+    store, names = Secrets("backed"), ("given-backup-password", "given-backup-s3", "given-backup-ssh-key")
+
+    def refused(password, keys, passphrase):
+        store.path(names[2]).unlink(missing_ok=True)
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", store.path(names[2])], check=True)
+        for name, text in zip(names, (password, keys), strict=False):
+            store.path(name).write_text(text)
+            store.path(name).chmod(0o600)
+        return store.not_given(names)
+
+    assert refused("sixteen characters\n", "ACCESS:SECRET\n", "") == ()
+    found = refused("hunter2\n", "hunter2\n", "hunter2")
+    assert [finding.path for finding in found] == list(names)
+    assert "hunter2" not in str(found)

@@ -1,0 +1,102 @@
+"""A destination gives the admin node the role backup, with only the secrets and callers that it needs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import backup_lab
+import pytest
+from more_topologies import with_backup
+
+from bootstrap.drivers import docker_machine, image
+from bootstrap.topology import backup, config, firewall, plan
+from bootstrap.topology.plan import Plan
+from services.backup import settings as service
+
+HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+
+
+@pytest.fixture(autouse=True)
+def _own_state_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
+
+
+def slim(folder: Path, change: backup_lab.Change | None = None) -> Plan:
+    return plan.make(config.load(backup_lab.write(folder, "slim", 71, change=change).spec))
+
+
+def settings_of(made: Plan) -> service.Settings:
+    return service.parse({**made.node_pillar["admin-1"]["backup"]["config"], "lineage": "a"}, "the plan")
+
+
+def test_without_a_destination_nothing_has_the_role_or_its_secrets() -> None:
+    made = plan.make(config.load("prod"))
+    assert not made.cluster.with_role(backup.ROLE)
+    assert [name for names in made.secrets.values() for name in names if "backup" in name] == []
+    assert "backup" not in made.pillar["firewall"]["callers"]
+    assert "backup" not in made.pillar["console"]["services"]
+
+
+@pytest.mark.parametrize(
+    ("settings", "given"),
+    [
+        ({"destination": "/mnt/backup"}, set()),
+        ({"destination": "s3:https://s3.example.com/b"}, {backup.S3_KEYS}),
+        ({"destination": "sftp:u@nas.example.com:/b", "host_key": HOST_KEY}, {backup.SSH_KEY}),
+    ],
+)
+def test_only_the_admin_node_gets_the_secrets_of_its_kind_of_destination(
+    tmp_path: Path, settings: dict[str, Any], given: set[str]
+) -> None:
+    made = plan.make(config.load(with_backup(tmp_path, settings)))
+    found = {(node, name) for node, names in made.secrets.items() for name in names if name.startswith("given-")}
+    assert found == {("admin-1", name) for name in {backup.PASSWORD, *given}}
+    assert [node for node, pillar in made.node_pillar.items() if "backup" in pillar] == ["admin-1"]
+    assert settings_of(made).destination == settings["destination"]
+
+
+@pytest.mark.parametrize("wanted", [False, True])
+def test_the_login_of_the_log_index_is_given_only_if_it_is_included(tmp_path: Path, wanted: bool) -> None:
+    made = plan.make(config.load(with_backup(tmp_path, {"destination": "/mnt/backup", "log_index": wanted})))
+    assert ("elasticsearch-operator" in made.secrets["admin-1"]) == wanted
+    assert (settings_of(made).index is not None) == wanted
+
+
+def test_the_role_table_lists_every_secret_of_the_role(tmp_path: Path) -> None:
+    cluster = config.load(with_backup(tmp_path))
+    row = cluster.roles[backup.ROLE]
+    assert set(backup.with_secrets(cluster, row).secrets) == set(row.secrets) - {backup.SSH_KEY}
+
+
+def test_it_may_call_what_it_saves_and_agents_may_not_call_it(tmp_path: Path) -> None:
+    rules = firewall.of(config.load(with_backup(tmp_path)))
+    assert {(rule.role, rule.what) for rule in rules if backup.ROLE in rule.callers} == {
+        ("zookeeper", "secure"),
+        ("marathon", "http"),
+        ("mesos-agent", "data"),
+        ("registry", "https"),
+    }
+    assert [rule.callers for rule in rules if rule.role == backup.ROLE] == [("console", "operator")]
+
+
+def test_an_admin_node_alone_can_have_it(tmp_path: Path) -> None:
+    def alone(document: dict[str, Any]) -> None:
+        document["nodes"] = {"admin-1": {"address": "172.30.71.10", "roles": ["admin"]}}
+        del document["driver"]["publish"]
+
+    made = slim(tmp_path, alone)
+    found = settings_of(made)
+    assert (found.zookeeper, found.registry, found.scheduler, found.agents, found.index) == (None,) * 5
+    assert set(made.secrets["admin-1"]) == {"salt-api", "backup-operator", backup.PASSWORD}
+
+
+def test_it_waits_for_no_service_that_a_restore_must_fill_first(tmp_path: Path) -> None:
+    assert [phase.needs for phase in slim(tmp_path).phases if phase.name == backup.ROLE] == [("admin",)]
+
+
+def test_docker_mounts_a_folder_into_the_admin_machine_and_needs_no_other_image(tmp_path: Path) -> None:
+    cluster, mount = slim(tmp_path).cluster, f"--volume={tmp_path}/destination:{tmp_path}/destination"
+    having = [n.name for n in cluster.nodes if mount in docker_machine.create_arguments(cluster, n, cgroup_v2=True)]
+    assert having == ["admin-1"]
+    assert image.image_roles(cluster) == image.roles_in_use(config.load("local"))
