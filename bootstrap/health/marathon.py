@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from bootstrap.health import Health, State, View, exits
+from bootstrap.health import Health, State, View, exits, recovery
 from bootstrap.health.mesos import read
 from bootstrap.health.net import Login, UnansweredError, gather
 from bootstrap.health.tls import ca_of
@@ -28,6 +28,7 @@ class Instance:
     framework: str = ""
     why: str = ""
     status: int | None = None
+    store: recovery.Recovery | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +92,9 @@ def check(view: View) -> list[Health]:
     instances = {name: answer or Instance(why="does not answer in time") for name, answer in asked.items()}
     addresses = {f"{node.address}:{port}": node for node in nodes}
     found = [_judge(view, node, instances[node.name], f"{node.address}:{port}") for node in nodes]
-    return [*found, _whole(view, instances, addresses, login)]
+    store = next((each.store for each in instances.values() if each.store), recovery.Recovery())
+    whole = [_whole(view, instances, addresses, login)] if store.state == recovery.WHOLE else []
+    return [*found, *whole, *recovery.findings(view, store)]
 
 
 def _asked(view: View, node: Node, port: int, login: Login) -> Instance:
@@ -99,7 +102,13 @@ def _asked(view: View, node: Node, port: int, login: Login) -> Instance:
     instance = ask(str(node.address), port, login, ca=ca, seconds=view.seconds / 2)
     if instance.why == "refuses connections":
         return Instance(why=instance.why, status=exits.last(view, node.name, view.unit(ROLE)))
-    return instance
+    if instance.leader != f"{node.address}:{port}":
+        return instance
+    try:
+        found = read(str(node.address), port, recovery.PATH, login, ca=ca, seconds=view.seconds / 2)
+    except UnansweredError:
+        return instance  # Marathon and older releases do not know the path
+    return replace(instance, store=recovery.Recovery.of(found))
 
 
 def _judge(view: View, node: Node, instance: Instance, own: str) -> Health:

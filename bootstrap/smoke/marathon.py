@@ -10,8 +10,9 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
-from bootstrap.base.errors import NotReadyError
+from bootstrap.base.errors import NotReadyError, RefusedError
 from bootstrap.health.net import Answer, Login, UnansweredError, send
+from bootstrap.health.recovery import Recovery
 
 POLL_SECONDS = 0.2
 LEADER_SECONDS = 30.0  # a new leader needs a few seconds; more on a busy computer
@@ -69,6 +70,7 @@ class Marathon:
                 continue
             if answer.status not in _AWAY:
                 return answer, []
+            _refuse_lost_store(answer)
             failures.append(f"{endpoint}: status {answer.status}: {answer.text[:200]}")
         return None, failures
 
@@ -149,6 +151,21 @@ class Marathon:
 
 
 _COUNTS = ("tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy")
+
+
+def _refuse_lost_store(answer: Answer) -> None:
+    """Raise RefusedError if the answer says that ZooKeeper has lost its data. Waiting does not help then."""
+    try:
+        document = answer.json()
+    except UnansweredError:
+        return  # Marathon's own answers may be text
+    found = Recovery(document.get("store", "")) if isinstance(document, dict) else Recovery()
+    if found.is_lost:
+        raise RefusedError(
+            found.fact,
+            where="the scheduler",
+            next_step="bootstrap restore --part zookeeper; or, without a backup: bootstrap recovery --anew",
+        )
 
 
 def healthy(app: Mapping[str, Any]) -> int:

@@ -43,5 +43,5 @@ async def refuse_if_lost(console: Console) -> None:
     with contextlib.suppress(AwayError):
         answer = await console.shared.get(PATH, lambda: console.marathon.request("GET", PATH, seconds=SECONDS))
         state = answer.document.get("state") if isinstance(answer.document, dict) else None
-    if state == "lost":
+    if state in ("lost", "loading"):
         raise LostError("ZooKeeper has lost its data")

@@ -31,6 +31,7 @@ def answers(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
         "/v2/info": {"frameworkId": "f-1"},
         "/v2/apps?embed=apps.counts": {"apps": [{"tasksRunning": 3, "tasksUnhealthy": 1}, {"tasksRunning": 1}]},
         "/v2/deployments": [],
+        "/v2/recovery": "answers 404",
     }
 
     def read(address: str, _port: int, path: str, _login: Login, *, ca: Path, seconds: float) -> Any:
@@ -65,6 +66,34 @@ def test_one_that_ended_is_explained(view: View, answers: dict[str, Any]) -> Non
     assert "ended with status 108: ZooKeeper has instances but no framework id" in found["control-2"][1]
     assert found[""][0] == "degraded"
     assert "2 of 3 instances answer" in found[""][1]
+
+
+def store(state: str, *newer: dict[str, Any]) -> dict[str, Any]:
+    return {
+        "state": state,
+        "message": "",
+        "restoredAt": None,
+        "newer": newer,
+        "interrupted": [],
+        "unreadableSecrets": [],
+    }
+
+
+@pytest.mark.parametrize("state", ["lost", "loading"])
+def test_a_lost_store_is_the_only_problem_and_has_a_way_out(view: View, answers: dict[str, Any], state: str) -> None:
+    answers |= {"/v2/recovery": store(state), "/v2/info": {"frameworkId": None}}
+    (problem,) = [found for found in marathon.check(view) if found.wrong]
+    assert (problem.role, problem.state) == ("zookeeper", "failed")
+    assert problem.detail.startswith("ZooKeeper has lost its data")
+    assert problem.next_step == "bootstrap recovery --anew --env local"  # it has no destination
+
+
+def test_newer_tasks_wait_for_a_decision(view: View, answers: dict[str, Any]) -> None:
+    task = {"id": "shop_cart.1", "app": "/shop/cart", "host": "agent-1", "kind": "instance", "defined": False}
+    answers["/v2/recovery"] = store("whole", task)
+    (problem,) = [found for found in marathon.check(view) if found.wrong]
+    assert problem.detail == "the restored data lacks 1 running task, of shop/cart"
+    assert (problem.state, problem.next_step) == ("degraded", "bootstrap recovery --env local")
 
 
 def test_nobody_leads(view: View, answers: dict[str, Any]) -> None:
