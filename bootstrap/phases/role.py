@@ -11,8 +11,10 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 
 from bootstrap.base.errors import OperatorError
+from bootstrap.health import marathon
 from bootstrap.phases import Context, PhaseResult, role_states, role_undo
 from bootstrap.phases.node import identity
+from bootstrap.phases.recovery import marks
 from bootstrap.phases.role_restart import Restart
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology import ensemble_record
@@ -25,6 +27,8 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     """Apply the role, then restart what its changes require. Raise StateFailedError with every node's failure."""
     if phase.name.rpartition(":")[2] == identity.PHASE:  # in a rotation, it has a prefix
         return identity.renewing(context, phase, lambda part: _converged(context, part))
+    if phase.name == marathon.ROLE and not context.settled:
+        marks.declare_loss(context)
     result = PhaseResult() if context.settled else _converged(context, phase)
     if phase.role == ensemble_record.ROLE:
         ensemble_record.keep(context.cluster)

@@ -87,13 +87,19 @@ def create(env: str) -> None:
 
 def read(env: str) -> Ring:
     """Return the keys. Never create one. Raise LostKeyError."""
-    found: dict[str, list[bytes]] = {"": [], "next": [], "retired": []}
     try:
-        for line in filter(str.strip, path_of(env).read_text().splitlines()):
-            kind, _, key = line.strip().rpartition(" ")
-            found[kind] += secret_keys.parse(key)
+        return parse(env, path_of(env).read_text(errors="replace"))
     except FileNotFoundError:
         raise LostKeyError(env, "is missing in the state folder") from None
+
+
+def parse(env: str, text: str) -> Ring:
+    """Return the keys in the text of such a file. Raise LostKeyError."""
+    found: dict[str, list[bytes]] = {"": [], "next": [], "retired": []}
+    try:
+        for line in filter(str.strip, text.splitlines()):
+            kind, _, key = line.strip().rpartition(" ")
+            found[kind] += secret_keys.parse(key)
     except (ValueError, KeyError):
         raise LostKeyError(env, "is damaged in the state folder") from None
     if not found[""]:

@@ -1,0 +1,133 @@
+"""`bootstrap recovery`: show what a loss of ZooKeeper's data has left, and decide on it."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from bootstrap.base.errors import ExitStatus, RefusedError, UsageError
+from bootstrap.base.report import Report
+from bootstrap.cli import _guard, _operation
+
+if TYPE_CHECKING:
+    from bootstrap.health.recovery import Recovery
+    from bootstrap.phases.recovery.steps import Order
+    from bootstrap.topology.plan import Phase
+
+HELP = "Show a loss of ZooKeeper's data, and the tasks that are newer than a restored backup"
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the options. Without one, the command changes nothing."""
+    what = parser.add_mutually_exclusive_group()
+    what.add_argument("--end-newer", nargs="*", metavar="APP", help="end the newer tasks; with TEAM/NAME only those")
+    what.add_argument("--anew", action="store_true", help="give the lost data up, and go on without a backup")
+    _operation.add_arguments(parser)
+    _guard.add_argument(parser)
+
+
+def run(args: argparse.Namespace, report: Report) -> ExitStatus:
+    """Show the state, or change it after a question. Showing returns UNHEALTHY while someone must act."""
+    from bootstrap.health import marathon
+    from bootstrap.phases.node.scheduler import can_drain
+    from bootstrap.phases.recovery import scheduler
+    from bootstrap.phases.recovery.steps import Order
+    from bootstrap.state.secrets import Secrets
+    from bootstrap.topology import config, plan
+
+    made = plan.make(config.load(args.env))
+    if not can_drain(made.cluster):
+        cause = "only the provider utopia-scheduler of the role marathon compares its store with Mesos"
+        raise UsageError(f"{made.env} cannot tell a loss from a first start", cause=cause, next_step="bootstrap status")
+    if marathon.SECRET not in Secrets(made.env).names():
+        raise UsageError(f"{made.env} is not set up", next_step="bootstrap cluster")
+    order = Order(made, report.progress)
+    found = scheduler.read(order)
+    if args.anew:
+        return _anew(args, order, found, report)
+    if args.end_newer is not None:
+        return _end(args, order, found, report)
+    if report.as_json:
+        report.json({"env": made.env, **asdict(found)})
+    report.heading(f"{made.env}: {found.fact or 'ZooKeeper has its data, and knows every task'}")
+    if found.is_lost:
+        report.line("With a backup: `bootstrap restore --part zookeeper`")
+        report.line("Without one: `bootstrap recovery --anew`")
+    show_decisions(found, report)
+    return ExitStatus.UNHEALTHY if found.fact else ExitStatus.OK
+
+
+def show_decisions(found: Recovery, report: Report) -> None:
+    """Print what a restore has left to people."""
+    if found.newer:
+        rows = [(task.app, "yes" if task.defined else "no", task.kind, task.host, task.id) for task in found.newer]
+        report.table(["application", "in the backup", "kind", "host", "newer task"], rows)
+        report.line("These tasks keep running. To keep an application, deploy it again: that replaces them one by one.")
+        report.line("To end them: `bootstrap recovery --end-newer`")
+    if found.interrupted:
+        report.line(f"Deploy these again, because their deployment was not resumed: {', '.join(found.interrupted)}")
+    if found.unreadable_secrets:
+        report.line(f"No key opens these secrets, so set them again: {', '.join(found.unreadable_secrets)}")
+
+
+def _anew(args: argparse.Namespace, order: Order, found: Recovery, report: Report) -> ExitStatus:
+    from bootstrap.phases.recovery import plans
+
+    if not found.is_lost:
+        what = f"{order.cluster.env} has not lost the data of ZooKeeper; nothing was changed"
+        raise RefusedError(what, cause=found.message, next_step="bootstrap recovery")
+    lines = [
+        "Applications, releases, people, tokens and secrets start empty.",
+        "Running tasks keep their routes until they are deployed again or ended. A task that fails is not replaced.",
+    ]
+    action, done = "gives the data of ZooKeeper up", "started anew; `bootstrap cluster` deploys the sample again"
+    return _decide(args, order, plans.anew(order.plan), report, action=action, lines=lines, done=done)
+
+
+def _end(args: argparse.Namespace, order: Order, found: Recovery, report: Report) -> ExitStatus:
+    from bootstrap.base.events import amount
+    from bootstrap.health.recovery import WHOLE
+    from bootstrap.phases.recovery import plans
+
+    if found.state != WHOLE:
+        raise RefusedError(f"{found.fact}; no task was ended", next_step="bootstrap recovery")
+    apps = {name.strip("/") for name in args.end_newer}
+    if unknown := sorted(apps - {task.app for task in found.newer}):
+        raise UsageError(f"no newer task belongs to {', '.join(unknown)}", next_step="bootstrap recovery")
+    tasks = [task for task in found.newer if task.app in apps or not apps]
+    order.tasks = [task.id for task in tasks]
+    lines = [
+        f"{task.app}: {task.id} on {task.host}"
+        + ("; the backup's release starts instead" if task.defined and task.kind == "instance" else "")
+        for task in tasks
+    ]
+    count = amount(len(tasks), "newer task")
+    return _decide(
+        args, order, plans.end(order.plan), report, action=f"ends {count}", lines=lines, done=f"ended {count}"
+    )
+
+
+def _decide(
+    args: argparse.Namespace,
+    order: Order,
+    phases: Sequence[Phase],
+    report: Report,
+    *,
+    action: str,
+    lines: Sequence[str],
+    done: str,
+) -> ExitStatus:
+    from bootstrap.phases.recovery import scheduler
+
+    if args.plan:
+        return _operation.show_plan(order.plan, phases, report)
+    if lines:
+        _guard.ask(order.cluster.env, production=order.cluster.production, action=action, lines=lines, given=args.yes)
+    outcome = _operation.run(order, phases, report)
+    found = None if outcome.errors else scheduler.read(order)
+    status = _operation.show(outcome, report, done=done, failed="not complete", recovery=found and asdict(found))
+    if found:
+        show_decisions(found, report)
+    return status
