@@ -25,7 +25,7 @@ async def end(console: Console, job: Job, mark: Mark) -> None:
         return
     app = await marathon.read(console.marathon, job.app_id)
     steps = ["utopia status   see what runs", "utopia deploy   bring it to the state that you want"]
-    if job.target:
+    if job.target != job.source:
         steps.insert(0, f"utopia data list   first see whether {job.source} or {job.target} has the current data")
         if recorder.journal.version and app and specs.unrecorded(app).host == job.target:
             await data_hosts.moved(console.store, job.app, job.source, job.target)
