@@ -95,7 +95,8 @@ def _run(words: Sequence[str], report: Report) -> int:
     args = parse(*parsers(), words)
     report.as_json, report.verbose = args.json, args.verbose
     report.env = "" if args.command in _WITHOUT_ENV else args.env
-    _example.check(args.env, report)
+    if not getattr(args, "source", ""):  # `restore --from` never uses a shipped topology
+        _example.check(args.env, report)
     temporary.begin()
     from bootstrap.topology import catalogue, config
 

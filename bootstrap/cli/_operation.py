@@ -22,12 +22,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--plan", action="store_true", help="print the phases, and change nothing")
 
 
-def show_plan(plan: Plan, phases: Sequence[Phase], report: Report) -> ExitStatus:
-    """Print the phases."""
+def show_plan(plan: Plan, phases: Sequence[Phase], report: Report, **more: object) -> ExitStatus:
+    """Print the phases. `more`: other keys for `--json`."""
     from bootstrap.cli.plan import brief
 
     if report.as_json:
-        report.json({"env": plan.env, "phases": [{**phase.as_json(), "summary": phase.summary} for phase in phases]})
+        listed = [{**phase.as_json(), "summary": phase.summary} for phase in phases]
+        report.json({"env": plan.env, "phases": listed, **more})
     rows = [(phase.name, brief(phase.nodes), phase.summary) for phase in phases]
     report.table(["phase", "nodes", "what happens"], rows)
     return ExitStatus.OK

@@ -55,7 +55,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     action = f"{args.action}s {brief(nodes)}, with the data there"
     _guard.confirm(cluster.env, production=cluster.production and destroys, action=action, given=args.yes)
     if destroys:
-        _reach_old_machines(context, [name for phase in phases if phase.name == "retire" for name in phase.nodes])
+        reach_old_machines(context, [name for phase in phases if phase.name == "retire" for name in phase.nodes])
     outcome = _operation.run(context, phases, report)
     done = f"{_DONE[args.action]} {brief(nodes)}"
     finished = not outcome.skipped and not any(phase.error for phase in outcome.phases)
@@ -101,7 +101,7 @@ def _chosen(asked: Sequence[str], names: Collection[str]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(chosen))
 
 
-def _reach_old_machines(context: Operation, leaving: Sequence[str]) -> None:
+def reach_old_machines(context: Operation, leaving: Sequence[str]) -> None:
     """Start with the machines as they run, so that their host keys stay recorded until they have left."""
     from bootstrap.phases.node.leaving import find_gone
     from bootstrap.state import state_folder

@@ -1,37 +1,106 @@
-"""`bootstrap restore`: restore missing data from a backup."""
+"""`bootstrap restore`: restore the whole platform, a part of it, or log indices."""
 
 from __future__ import annotations
 
 import argparse
 from typing import TYPE_CHECKING
 
-from bootstrap.base.errors import ExitStatus
+from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.report import Report
 from bootstrap.cli import _guard as guard
+from bootstrap.cli import _operation
 
 if TYPE_CHECKING:
     from bootstrap.backups import Restored
 
-HELP = "Restore log indices that are missing"
+HELP = "Restore the platform or a part of it from a backup; without a destination, missing log indices"
+_BY_ADMIN = ("zookeeper", "images", "logs")  # parts that the admin node reads from its own destination
+_OF_DESTINATION = {
+    "source": "--from",
+    "password_file": "--password-file",
+    "login_file": "--login-file",
+    "host_key": "--host-key",
+    "ca": "--ca",
+}
+_OF_INDEX = {"index": "--index", "overwrite": "--overwrite", "only": "--only"}
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add the options. Without one, the command restores what is missing from the newest complete backup."""
+    """Add the options. Without one, the command uses the newest backup."""
     from bootstrap.cli.backup import LATEST
 
     parser.add_argument("name", nargs="?", default=LATEST, metavar="NAME", help=f"a backup ({LATEST}: the newest)")
     parser.add_argument("--list", action="store_true", help="list all backups, restore nothing")
     parser.add_argument(
+        "--part", choices=["topology", "state", "admin", *_BY_ADMIN], help="only this; the rest of the platform stays"
+    )
+    _operation.add_arguments(parser)
+    place = parser.add_argument_group("the destination, if the topology or the state folder is lost")
+    place.add_argument("--from", dest="source", metavar="DESTINATION", help="a folder, sftp:... or s3:...")
+    place.add_argument("--password-file", metavar="FILE", help="has the password of the backups")
+    place.add_argument("--login-file", metavar="FILE", help="has the private key for SFTP, or ACCESS_KEY:SECRET_KEY")
+    place.add_argument("--host-key", metavar="KEY", help="the SFTP server's public key, if ssh does not know it")
+    place.add_argument("--ca", metavar="FILE", help="the CA of the S3 server, if the system does not trust it")
+    index = parser.add_argument_group("snapshots of the log index")
+    index.add_argument(
         "--index", action="append", default=[], metavar="PATTERN", help="only these indices (applogs-2026-01-*)"
     )
-    parser.add_argument(
+    index.add_argument(
         "--overwrite", action="store_true", help="replace existing indices; lines after the backup are lost"
     )
-    parser.add_argument("--only", action="append", default=[], metavar="ROLE", help="only this role")
+    index.add_argument("--only", action="append", default=[], metavar="ROLE", help="only this role")
     guard.add_argument(parser)
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
+    """Restore what the options and the environment's destination mean."""
+    of_destination = _given(args, _OF_DESTINATION)
+    of_platform = [*of_destination, *_given(args, {"part": "--part", "plan": "--plan"})]
+    of_index = _given(args, _OF_INDEX)
+    _refuse_together(of_index, of_platform, "the snapshots of the log index are no part of a backup at a destination")
+    if of_index or not (of_platform or _has_destination(args.env)):
+        return _log_index(args, report)
+    _refuse_together(_given(args, {"list": "--list"}), _given(args, {"part": "--part", "plan": "--plan"}), "")
+    if args.part in _BY_ADMIN:
+        _refuse_together([f"--part {args.part}"], of_destination, "the admin node reads from its own destination")
+    return _platform(args, report)
+
+
+def _platform(args: argparse.Namespace, report: Report) -> ExitStatus:
+    from bootstrap.cli import _restore_parts, _restore_whole
+    from bootstrap.cli._restore_source import Request
+
+    if args.part == "zookeeper":
+        from bootstrap.cli import _restore_zookeeper
+
+        return _restore_zookeeper.run(args, report)
+    if args.part in _BY_ADMIN:
+        return _restore_parts.loaded(args, report)
+    request = Request(args, report)
+    if args.list:
+        return _restore_parts.listing(request)
+    of_part = {"topology": _restore_parts.topology, "state": _restore_parts.state, "admin": _restore_parts.admin}
+    return of_part.get(args.part, _restore_whole.run)(request)
+
+
+def _given(args: argparse.Namespace, options: dict[str, str]) -> list[str]:
+    return [option for name, option in options.items() if getattr(args, name, None)]
+
+
+def _refuse_together(first: list[str], second: list[str], cause: str) -> None:
+    if first and second:
+        raise UsageError(f"{first[0]} cannot be used with {second[0]}", cause=cause, next_step="leave out one of them")
+
+
+def _has_destination(env: str) -> bool:
+    from bootstrap.topology import backup, config, release_record
+
+    # A state folder that has outlived its machines may object to the new ones.
+    cluster = config.check(env, anew=release_record.Record()).cluster or config.load(env)
+    return bool(cluster.with_role(backup.ROLE))
+
+
+def _log_index(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Restore and wait until the data can be read. Return status 18 if that fails or would overwrite data."""
     from bootstrap.cli.backup import LATEST, chosen, log_of, newest, show_all
     from bootstrap.phases import custody

@@ -20,7 +20,7 @@ from bootstrap.ssh import config as ssh_config
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh.host_keys import KnownHosts
 from bootstrap.topology.config import env_option
-from bootstrap.topology.model import Cluster, Machine, Node
+from bootstrap.topology.model import CA_FILE, Cluster, Machine, Node
 
 CGROUP_V2_MARK = Path("/sys/fs/cgroup/cgroup.controllers")
 _AT_ONCE = 8  # machines that boot at the same time; more would compete for disks and cores
@@ -82,6 +82,14 @@ class DockerDriver:
     def destroy(self, node: str | None = None) -> tuple[str, ...]:
         """Remove our containers with their volumes, then our network. With `node`, remove only that container."""
         return destroy(self.env, node)
+
+    def admit(self, ca: bytes) -> None:
+        """Let our SSH key into the machines that trust this CA. The former key was lost with its state folder."""
+        key = ssh_keys.public_line(self.env)
+        for machine in self.machines():
+            name = container_name(self.env, machine.node)
+            if attempt("exec", name, "cat", CA_FILE).out.strip() == ca.decode().strip():
+                self._authorize(name, key)
 
     def _existing(self) -> dict[str, Existing]:
         """Return all containers with the names of our nodes, ours or not."""

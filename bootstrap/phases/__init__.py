@@ -75,6 +75,7 @@ class Context:
         self.accept_downtime: tuple[str, ...] = ()  # applications and roles that may stop for a while
         self.has_few_nodes = False  # whether the command has chosen so few that phase salt looks for a focus
         self.focus: frozenset[str] | None = None  # the only phases of roles with work, if phase salt found out
+        self.restores = False  # whether this run may continue an unfinished restore
         self.guard = Guard()
         self.restart_anyway = tuple(restart_anyway)  # services that restart even if their state is bad
         self.cluster: Cluster = plan.cluster

@@ -10,7 +10,7 @@ from bootstrap.base.errors import BusyError, OperatorError
 from bootstrap.phases import Context, Guard, state_copy
 from bootstrap.ssh.dialogue import Dialogue
 from bootstrap.ssh.lock import Holder, Lock
-from bootstrap.state import shared_files
+from bootstrap.state import shared_files, unfinished_restore
 from bootstrap.topology import config, plan, release_record
 from bootstrap.topology.model import Cluster
 
@@ -74,6 +74,8 @@ class Custody(Guard):
             before, true = shared_files.base(env), state_copy.read(self._context)
             self.messages += state_copy.reconcile(self._context, true)
             self._found = true.history[-1] if true else ""
+            if not self._context.restores:
+                unfinished_restore.refuse(env)
             if self.messages or shared_files.base(env) != before:
                 config.load(str(self._context.cluster.path))  # its rules have read an outdated ensemble record
             self._taken = True

@@ -70,13 +70,18 @@ def reconcile(context: Context, true: Snapshot | None) -> list[str]:
 
 def adopt(env: str, true: Snapshot, seen: shared_files.Base) -> list[str]:
     """Give the folder the admin node's files, and the host keys of nodes that it does not know."""
+    learn_hosts(env, true)
+    return shared_files.update(env, true, seen=seen)
+
+
+def learn_hosts(env: str, true: Snapshot) -> None:
+    """Record the copy's host keys of nodes that the folder does not know."""
     path = paths.state_dir(env) / "ssh" / "known_hosts"
     lines = path.read_text().splitlines() if path.exists() else []
     names = {name for line in lines for name in line.partition(" ")[0].split(",")}
     if new := [line for line in true.known_hosts.splitlines() if names.isdisjoint(line.partition(" ")[0].split(","))]:
         path.parent.mkdir(mode=0o700, exist_ok=True)
         atomic.write(path, "".join(f"{line}\n" for line in (*lines, *new)))
-    return shared_files.update(env, true, seen=seen)
 
 
 def snapshot(env: str, history: Iterable[str], by: str) -> Snapshot:

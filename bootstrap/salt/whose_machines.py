@@ -29,10 +29,10 @@ def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
     ours = paths.state_path(cluster.env) / "ca" / "ca.crt"
     for admin in cluster.with_role(ADMIN_ROLE):
         port = cluster.port(ADMIN_ROLE, _SERVED)
-        shown = _shown(str(admin.address), port, seconds)
-        if shown is None or issuer_name(shown) != ca_name(cluster.env):
+        certificate = shown(str(admin.address), port, seconds)
+        if certificate is None or issuer_name(certificate) != ca_name(cluster.env):
             continue  # an unrelated certificate: later checks report it
-        if not ours.is_file() or not is_issued_by(shown, ours.read_bytes()):
+        if not ours.is_file() or not is_issued_by(certificate, ours.read_bytes()):
             line = f"{admin.name} shows a certificate ({port}/tcp) that this folder's CA has not signed"
             raise state_folder.other(cluster.env, admin.name, line)
 
@@ -47,7 +47,7 @@ def refuse_by_file(cluster: Cluster, hosts: Hosts) -> None:
         state_folder.refuse_other(cluster.env, admin, CA_FILE, wanted, read.out.split()[0])
 
 
-def _shown(address: str, port: int, seconds: float) -> bytes | None:
+def shown(address: str, port: int, seconds: float) -> bytes | None:
     """Return a server's certificate without verification, because its issuer is the question. Nothing is sent."""
     try:
         return ssl.get_server_certificate((address, port), timeout=seconds).encode()

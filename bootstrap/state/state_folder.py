@@ -75,9 +75,14 @@ def other(env: str, node: str, line: str) -> SaltError:
 
 def release(env: str) -> None:
     """Release the name after the machines were removed."""
-    (paths.state_path(env) / _FILE).unlink(missing_ok=True)
+    disown(env)
     release_record.path_of(env).unlink(missing_ok=True)
     shared_files.forget(env)
+
+
+def disown(env: str) -> None:
+    """Let any topology claim the folder."""
+    (paths.state_path(env) / _FILE).unlink(missing_ok=True)
 
 
 def _facts(cluster: Cluster) -> dict[str, str]:

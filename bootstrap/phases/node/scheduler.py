@@ -76,6 +76,10 @@ class Scheduler:
         """End a drain, if there is one."""
         self._api.ask("DELETE", _path(host))
 
+    def applications(self) -> list[dict[str, Any]]:
+        """Return all applications, with the counts of their tasks."""
+        return list(self._existing("GET", "/v2/apps?embed=apps.counts")["apps"])
+
     def with_data(self, hosts: Collection[str]) -> list[tuple[str, str]]:
         """Return host and TEAM/NAME of the applications that keep their `data` on these hosts."""
         return [

@@ -116,7 +116,9 @@ def test_what_destroys_takes_the_name(name):
 
 
 def test_every_command_with_the_guard_is_known_here():
-    guarded = [path.stem for path in (paths.CHECKOUT / "bootstrap/cli").glob("*.py") if "guard." in path.read_text()]
+    guarded = [
+        path.stem for path in (paths.CHECKOUT / "bootstrap/cli").glob("[!_]*.py") if "guard." in path.read_text()
+    ]
     assert sorted(guarded) == sorted(DESTRUCTIVE)
 
 

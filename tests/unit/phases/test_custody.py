@@ -9,13 +9,13 @@ import pytest
 from folder_nodes import FolderNodes, LocalScript
 
 from bootstrap.base import paths
-from bootstrap.base.errors import InvalidTopologyError, PreflightError, SaltError
+from bootstrap.base.errors import InvalidTopologyError, PreflightError, RefusedError, SaltError
 from bootstrap.base.report import Report
 from bootstrap.cli import state
 from bootstrap.phases import Context, custody, key_rotation, state_copy
 from bootstrap.phases.rotation import stage
 from bootstrap.salt import files as salt_files
-from bootstrap.state import shared_files, state_folder
+from bootstrap.state import shared_files, state_folder, unfinished_restore
 from bootstrap.state.certificates import Authority
 from bootstrap.topology import config, plan
 from bootstrap.topology.model import CA_FILE
@@ -212,3 +212,14 @@ def test_a_rotation_that_is_killed_in_its_first_stage_keeps_a_usable_ca(team, mo
             stage.run(context, SimpleNamespace(name="offer", asked=("ca",), names=("ca",), nodes=()))
     files = shared_files.read("small")
     assert files["ca/next.ca.crt"] in files["ca/ca.crt"]
+
+
+def test_no_operator_runs_anything_else_during_an_unfinished_restore(team):
+    team.run("a")
+    team.copy()
+    with team.running("a") as context:
+        unfinished_restore.keep("small", unfinished_restore.Record("20260101-000000", "mark"))
+        context.share_state()
+    for operator in "ab":
+        with pytest.raises(RefusedError, match="restore of backup 20260101-000000 is not complete"):
+            team.run(operator)

@@ -1,0 +1,120 @@
+"""Read backups at their destination, with restic on this computer. Nothing is written there, not even a lock."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+
+from bootstrap.backups import Log, service
+from bootstrap.base import engine
+from bootstrap.base.errors import BackupError, UsageError
+from bootstrap.state import shared_files
+from bootstrap.state.shared_files import Snapshot
+from bootstrap.topology import release_record
+from bootstrap.topology.release_record import Record
+from services.backup import commands
+from services.backup.parts import data, state, topology
+from services.backup.repository import destination, errors
+from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.destination import Access
+from services.backup.repository.manifest import PLATFORM, Manifest
+from services.backup.repository.restic import Restic
+
+
+@dataclass(frozen=True, slots=True)
+class Contents:
+    """The small parts of a backup. `topology`: path in the environment's folder -> content."""
+
+    manifest: Manifest
+    state: Snapshot
+    release: Record
+    topology: Mapping[str, bytes]
+
+    @property
+    def release_anew(self) -> Record:
+        """Return the record for new machines. They run this release, with the defaults of the first one."""
+        return Record(first=self.release.first)
+
+
+class Source:
+    """The backups that a destination has now. All methods raise OperatorError."""
+
+    def __init__(self, access: Access, log: Log) -> None:
+        self.access, self._log = access, log
+        with _translated():
+            destination.parse(access.destination)
+            engine.install({"restic": "restic"}, lambda _node, text: log(text), why="it reads the backup")
+            self._catalogue = Catalogue(Restic(access))
+
+    def backups(self, env: str) -> list[Manifest]:
+        """Return the environment's backups of the platform, the oldest first."""
+        with _translated():
+            return [self._catalogue.manifest(entry) for entry in self._catalogue.entries(kind=PLATFORM, env=env)]
+
+    def choose(self, env: str, name: str = "", *, lineage: str = "") -> Manifest:
+        """Return the backup with this name. Without one, return the newest, unless there is a doubt which that is."""
+        with _translated():
+            if not name:
+                self._refuse_doubt(env, lineage)
+            entry = self._catalogue.find(name, env=env, lineage="" if name else lineage)
+            if entry.kind != PLATFORM:
+                raise UsageError(
+                    f"backup {name} has only the data of {entry.application}",
+                    next_step=f"utopia data restore -a {entry.application} {name}",
+                )
+            return self._catalogue.manifest(entry)
+
+    def contents(self, chosen: Manifest) -> Contents:
+        """Read and check the state folder and the topology of a backup."""
+        streams = {(stream.part, stream.key): stream for stream in chosen.streams}
+        where = f"backup {chosen.name}"
+        self._log(f"reading the state folder and the topology of {where}")
+        with _translated():
+            try:
+                wanted = [streams[key] for key in (("state", ""), ("state", state.RELEASE), ("topology", ""))]
+            except KeyError as error:
+                raise errors.DamagedError(f"{where} is damaged: it lacks {' '.join(error.args[0]).strip()}") from None
+            folder, record, files = map(self._catalogue.read, wanted)
+            release = release_record.parse(record.decode(errors="replace"), where)
+            saved = shared_files.unpack(folder.decode(errors="replace"), where)
+            return Contents(chosen, saved, release, topology.unpack(files))
+
+    def verify(self, chosen: Manifest, parts: Collection[str]) -> None:
+        """Read these parts to their end, and compare their checksums."""
+        streams = tuple(stream for stream in chosen.streams if stream.part in parts)
+        with _translated():
+            self._catalogue.verify(replace(chosen, streams=streams), self._log)
+
+    def data_hosts(self, chosen: Manifest) -> dict[str, str]:
+        """Return TEAM/NAME -> the agent that gets its data."""
+        return {each.stream.key: data.host_of(each) for each in commands.stored(self._catalogue, chosen, "data")}
+
+    def _refuse_doubt(self, env: str, lineage: str) -> None:
+        entries = self._catalogue.entries(kind=PLATFORM, env=env, lineage=lineage)
+        newest = {entry.lineage: entry.name for entry in entries}
+        if len(newest) > 1:
+            raise UsageError(
+                f"{len(newest)} environments named {env} have used this destination; nothing was changed",
+                lines=[f"the newest backup of one of them is {name}" for name in sorted(newest.values())],
+                cause="the environment was created again, so its newest backup may be an empty one",
+                next_step="add the name of a backup to the command; --list shows them",
+            )
+        if self._catalogue.unreadable:
+            raise BackupError(
+                "the destination has damaged snapshots, so the newest backup is not known; nothing was changed",
+                lines=self._catalogue.unreadable[:10],
+                next_step="add the name of a backup to the command; --list shows those that can be read",
+            )
+
+
+@contextmanager
+def _translated() -> Iterator[None]:
+    try:
+        yield
+    except errors.InvalidError as error:
+        raise UsageError(str(error), where="the destination", next_step=error.next_step) from None
+    except errors.BackupError as error:
+        failure = service.translated(error, "nothing was changed")
+        failure.next_step = error.next_step  # the admin node, which lists backups otherwise, may be lost
+        raise failure from None

@@ -1,0 +1,177 @@
+"""Find what `bootstrap restore` reads on this computer: the destination, the backup, and the topology to use."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import tempfile
+import time
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+
+import yaml
+
+from bootstrap.backups.source import Contents, Source
+from bootstrap.base import paths
+from bootstrap.base.errors import FileAccessError, InvalidTopologyError, RefusedError, UsageError
+from bootstrap.base.report import Report
+from bootstrap.cli.backup import LATEST
+from bootstrap.state import lineage
+from bootstrap.topology import backup, component_settings, config
+from bootstrap.topology.model import Cluster
+from bootstrap.topology.release_record import Record
+from bootstrap.topology.rules.nodes import is_environment_name
+from services.backup.parts.topology import MAIN
+from services.backup.repository.destination import Access
+from services.backup.repository.manifest import Manifest
+from utopia import atomic
+
+
+class Request:
+    """One command. `path`: the environment's cluster.yaml, which need not exist."""
+
+    def __init__(self, args: argparse.Namespace, report: Report) -> None:
+        self.args, self.report = args, report
+        self.path = _topology_file(args.env) if args.source else config.locate(args.env)
+        self.env = self.path.resolve().parent.name
+        self.name = "" if args.name == LATEST else args.name
+        if not is_environment_name(self.env):
+            raise UsageError(f"{self.env!r} is no name of an environment", next_step="--env takes the lost one's name")
+        self.source = Source(self._access(), lambda text: report.progress("backup", text))
+
+    def contents(self, name: str = "") -> Contents:
+        """Return the named backup, else the backup `name`, else the newest of any environment with this name."""
+        return self.source.contents(self.source.choose(self.env, self.name or name))
+
+    def own_contents(self) -> Contents:
+        """Return the named backup, else the newest one of the state folder's environment."""
+        return self.source.contents(self.source.choose(self.env, self.name, lineage=own_lineage(self.env)))
+
+    def cluster(self, contents: Contents, record: Record) -> Cluster:
+        """Return the operator's topology, or the backup's if there is none. Nothing is written."""
+        cluster = _checked(self.path, record) if os.path.lexists(self.path) else self._of_backup(contents, record)
+        if not cluster.with_role(backup.ROLE):
+            raise UsageError(
+                "the topology has no destination, from which the admin node could load the backup; nothing was changed",
+                where=str(self.path),
+                next_step=f"write settings: {{{backup.COMPONENT}: {{destination: {self.source.access.destination}}}}}",
+            )
+        if cluster.domain != (domain := yaml.safe_load(contents.topology[MAIN])["domain"]):
+            raise RefusedError(
+                f"the backup is of the domain {domain}, and the topology has {cluster.domain}; nothing was changed",
+                where=str(self.path),
+                cause="the names of images and routes contain the domain",
+                next_step=f"write domain: {domain}",
+            )
+        return cluster
+
+    def written(self, contents: Contents, record: Record) -> Cluster:
+        """Return the topology, after writing the backup's if there is none."""
+        if not os.path.lexists(self.path):
+            self.write({name: text for name, text in contents.topology.items() if not self.place(name).exists()})
+        return _checked(self.path, record)
+
+    def place(self, name: str) -> Path:
+        """Return where a file of the backup's topology belongs."""
+        return self.path if name == MAIN else self.path.parent / name
+
+    def write(self, files: Mapping[str, bytes]) -> None:
+        """Write files of the topology. cluster.yaml is last, so the folder is complete if that exists."""
+        for name in sorted(files, key=MAIN.__eq__):
+            try:
+                self.place(name).parent.mkdir(parents=True, exist_ok=True)
+                atomic.write(self.place(name), files[name], mode=0o644)
+            except OSError as error:
+                raise FileAccessError(
+                    f"cannot write {self.place(name)}: {error.strerror}", next_step="choose another folder with --env"
+                ) from None
+
+    def given(self, cluster: Cluster) -> dict[str, bytes]:
+        """Return the secrets that have opened the topology's destination, by their names in the state folder."""
+        access = self.source.access
+        if access.destination != backup.destination(cluster.settings):
+            return {}
+        files = {secret: getattr(access, key) for key, secret in backup.given(cluster).items()}
+        return {name: Path(file).read_bytes() for name, file in files.items() if file}
+
+    def describe(self, chosen: Manifest) -> list[str]:
+        """Return the lines that say which backup is used, and what it lacks."""
+        taken = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(chosen.taken))
+        older = {(each.part, each.key): each.backup for each in chosen.streams if each.backup != chosen.name}
+        lines = [f"backup {chosen.name} of {taken}, from {self.source.access.destination}"]
+        for gap in chosen.missing:
+            instead = older.get((gap.part, gap.key))
+            lines.append(f"it lacks {gap}" + (f"; that of backup {instead} is used" if instead else ""))
+        return lines
+
+    def _access(self) -> Access:
+        """Return the options, completed by the topology and the state folder if these mean the same destination."""
+        args = self.args
+        known = config.check(str(self.path), anew=Record()).cluster if self.path.exists() else None
+        if known is None and not args.source:
+            known = config.load(args.env)
+        access = _known_access(known) if known and known.with_role(backup.ROLE) else Access("", "")
+        if args.source and args.source != access.destination:
+            access = Access(args.source, access.password_file)
+        if not access.destination:
+            raise UsageError(f"{self.env} has no destination for backups", next_step="name one with --from")
+        if not (args.password_file or access.password_file):
+            raise UsageError("the backup's password is needed", next_step="add --password-file FILE")
+        is_s3 = access.destination.startswith("s3:")
+        if is_s3 and not (args.login_file or access.s3_file):
+            raise UsageError("S3 needs keys", next_step="add --login-file FILE, with one line ACCESS_KEY:SECRET_KEY")
+        options = {
+            "password_file": args.password_file,
+            "s3_file" if is_s3 else "ssh_key_file": args.login_file,
+            "host_key": args.host_key,
+            "ca_file": args.ca,
+        }
+        return replace(access, **{name: value for name, value in options.items() if value})
+
+    def _of_backup(self, contents: Contents, record: Record) -> Cluster:
+        with tempfile.TemporaryDirectory() as scratch:
+            for name, text in contents.topology.items():
+                Path(scratch, self.env, name).parent.mkdir(parents=True, exist_ok=True)
+                Path(scratch, self.env, name).write_bytes(text)
+            try:
+                return replace(_checked(Path(scratch, self.env, MAIN), record), path=self.path)
+            except InvalidTopologyError as error:
+                raise InvalidTopologyError(
+                    "the backup's topology cannot be used here as it is; nothing was changed",
+                    lines=[line.replace(f"{scratch}/", "") for line in error.lines],
+                    next_step="add --part topology to the command, correct the files, and repeat it without that",
+                ) from None
+
+
+def own_lineage(env: str) -> str:
+    """Return the id of the state folder's backups, or "" if it has none."""
+    return lineage.read(env) if (paths.state_path(env) / lineage.FILE).exists() else ""
+
+
+def _known_access(cluster: Cluster) -> Access:
+    """Return the topology's destination, with those of its secrets that the state folder still has."""
+    own, secrets = component_settings.of(cluster, backup.COMPONENT), paths.state_path(cluster.env) / "secrets"
+    files = {
+        key: str(secrets / name) if (secrets / name).exists() else "" for key, name in backup.given(cluster).items()
+    }
+    if own["ca"]:  # the program removes its temporary files at its end
+        with tempfile.NamedTemporaryFile("w", suffix=".crt", delete=False) as file:
+            file.write(own["ca"])
+        files["ca_file"] = file.name
+    return Access(own["destination"], host_key=own["host_key"], **files)
+
+
+def _checked(path: Path, record: Record) -> Cluster:
+    checked = config.check(str(path), anew=record)
+    if checked.cluster is None:
+        raise config.InvalidFilesError(str(path), checked.findings)
+    return checked.cluster
+
+
+def _topology_file(env: str) -> Path:
+    """Return the place of the operator's cluster.yaml. A shipped environment with the same name does not count."""
+    if "/" not in env and not env.endswith((".yaml", ".yml")) and env not in (".", ".."):
+        return config.own_file(env)
+    path = Path(env).expanduser().absolute()
+    return path if path.suffix in (".yaml", ".yml") else path / MAIN

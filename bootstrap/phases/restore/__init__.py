@@ -1,0 +1,1 @@
+"""Restore a backup: the whole platform onto bare machines, or a lost admin node. `plans` lists the phases."""

@@ -1,0 +1,157 @@
+"""`bootstrap restore` with a real repository of restic, up to the point where it would touch a machine."""
+
+import json
+import shutil
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from bootstrap import cli
+from bootstrap.base import engine, paths, terminal
+from bootstrap.base.errors import ExitStatus
+from bootstrap.state import shared_files
+from bootstrap.state.shared_files import Snapshot
+from bootstrap.topology import release_record
+from services.backup import parts, take
+from services.backup.settings import Agents, Endpoints, Settings
+
+TOPOLOGY = """\
+driver: {name: ssh}
+domain: live.example
+network: 10.1.0.0/24
+production: false
+nodes:
+  admin-1: {address: 10.1.0.10, roles: [admin]}
+settings: {utopia-backup: {destination: %s}}
+"""
+FILES = {"ca/ca.crt": b"ca", "secrets/salt-api": b"saved", "secrets/given-backup-password": b"former"}
+ROWS = bytes(range(256)) * 40
+
+
+def _part(name):
+    """Return the real part, or data that needs no agent."""
+    data = SimpleNamespace(save=lambda *_: iter([parts.Source("shop/db", [ROWS], {"host": "agent-9"})]))
+    return data if name == "data" else parts.named(name)
+
+
+@pytest.fixture(scope="module")
+def saved(tmp_path_factory):
+    """Take one backup. Return its settings and its manifest."""
+    engine.install({"restic": "restic"}, print, why="the tests read backups")
+    folder = tmp_path_factory.mktemp("admin")
+    for name in ("destination", "topology", "work"):
+        (folder / name).mkdir()
+    (folder / "password").write_text("secret\n")
+    (folder / "state").write_bytes(Snapshot(("3-000000000003",), FILES | {"shared/lineage": b"0123abcd\n"}).packed())
+    (folder / "release").write_text(release_record.Record(first="0.2.0").text())
+    (folder / "topology" / "cluster.yaml").write_text(TOPOLOGY % (folder / "destination"))
+    settings = Settings(
+        *("live", "0123abcd", str(folder / "destination"), str(folder / "password")),
+        folder=str(folder / "work"),
+        state_file=str(folder / "state"),
+        release_file=str(folder / "release"),
+        topology_folder=str(folder / "topology"),
+        scheduler=Endpoints(()),
+        agents=Agents("", ""),
+    )
+    return settings, take.platform(settings, print, named=_part)
+
+
+class Laptop:
+    """An operator's computer with an empty folder, and no terminal."""
+
+    def __init__(self, folder, settings, capsys):
+        self.folder, self.settings, self.capsys = folder, settings, capsys
+        self.topology = folder / "live" / "cluster.yaml"
+
+    def bootstrap(self, *words, status=ExitStatus.OK):
+        found = cli.main([*words, "--json"])
+        printed = self.capsys.readouterr()
+        assert found == status, printed.err
+        return json.loads(printed.out)
+
+    def restore(self, *words, status=ExitStatus.OK):
+        place = ["--from", self.settings.destination, "--password-file", self.settings.password_file]
+        return self.bootstrap("restore", "--env", "live", *place, *words, status=status)
+
+    def files(self):
+        return sorted(path for path in self.folder.rglob("*") if path.is_file())
+
+    def copy_destination(self, folder):
+        self.settings = replace(self.settings, destination=str(shutil.copytree(self.settings.destination, folder)))
+
+
+@pytest.fixture
+def laptop(saved, tmp_path, monkeypatch, capsys):
+    (tmp_path / "laptop").mkdir()
+    monkeypatch.chdir(tmp_path / "laptop")
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "laptop" / "state"))
+    monkeypatch.setattr(terminal, "present", lambda: False)
+    return Laptop(tmp_path / "laptop", saved[0], capsys)
+
+
+def test_it_shows_its_effects_and_changes_nothing_without_an_answer(laptop, saved):
+    lines = "\n".join(laptop.restore(status=ExitStatus.USAGE)["lines"])
+    assert f"backup {saved[1].name} of" in lines
+    assert f"writes the backup's topology to {laptop.topology}" in lines
+    assert "leaves out the data of shop/db, which stays down: the topology has no agent agent-9" in lines
+    assert laptop.files() == []
+
+
+def test_a_wrong_password_changes_nothing(laptop, tmp_path):
+    (tmp_path / "wrong").write_text("guess")
+    error = laptop.restore("--password-file", str(tmp_path / "wrong"), "--yes", "live", status=ExitStatus.BACKUP)
+    assert error["what"].startswith("the password does not open the backups at")
+    assert laptop.files() == []
+
+
+def test_damage_in_the_last_part_is_found_before_anything_changes(laptop, saved, tmp_path):
+    laptop.copy_destination(tmp_path / "copy")
+    (tmp_path / "copy" / "snapshots" / saved[1].of("data")[0].snapshot).unlink()
+    error = laptop.restore("--yes", "live", status=ExitStatus.BACKUP)
+    assert "cannot be restored: data shop/db" in error["what"]
+    assert laptop.files() == []
+
+
+def test_the_topology_can_be_fetched_alone_and_edited_but_keeps_its_domain(laptop):
+    laptop.restore("--part", "topology")
+    assert laptop.files() == [laptop.topology]
+    laptop.topology.write_text(laptop.topology.read_text().replace("live.example", "other.example"))
+    assert laptop.restore("--plan", status=ExitStatus.REFUSED)["next"] == "write domain: live.example"
+
+
+def test_part_state_keeps_what_the_folder_had_and_the_password_that_works(laptop):
+    for path, content in {"secrets/salt-api": b"edited", "secrets/given-license": b"unsent"}.items():
+        shared_files.put(paths.state_dir("live"), path, content)
+    laptop.restore("--part", "state", "--yes", "live")
+    files = shared_files.read("live")
+    assert [files[f"secrets/{name}"] for name in ("salt-api", "given-license")] == [b"saved", b"unsent"]
+    assert files["secrets/given-backup-password"] == b"secret\n"
+    assert [path.read_bytes() for path in paths.state_dir("live").glob("set-aside/*/secrets/salt-api")] == [b"edited"]
+    assert release_record.read("live").first == "0.2.0"
+    assert len(laptop.bootstrap("restore", "--env", "live", "--list")["backups"]) == 1  # without --from
+
+
+def test_after_a_new_start_at_the_same_destination_the_backup_must_be_named(laptop, saved, tmp_path):
+    laptop.copy_destination(tmp_path / "copy")
+    take.platform(replace(laptop.settings, lineage="ffffffff", folder=str(tmp_path), agents=None), print)
+    laptop.capsys.readouterr()
+    assert "2 environments named live" in laptop.restore("--plan", status=ExitStatus.USAGE)["what"]
+
+
+@pytest.mark.parametrize(
+    ("words", "what"),
+    [
+        (["--from", "/srv/backups"], "the backup's password is needed"),
+        (["--from", "backups", "--password-file", "x"], "expected an absolute folder"),
+        (["--from", "/srv/backups", "--overwrite"], "--overwrite cannot be used with --from"),
+        (["--from", "/srv/backups", "--part", "images"], "--part images cannot be used with --from"),
+        (["--list", "--plan"], "--list cannot be used with --plan"),
+        (["--part", "state"], "small has no destination"),
+        (["--part", "images"], "small has no destination"),
+    ],
+)
+def test_options_that_do_not_fit_are_explained(laptop, words, what):
+    assert what in laptop.bootstrap("restore", "--env", "small", *words, status=ExitStatus.USAGE)["what"]
+    assert laptop.files() == []
