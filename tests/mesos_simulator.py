@@ -78,6 +78,8 @@ class MesosSimulator:
         self.framework: Json = {}
         self.offers: dict[str, tuple[SimulatedAgent, str]] = {}  # id -> agent, role
         self.leader: str | None = None  # another master: everything is redirected there
+        self.expected: set[str] = set()  # ids of agents that have not returned after a failover of the master
+        self.forgotten: set[str] = set()  # ids of lost agents that the master no longer lists
         self.address = ""
         self._authorization = "Basic " + base64.b64encode(":".join(login).encode()).decode() if login else None
         self._allocation_interval = allocation_interval
@@ -102,6 +104,8 @@ class MesosSimulator:
         application = web.Application(client_max_size=1 << 28)
         application.router.add_post("/api/v1/scheduler", self._scheduler)
         application.router.add_get("/master/slaves", self._slaves)
+        application.router.add_get("/master/frameworks", self._frameworks)
+        application.router.add_post("/api/v1", self._health)
         self._runner = web.AppRunner(application, shutdown_timeout=0.1)
         await self._runner.setup()
         await web.TCPSite(self._runner, host, port).start()
@@ -285,7 +289,27 @@ class MesosSimulator:
     # Calls
 
     async def _slaves(self, _: web.Request) -> web.Response:
-        return web.json_response({"slaves": [agent.state_document() for agent in self.agents.values()]})
+        agents = [agent.state_document() for agent in self.agents.values()]
+        expected = [{"id": each["id"], "hostname": each["hostname"]} for each in agents if each["id"] in self.expected]
+        here = [each for each in agents if each["id"] not in self.expected | self.forgotten]
+        return web.json_response({"slaves": here, "recovered_slaves": expected})
+
+    async def _health(self, _: web.Request) -> web.Response:
+        """Answer GET_HEALTH, the only call of the operator API that a scheduler sends."""
+        return web.json_response({"type": "GET_HEALTH", "get_health": {"healthy": True}})
+
+    async def _frameworks(self, _: web.Request) -> web.Response:
+        absent = self.expected | self.forgotten
+        tasks = [self._listed(task) for task in self.tasks.values() if task.agent.id not in absent]
+        is_known = "id" in self.framework and (tasks or not absent)  # a new master learns it from the agents
+        known = [{"id": self.framework["id"], "name": self.framework["name"], "tasks": tasks}] if is_known else []
+        return web.json_response({"frameworks": known, "completed_frameworks": [{"id": i} for i in self._removed]})
+
+    def _listed(self, task: SimulatedTask) -> Json:
+        last = self._status(task, task.state, "")
+        statuses = [{"state": "TASK_STARTING", "timestamp": task.began}, last]
+        described = {key: task.info[key] for key in ("labels", "discovery", "health_check") if key in task.info}
+        return {"id": task.id, "slave_id": task.agent.id, "state": task.state, "statuses": statuses, **described}
 
     async def _scheduler(self, request: web.Request) -> web.StreamResponse:
         if self.leader:

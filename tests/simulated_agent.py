@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections import Counter, deque
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -115,6 +116,7 @@ class SimulatedTask:
     healthy: bool | None = None
     updates: deque[Json] = field(default_factory=deque)
     sent_at: float = 0.0
+    began: float = field(default_factory=time.time)
 
 
 def used(resources: Iterable[Json]) -> tuple[Amounts, list[int]]:

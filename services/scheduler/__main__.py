@@ -25,6 +25,8 @@ from services.scheduler.api.context import Context
 from services.scheduler.api.server import Server
 from services.scheduler.mesos.client import FrameworkGoneError
 from services.scheduler.metrics import Metrics
+from services.scheduler.recovery import note
+from services.scheduler.recovery.gate import Gate, State
 from services.scheduler.secrets import keys
 from services.scheduler.secrets.store import SecretStore
 from services.scheduler.secrets.vault import Vault
@@ -70,6 +72,9 @@ class Process:
         self._connection, self._election, self._store = _storage(settings)
         secrets = SecretStore(self._connection, settings.zk_address.path, fence=lambda: self._election.fence)
         self._vault = Vault(secrets, settings.secrets_key_file)
+        self._gate = Gate(settings, self._store)
+        self._metrics.gauge("utopia.store.lost.gauge", lambda: int(self._gate.state in (State.LOST, State.LOADING)))
+        self._noting: asyncio.Task[None] | None = None
         self._terminated = asyncio.Event()
         self._abdicated = asyncio.Event()
         self._context = Context(
@@ -78,6 +83,7 @@ class Process:
             self._election,
             logins=settings.http_logins(),
             abdicate=self._abdicated.set,
+            gate=self._gate,
         )
         self._server = Server(self._context)
         self._core: core.Core | None = None
@@ -90,7 +96,9 @@ class Process:
         try:
             await self._unless_it_ends(self._begin())
             await self._unless_it_ends(self._election.elected.wait())
-            self._core = await self._unless_it_ends(core.start(self._settings, self._store, self._metrics, self._vault))
+            adoption = await self._unless_it_ends(self._gate.wait())
+            starting = core.start(self._settings, self._store, self._metrics, self._vault, adoption)
+            self._core = await self._unless_it_ends(starting)
             garbage.settle()
             self._context.lead(self._core)
             await self._unless_it_ends(asyncio.shield(self._core.ended))
@@ -106,6 +114,10 @@ class Process:
             address = f"{self._settings.http_address}:{self._settings.http_port}"
             raise End(Status.CANNOT_BIND, f"cannot listen at {address}: {error.strerror or error}") from error
         await self._election.start()
+        if self._settings.framework_id_file is not None:
+            self._noting = asyncio.create_task(
+                note.keep(self._settings.framework_id_file, self._store.load_framework_id)
+            )
         log.info("listening at port %d as %s", self._settings.http_port, self._settings.own_address)
 
     async def _unless_it_ends(self, work: Any) -> Any:
@@ -136,6 +148,8 @@ class Process:
         try:
             async with asyncio.timeout(FAREWELL):
                 self._context.retire()
+                if self._noting is not None:
+                    self._noting.cancel()
                 if self._core is not None:
                     await self._core.stop()
                 if self._connection.connected and not self._connection.lost.done():

@@ -29,6 +29,7 @@ from services.scheduler.launching.supervisor import Supervisor
 from services.scheduler.mesos.client import MesosClient
 from services.scheduler.metrics import Metrics
 from services.scheduler.pace import Pace, apart
+from services.scheduler.recovery.record import Adoption
 from services.scheduler.root import Root
 from services.scheduler.secrets.vault import Vault
 from services.scheduler.settings import Settings
@@ -111,12 +112,14 @@ class Core:
         self.bus.close()
 
 
-async def start(settings: Settings, store: Store, metrics: Metrics, vault: Vault | None = None) -> Core:
-    """Load the stored state and continue. Raise the store's errors."""
+async def start(
+    settings: Settings, store: Store, metrics: Metrics, vault: Vault | None = None, adoption: Adoption | None = None
+) -> Core:
+    """Load the stored state and continue. `adoption`: of the last restore. Raise the store's errors."""
     snapshot = await store.load()
     if vault is not None:
         await vault.load()
-    core = assemble(settings, store, metrics, snapshot, vault)
+    core = assemble(settings, store, metrics, snapshot, vault, adoption=adoption)
     await core.deployments.resume(snapshot.deployments.values())
     await _report_invalid(snapshot.apps.values())
     log.info(
@@ -140,7 +143,13 @@ async def _report_invalid(apps: Iterable[App]) -> None:
 
 
 def assemble(
-    settings: Settings, store: Store, metrics: Metrics, snapshot: Snapshot, vault: Vault | None = None
+    settings: Settings,
+    store: Store,
+    metrics: Metrics,
+    snapshot: Snapshot,
+    vault: Vault | None = None,
+    *,
+    adoption: Adoption | None = None,
 ) -> Core:
     """Build all parts from the stored state and start them, except the deployments."""
     bus = EventBus()
@@ -166,6 +175,7 @@ def assemble(
         failures=snapshot.failures,
         framework_id=snapshot.framework_id,
         vault=vault,
+        adoption=adoption,
     )
 
     def ready(instance: Instance) -> None:

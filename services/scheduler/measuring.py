@@ -54,6 +54,7 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
     metrics.count_by_app(
         "utopia_app_crashes_total", lambda: {app: engine.failures.crashes[app] for app in root.group.all_apps()}
     )
+    metrics.gauge("utopia.instances.newer.gauge", lambda: len(engine.registry.newer()))
     metrics.gauge("utopia.drains.hosts.gauge", lambda: len(engine.drains.all()))
     metrics.gauge(
         "utopia.drains.instances.gauge",

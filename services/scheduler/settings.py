@@ -137,7 +137,7 @@ class Settings:
     kill_drain_seconds: float = 3.0  # between the state Killing, which routers see, and the signal
     edge_patience_seconds: float = 45.0  # the longest wait for an edge that is silent, or does not remove a task
     edge_login: str = "router"  # may send the reports of edges
-    drain_login: str = "operator"  # the only login that may drain hosts
+    drain_login: str = "operator"  # the only login that may drain hosts, and give up a lost store
     # What applications may do on their hosts, by group. Without it: the same as with Marathon.
     policy: dict[str, Permissions] = field(default_factory=lambda: dict(AS_MARATHON))
     allow_privileged: bool = False  # the older name of policy./.privileged

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+import orjson
 from aiohttp import web
 
 from services.scheduler.api import answers, queries, stream
@@ -15,6 +16,7 @@ from services.scheduler.definitions import output, selectors
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.errors import not_valid, wrong_type
 from services.scheduler.definitions.paths import canonical, parent
+from services.scheduler.instances.instance import RUNS
 
 
 async def get(context: Context, request: web.Request) -> web.StreamResponse:
@@ -23,7 +25,14 @@ async def get(context: Context, request: web.Request) -> web.StreamResponse:
     apps = context.core.root.group.all_apps()
     context.fragments.keep_only(apps.keys())
     found = (context.fragments.app(app, embeds) for app in _matching(request, apps.values()))
-    return await stream.send(request, b'{"apps":[', found, b"]}")
+    return await stream.send(request, b'{"apps":[', found, b"]%s}" % _newer_tasks(context))
+
+
+def _newer_tasks(context: Context) -> bytes:
+    """Return a further field after a restore. Routers keep these tasks, although their definitions may be lost."""
+    newer = context.core.registry.newer()
+    ids = sorted(each.task_id for each in newer if each.condition.is_active and not each.app_id.endswith(RUNS))
+    return b',"newerTasks":' + orjson.dumps(ids) if ids else b""
 
 
 def _matching(request: web.Request, apps: Iterable[App]) -> Iterator[App]:

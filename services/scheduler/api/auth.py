@@ -8,7 +8,7 @@ from aiohttp import hdrs, web
 
 from services.common import logins as known
 from services.common import rights
-from services.common.rights import ANYONE, Login, Rights
+from services.common.rights import ANYONE, Denied, Login, Rights
 from services.scheduler.api.answers import Refusal
 
 LOGIN = web.RequestKey("login", Login)
@@ -27,3 +27,10 @@ def check(request: web.Request, logins: Mapping[str, str], given: Mapping[str, R
     refusal = Refusal(401, "Invalid username or password.")
     refusal.headers[hdrs.WWW_AUTHENTICATE] = f'Basic realm="{realm}"'
     raise refusal
+
+
+def require_operator(request: web.Request, logins: Mapping[str, str], operator: str, action: str) -> None:
+    """Raise Denied for all other logins, even those that may change all applications."""
+    name = request[LOGIN].name
+    if logins and name != operator:
+        raise Denied(f"the login {name} may not {action}; only the login {operator} may")

@@ -12,6 +12,7 @@ from services.scheduler.api.changes import Changes
 from services.scheduler.api.fragments import Fragments
 from services.scheduler.definitions.parse import Policy
 from services.scheduler.policy import refusals
+from services.scheduler.recovery.gate import Gate, State
 
 if TYPE_CHECKING:
     from services.scheduler.core import Core
@@ -42,7 +43,9 @@ class Context:
         *,
         logins: Mapping[str, str],
         abdicate: Callable[[], None],
+        gate: Gate | None = None,
     ) -> None:
+        self.gate = gate
         self.settings = settings
         self.metrics = metrics
         self.leadership = leadership
@@ -96,6 +99,12 @@ class Context:
     def leads(self) -> bool:
         """Return whether requests can be answered here."""
         return self._core is not None and self.leadership.is_leader
+
+    @property
+    def closed_gate(self) -> Gate | None:
+        """Return the gate while we are elected, but the store is not whole."""
+        is_closed = self.gate is not None and self.gate.state is not State.WHOLE
+        return self.gate if is_closed and self.leadership.is_leader else None
 
     @property
     def core(self) -> Core:

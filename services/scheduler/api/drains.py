@@ -9,7 +9,6 @@ from typing import Any
 
 from aiohttp import web
 
-from services.common.rights import Denied
 from services.scheduler.api import answers, auth, queries
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
@@ -79,9 +78,7 @@ async def _documents(context: Context, drains: Sequence[Drain]) -> list[dict[str
 
 def _require_operator(context: Context, request: web.Request) -> None:
     """Raise Denied for other logins. The console may change all applications, but no host."""
-    name, operator = request[auth.LOGIN].name, context.settings.drain_login
-    if context.logins and name != operator:
-        raise Denied(f"the login {name} may not drain hosts; only the login {operator} may")
+    auth.require_operator(request, context.logins, context.settings.drain_login, "drain hosts")
 
 
 def _checked(host: str) -> str:

@@ -68,7 +68,8 @@ _ZOOKEEPER = ("zk", "zk_connection_timeout", "zk_max_node_size", "zk_max_version
 
 async def get(context: Context, _request: web.Request) -> web.StreamResponse:
     """Return the document in Marathon's format. Settings without a meaning here are null."""
-    settings, master = context.settings, context.core.mesos.master
+    settings, core = context.settings, None if context.closed_gate else context.core
+    master = core.mesos.master if core else None
     config = _FIXED | dict.fromkeys(_WITHOUT_MEANING) | {name: _shown(settings, name) for name in _CONFIG}
     config |= {name: _shown(settings, ours) for name, ours in _OTHERWISE.items()}
     config["mesos_leader_ui_url"] = settings.mesos_leader_ui_url or (f"http://{master}/" if master else None)
@@ -84,7 +85,7 @@ async def get(context: Context, _request: web.Request) -> web.StreamResponse:
         "buildref": "unknown",
         "elected": context.leadership.is_leader,
         "leader": context.leader,
-        "frameworkId": context.core.framework_id,
+        "frameworkId": core.framework_id if core else None,
         "marathon_config": config,
         "zookeeper_config": zookeeper,
         "http_config": {"http_port": settings.http_port, "https_port": 0},

@@ -58,7 +58,7 @@ class Proxy:
     async def leader(self) -> str | None:
         """Return the URL of the leader, or None if it is this scheduler. Raise Refusal (503) if there is none."""
         deadline = asyncio.get_running_loop().time() + CHANGEOVER
-        while not self._context.leads:
+        while not self._context.leads and not self._context.closed_gate:
             if self._context.leader not in (None, self._own):
                 return self._context.leader_url
             if asyncio.get_running_loop().time() > deadline:

@@ -12,7 +12,7 @@ from aiohttp.web import RequestPayloadError
 from services.common import change_log, daemon, edge_report, http_server
 from services.common.rights import Denied
 from services.common.zookeeper.connection import SessionLostError
-from services.scheduler.api import answers, auth, formats, measuring, routes, unsupported
+from services.scheduler.api import answers, auth, formats, measuring, recovery, routes, unsupported
 from services.scheduler.api.answers import COMPRESS, HEADERS, Refusal
 from services.scheduler.api.context import Context
 from services.scheduler.api.proxy import LEADER, VIA, Proxy
@@ -112,6 +112,7 @@ class Server:
             if leader is not None:
                 return await self._proxy.forward(request, leader)
             request[HEADERS][LEADER] = f"{request.scheme}://{context.settings.own_address}"
+            recovery.require_store(context, request.path)
         handler, named = routes.find(request.method, request.path)
         return await handler(context, request, **named)
 

@@ -16,7 +16,7 @@ from services.scheduler.definitions.errors import wrong_type
 from services.scheduler.instances.instance import Instance, instance_of_task
 
 _STATES = {"running": "TASK_RUNNING", "staging": "TASK_STAGING"}
-_TASK_ID = re.compile(r".+\.(instance-|marathon-)?[0-9a-fA-F]{8}-[0-9a-fA-F-]{27}(\._app(\.\d+)?|\.\d+)?")
+_TASK_ID = re.compile(r".+\.(instance-|marathon-|run-)?[0-9a-fA-F]{8}-[0-9a-fA-F-]{27}(\._app(\.\d+)?|\.\d+)?")
 
 
 async def get(context: Context, request: web.Request) -> web.StreamResponse:

@@ -13,6 +13,7 @@ from services.common import upgrade
 from services.common.upgrade import Member, View
 from services.scheduler import clock
 from services.scheduler.definitions.app import App, UnreachableStrategy
+from services.scheduler.definitions.group import NO_VERSION
 from services.scheduler.deployments.parts import Parts
 from services.scheduler.deployments.plan import Action, ActionType, DeploymentPlan
 from services.scheduler.instances import kill_selection
@@ -45,6 +46,8 @@ def look(action: Action, plan: DeploymentPlan, parts: Parts) -> bool:
             return True  # with 0 instances: a scale action follows in the step of its layer
         case ActionType.STOP:
             return _stop(action.app, parts)
+        case ActionType.SCALE if any(map(_is_undefined, _live(action.app.id, parts))):
+            return _restart(action.app, parts)
         case ActionType.SCALE:
             return _scale(action, plan, parts)
         case ActionType.RESTART:
@@ -68,6 +71,11 @@ def _is_outdated(app: App, instance: Instance) -> bool:
     return instance.version < app.last_config_change_at
 
 
+def _is_undefined(instance: Instance) -> bool:
+    """Return whether the instance belongs to an application that a restored backup lacked."""
+    return instance.newer and instance.version == NO_VERSION
+
+
 def _is_leaving(instance: Instance) -> bool:
     return instance.condition is Condition.KILLING
 
@@ -86,7 +94,7 @@ def _kill(instances: Iterable[Instance], parts: Parts) -> None:
 def _stop(app: App, parts: Parts) -> bool:
     if parts.queue.count(app.id):
         parts.queue.purge(app.id)
-    live = _live(app.id, parts)
+    live = list(filterfalse(_is_undefined, _live(app.id, parts)))  # they stay if a new definition fails
     if not live:
         parts.bus.publish("app_terminated_event", appId=app.id)
         return True

@@ -9,6 +9,8 @@ from enum import StrEnum
 
 from services.scheduler.instances.health import Check, Health
 
+RUNS = "/_runs"  # ends the `app_id` of a run that is newer than a backup, so that it counts for no application
+
 
 class Condition(StrEnum):
     """Marathon's conditions of instances, as its events name them."""
@@ -81,6 +83,7 @@ class Instance:
     # For checks like a user's request. Not in `Check`, because release 0.2.0 cannot read longer ones.
     check_host: str = ""
     container_port: int = 0  # that its checks reach, for messages; 0: not known
+    newer: bool = False  # than the backup that was restored: only a person's request stops it
 
     @property
     def task_id(self) -> str:

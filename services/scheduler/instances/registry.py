@@ -51,6 +51,7 @@ class Registry:
         self._bus = bus
         self._instances: dict[str, Instance] = {}
         self._by_app: dict[str, dict[str, Instance]] = {}
+        self._newer: dict[str, Instance] = {}
         self._listeners: list[Listener] = []
         self._unsaved: dict[str, Instance | None] = {}  # None: to be deleted
         self._writing = False
@@ -75,6 +76,10 @@ class Registry:
     def all(self) -> Collection[Instance]:
         """Return a live view of all instances."""
         return self._instances.values()
+
+    def newer(self) -> Collection[Instance]:
+        """Return a live view of the instances that are newer than a restored backup."""
+        return self._newer.values()
 
     def app_ids(self) -> Collection[str]:
         """Return the applications that have instances."""
@@ -118,6 +123,7 @@ class Registry:
         """Forget an instance that has ended. Repeated calls have no effect."""
         if self._instances.pop(instance.id, None) is None:
             return
+        self._newer.pop(instance.id, None)
         siblings = self._by_app[instance.app_id]
         del siblings[instance.id]
         if not siblings:
@@ -176,6 +182,8 @@ class Registry:
     def _insert(self, instance: Instance) -> None:
         self._instances[instance.id] = instance
         self._by_app.setdefault(instance.app_id, {})[instance.id] = instance
+        if instance.newer:
+            self._newer[instance.id] = instance
 
     def _mark(self, instance_id: str, instance: Instance | None) -> None:
         self._unsaved.pop(instance_id, None)  # so that the last change is the last in the order

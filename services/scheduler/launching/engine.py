@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable, Collection, Coroutine, Iterable, Mapping
+from collections.abc import Callable, Coroutine, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Protocol
 
+from services.scheduler import clock
 from services.scheduler.definitions.app import App
 from services.scheduler.drains import book
 from services.scheduler.drains.drain import Drain
@@ -15,7 +16,7 @@ from services.scheduler.events import EventBus
 from services.scheduler.instances import failures, registry
 from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.failures import Failures
-from services.scheduler.instances.instance import Instance
+from services.scheduler.instances.instance import RUNS, Instance
 from services.scheduler.instances.registry import Registry
 from services.scheduler.instances.timers import Timers
 from services.scheduler.launching.health_checker import HealthChecker
@@ -27,10 +28,11 @@ from services.scheduler.launching.statuses import Statuses
 from services.scheduler.launching.strays import Strays
 from services.scheduler.launching.supervisor import Supervisor
 from services.scheduler.mesos import framework
-from services.scheduler.mesos.client import MesosClient
 from services.scheduler.placement.matching import Policy
 from services.scheduler.placement.new_relic import NewRelic
 from services.scheduler.placement.task_info import TaskSettings
+from services.scheduler.recovery.latecomers import Latecomers
+from services.scheduler.recovery.record import Adoption
 from services.scheduler.runs import ledger
 from services.scheduler.runs.run import History, Run
 from services.scheduler.runs.runner import Runner
@@ -54,7 +56,7 @@ class Engine:
     """`run()` works until it is cancelled. It raises the store's errors and FrameworkGoneError.
 
     `apps()`: all wanted applications. `locked(app id)`: a deployment or a drain controls the application.
-    `enforces_role(app id)`: its top-level group does.
+    `enforces_role(app id)`: its top-level group does. `adoption`: of the last restore.
     """
 
     def __init__(
@@ -73,8 +75,10 @@ class Engine:
         failures: Mapping[str, Json] | None = None,
         framework_id: str | None = None,
         vault: Vault | None = None,
+        adoption: Adoption | None = None,
     ) -> None:
         self.vault = vault
+        self.adoption = adoption
         self._store = store
         self._bus = bus
         self._stored_id = framework_id
@@ -83,13 +87,21 @@ class Engine:
         self.drains = book.Book(store, self.registry, drains)
         self.queue = LaunchQueue()
         self.failures = Failures(store, failures)
-        self.mesos = _client(settings, framework_id, {app.role for app in apps().values()})
+        self.mesos = framework.client(settings, framework_id, {app.role for app in apps().values()})
         self.mesos.on_event = self.handle
         self.runner = Runner(
             self.mesos, ledger.Ledger(store, runs, histories), launch_seconds=settings.task_launch_timeout / 1000
         )
-        self.timetable = Timetable(self.runner, apps())
+        self.timetable = Timetable(
+            self.runner,
+            apps(),
+            restored=clock.parse(adoption.at).timestamp() if adoption else 0.0,
+            newer=lambda app_id: bool(self.registry.of(app_id + RUNS)),
+        )
         self.strays = Strays(self._judge_again)
+        self.latecomers = Latecomers(
+            adoption, self.mesos, self.registry, queue=self.queue, strays=self.strays, apps=apps
+        )
         self.launcher = Launcher(
             self.mesos,
             self.queue,
@@ -143,6 +155,7 @@ class Engine:
             runner=self.runner,
             returned=self.queue.taken,
             strays=self.strays,
+            spared=self.latecomers.take,
         )
 
         def unhealthy(instance: Instance, cause: str) -> None:
@@ -186,6 +199,7 @@ class Engine:
             self.runner.ledger.run,
             self.runner.run,
             self.timetable.run,
+            self.latecomers.run,
         )
         tasks = [asyncio.create_task(part(), name=part.__qualname__) for part in parts]
         try:
@@ -248,16 +262,6 @@ class Engine:
     def _region(self, master: Json) -> None:
         region = master.get("domain", {}).get("fault_domain", {}).get("region", {}).get("name")
         self.launcher.policy = replace(self.launcher.policy, home_region=region)
-
-
-def _client(settings: Settings, framework_id: str | None, roles: Collection[str]) -> MesosClient:
-    return MesosClient(
-        framework.detector(settings),
-        settings.mesos_authentication_principal,
-        settings.mesos_authentication_secret_file,
-        framework.info(settings, framework_id, roles),
-        heartbeat_failures=settings.mesos_heartbeat_failure_threshold,
-    )
 
 
 def _failed(failure: Json) -> str:

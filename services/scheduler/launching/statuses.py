@@ -33,6 +33,7 @@ class Statuses:
     `failed(app, seconds it ran)` is called for each failure of an application's current configuration.
     `asked(instance id)`: we are killing it, so its end is no failure.
     `returned(app id)`: an instance counts again after it was replaced. `strays` gets the tasks that were given up.
+    `spared(task id, agent id)`: an unknown task must not be killed here.
     """
 
     def __init__(
@@ -48,6 +49,7 @@ class Statuses:
         runner: Runner | None = None,
         returned: Callable[[str], None] = lambda _: None,
         strays: Strays | None = None,
+        spared: Callable[[str, str], bool] = lambda *_: False,
     ) -> None:
         self._mesos = mesos
         self._registry = registry
@@ -59,6 +61,7 @@ class Statuses:
         self._runner = runner
         self._returned = returned
         self._strays = strays or Strays()
+        self._spared = spared
         self._unacknowledged: list[Json] = []
         self._unknown: dict[str, str] = {}  # task id -> agent id, to be killed
         self._work = asyncio.Event()
@@ -128,6 +131,7 @@ class Statuses:
     def _not_known(self, task_id: str, status: Json) -> None:
         """Handle one of our tasks that is not in the registry. It was given up, so it must not run."""
         condition = updates.condition_of(status)
+        agent_id = status.get("agent_id", {}).get("value", "")
         self._strays.note(task_id, runs=condition in _RUNS or condition is Condition.KILLING)
         if condition.is_terminal:
             if "uuid" in status:
@@ -138,9 +142,9 @@ class Statuses:
                     runSpecId="/" + instance_id.split(".", 1)[0].replace("_", "/"),
                     condition=condition.value,
                 )
-        elif condition in _RUNS:
+        elif condition in _RUNS and not self._spared(task_id, agent_id):
             log.warning("task %s runs and is not known: it is killed", task_id)
-            self._unknown[task_id] = status.get("agent_id", {}).get("value", "")
+            self._unknown[task_id] = agent_id
             self._work.set()
 
     def _publish_unhealthy(self, instance: Instance, reason: str) -> None:

@@ -82,7 +82,9 @@ class Supervisor:
         instances = list(self._registry.of(app_id).values())
         if app is None:
             self._queue.purge(app_id)
-            left = [instance for instance in instances if instance.condition is not Condition.KILLING]
+            left = [
+                instance for instance in instances if instance.condition is not Condition.KILLING and not instance.newer
+            ]
             if left:
                 log.warning("%s is gone and has %d instances: they are killed", app_id, len(left))
                 self._killer.kill(left)
@@ -94,9 +96,10 @@ class Supervisor:
             self._queue.purge(app_id)
         elif item is None or item.count != missing or item.app.version != app.version:
             self._queue.set(app, missing)
-        if missing < 0:
-            log.info("%s has %d instances too many", app_id, -missing)
-            self._killer.kill(kill_selection.select(app, active, -missing))
+        own = [instance for instance in active if not instance.newer]  # it may have been scaled since a backup
+        if (surplus := len(own) - app.instances) > 0:
+            log.info("%s has %d instances too many", app_id, surplus)
+            self._killer.kill(kill_selection.select(app, own, surplus))
 
     def _instance_changed(self, instance: Instance, change: Change) -> None:
         if change is Change.FORGOTTEN or not instance.condition.is_active or instance.condition is Condition.RUNNING:

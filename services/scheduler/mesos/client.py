@@ -63,6 +63,7 @@ class MesosClient:
         self.on_event = on_event
         self.calls: Counter[str] = Counter()  # sent ones, by type
         self.master: str | None = None  # host:port of the last subscription
+        self._answering: str | None = None  # the master of the last `read`; a list of masters would name the next one
         self._detector = detector
         self._principal = principal
         self._secret_file = secret_file
@@ -188,15 +189,40 @@ class MesosClient:
         """Return the master's document of all agents."""
         if not self.connected:
             raise MesosError(f"{_AGENTS}: not subscribed", refused=True)
-        timeout = aiohttp.ClientTimeout(total=_AGENTS_SECONDS)
-        url = f"http://{self.master}{_AGENTS}"
+        return await self._document(f"http://{self.master}{_AGENTS}", self._headers, _AGENTS_SECONDS)
+
+    async def read(self, path: str) -> Json:
+        """Return a document of the leading master, also without a subscription.
+
+        A new leader shows no agent until it has read its registry. Only the operator API refuses to answer then.
+        """
         try:
-            async with self._http().get(url, headers=self._headers, timeout=timeout, allow_redirects=False) as response:
+            master = (self.master if self.connected else self._answering) or await self._detector.leader()
+            headers = self._login()
+        except (NoLeaderError, OSError) as error:
+            raise MesosError(f"{path}: {error}", refused=True) from error
+        self._answering = None
+        await self._document(f"http://{master}/api/v1", headers, self._call_timeout, {"type": "GET_HEALTH"})
+        self._answering = master
+        return await self._document(f"http://{master}{path}", headers, self._call_timeout)
+
+    async def _document(self, url: str, headers: Mapping[str, str], seconds: float, call: Json | None = None) -> Json:
+        path = urlsplit(url).path
+        request = self._http().request(
+            "GET" if call is None else "POST",
+            url,
+            data=None if call is None else orjson.dumps(call),
+            headers=headers,
+            timeout=aiohttp.ClientTimeout(total=seconds),
+            allow_redirects=False,
+        )
+        try:
+            async with request as response:
                 if response.status != 200:
-                    raise MesosError(f"{_AGENTS}: {response.status} {(await response.text())[:500]}", refused=True)
+                    raise MesosError(f"{path}: {response.status} {(await response.text())[:500]}", refused=True)
                 document: Json = orjson.loads(await response.read())
         except (aiohttp.ClientError, OSError, TimeoutError, orjson.JSONDecodeError) as error:
-            raise MesosError(f"{_AGENTS}: {error or type(error).__name__}", refused=False) from error
+            raise MesosError(f"{path}: {error or type(error).__name__}", refused=False) from error
         return document
 
     async def _call(self, call: str, **arguments: Any) -> None:

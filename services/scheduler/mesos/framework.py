@@ -5,8 +5,20 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
+from services.scheduler.mesos.client import MesosClient
 from services.scheduler.mesos.detector import LeaderDetector, ListDetector, ZooKeeperDetector
 from services.scheduler.settings import Settings, ZkAddress
+
+
+def client(settings: Settings, framework_id: str | None, roles: Collection[str] = ()) -> MesosClient:
+    """Return a client that has not subscribed yet."""
+    return MesosClient(
+        detector(settings),
+        settings.mesos_authentication_principal,
+        settings.mesos_authentication_secret_file,
+        info(settings, framework_id, roles),
+        heartbeat_failures=settings.mesos_heartbeat_failure_threshold,
+    )
 
 
 def detector(settings: Settings) -> LeaderDetector:

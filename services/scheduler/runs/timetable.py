@@ -7,7 +7,7 @@ import heapq
 import itertools
 import logging
 import zlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
@@ -44,9 +44,22 @@ class _Entry:
 
 
 class Timetable:
-    """`run()` works until it is cancelled. Call `follow` after each change of the applications."""
+    """`run()` works until it is cancelled. Call `follow` after each change of the applications.
 
-    def __init__(self, runner: Runner, apps: Mapping[str, App]) -> None:
+    `restored`: the time of the last restore. Earlier times may have run after the backup.
+    `newer(app id)`: the application has runs that the backup lacks.
+    """
+
+    def __init__(
+        self,
+        runner: Runner,
+        apps: Mapping[str, App],
+        *,
+        restored: float = 0.0,
+        newer: Callable[[str], bool] = lambda _: False,
+    ) -> None:
+        self._restored = restored
+        self._newer = newer
         self._runner = runner
         self._ledger = runner.ledger
         self._apps = apps
@@ -95,6 +108,8 @@ class Timetable:
         active = [run for run in self._ledger.active(app_id) if run.job == (job.name if job else "")]
         if active and job is not None and not job.overlap:
             return f"The run {active[0].id} has not ended, and the job {job.name} does not allow overlap"
+        if job is not None and not job.overlap and self._newer(app_id):
+            return f"A run that is newer than the backup has not ended, and the job {job.name} does not allow overlap"
         if len(active) >= MOST_ACTIVE:
             return f"{len(active)} runs have not ended, which is the limit"
         return ""
@@ -129,6 +144,7 @@ class Timetable:
             self._retire(old[name].history)
         for name, job in found.items():
             history, schedule = self._ledger.history(app.id, name), f"{job.schedule} {job.timezone}"
+            history.handled = max(history.handled, self._restored)
             entry = old.get(name)
             if history.schedule != schedule:
                 history.schedule, history.handled, entry = schedule, max(history.handled, since), None

@@ -106,6 +106,10 @@ class Vault:
                 readable[entry.key] += 1
         return dict(readable), sorted(unreadable)
 
+    def sources(self) -> list[str]:
+        """Return the sources of all secrets. This needs no key."""
+        return sorted(source for source, _ in self._all())
+
     def _all(self) -> Iterator[tuple[str, Entry]]:
         for app_id, entries in self._entries.items():
             yield from ((f"{app_id}/{name}", entry) for name, entry in entries.items())

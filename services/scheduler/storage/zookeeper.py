@@ -1,8 +1,10 @@
 """Store the scheduler's state in ZooKeeper.
 
     <zk path>/leader/member_…              the election
+    <zk path>/utopia-restore               the mark of a restore (see restore_mark.py)
     <zk path>/utopia/format                version of this layout
                     /framework-id
+                    /adoption              what the leader found after the last restore
                     /apps/<id>             {"current": version}, with a node per version below. A removed
                                            application stays while a node in roots needs it
                     /groups/<id>           data of groups, without applications
@@ -25,15 +27,18 @@ import asyncio
 import zlib
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from services.common.zookeeper import restore_mark
 from services.common.zookeeper.connection import Connection
+from services.common.zookeeper.restore_mark import Mark
 from services.scheduler.definitions import output, parse
 from services.scheduler.definitions.app import App
 from services.scheduler.drains.drain import Drain
 from services.scheduler.instances.instance import Instance
 from services.scheduler.pace import Pace
+from services.scheduler.recovery.record import Adoption
 from services.scheduler.runs import stored as stored_runs
 from services.scheduler.runs.run import History, Run
 from services.scheduler.storage import documents, older
@@ -79,6 +84,8 @@ class Store:
     ) -> None:
         self._connection = connection
         self._path = f"{path}/utopia"
+        self._secrets = f"{path}/secrets"
+        self._mark = restore_mark.path(path)
         self._writer = Writer(connection, fence)
         self._max_versions = max_versions
         self._max_node_size = max_node_size
@@ -130,6 +137,23 @@ class Store:
             [stored_runs.to_history(document) for document in (await self._load_folder("histories")).values()],
             [Drain.of_stored(document) for document in (await self._load_folder("drains")).values()],
         )
+
+    async def exists(self) -> bool:
+        """Return whether a leader has ever used this store. Unlike `load`, this creates nothing."""
+        return await self._connection.exists(f"{self._path}/format")
+
+    async def load_framework_id(self) -> str | None:
+        """Return the stored id, or None."""
+        return (await self._connection.get(f"{self._path}/framework-id") or b"").decode() or None
+
+    async def load_mark(self) -> Mark | None:
+        """Return the mark of the last restore, or None."""
+        return restore_mark.decode(await self._connection.get(self._mark))
+
+    async def load_adoption(self) -> Adoption | None:
+        """Return the record of the last adoption, or None."""
+        document = await self._document(f"{self._path}/adoption")
+        return None if document is None else Adoption(**document)
 
     async def load_version(self, app_id: str, version: str) -> App | None:
         """Return an older definition of an application, or None."""
@@ -249,6 +273,22 @@ class Store:
         """Add or change the drain of a host. None deletes it."""
         await self._writer.write([(f"{self._path}/drains/{host}", documents.pack(drain.stored()) if drain else None)])
 
+    async def save_mark(self, mark: Mark) -> None:
+        """Replace the mark of the last restore."""
+        await self._replace(self._mark, mark.encode())
+
+    async def save_adoption(self, adoption: Adoption) -> None:
+        """Replace the record of the last adoption. It has no parts, because older releases would delete them."""
+        await self._replace(f"{self._path}/adoption", documents.pack(asdict(adoption)))
+
+    async def clear(self, framework_id: str | None) -> None:
+        """Delete what an interrupted restore has left, and begin an empty store for this framework."""
+        paths = [*await self._below(self._path), *await self._below(self._secrets)]
+        self._writer.know(paths)
+        await self._writer.write([(path, None) for path in paths])
+        await self._prepare()
+        await self.set_framework_id(framework_id)
+
     async def forget_framework(self) -> int:
         """Delete the framework id and all instances, because Mesos removed the framework with all its tasks. Return the
         number of instances.
@@ -274,6 +314,18 @@ class Store:
         await asyncio.gather(*(self._connection.ensure(f"{self._path}/instances/{name}") for name in missing))
         if stored is None:
             await self._writer.write([(f"{self._path}/format", FORMAT)])
+
+    async def _replace(self, path: str, data: bytes) -> None:
+        """Write a node that a restore may have created."""
+        if await self._connection.exists(path):
+            self._writer.know([path])
+        await self._writer.write([(path, data)])
+
+    async def _below(self, path: str) -> list[str]:
+        """Return all nodes below one, each after its children."""
+        children = [f"{path}/{name}" for name in await self._connection.children(path)]
+        deeper = await asyncio.gather(*map(self._below, children))
+        return [*(node for some in deeper for node in some), *children]
 
     async def _names(self, folder: str) -> list[str]:
         names = await self._connection.children(f"{self._path}/{folder}")

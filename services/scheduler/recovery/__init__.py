@@ -1,0 +1,1 @@
+"""Tell a lost store from a first start, and adopt the running tasks after a restore."""
