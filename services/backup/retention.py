@@ -115,7 +115,7 @@ def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say:
             copy.unlink()
     if prune:
         say("freeing the space that no backup needs")
-        catalogue.restic.run("prune", "--quiet")
+        catalogue.restic.prune()
     return expired
 
 

@@ -134,6 +134,15 @@ class Restic:
             file.seek(0)
             self.run(*_backup(tags), time.strftime("--time=%Y-%m-%d %H:%M:%S", time.gmtime(moment)), stdin=file)
 
+    def prune(self) -> None:
+        """Free the space that no snapshot needs. In a folder, also remove the half-written files of a killed restic."""
+        place = destination.parse(self.access.destination)
+        # restic ignores them. Whoever still wrote one of these would have a lock, and the prune would fail.
+        halves = list(Path(place.path).glob("data/*/*-tmp-*")) if place.kind == "folder" else []
+        self.run("prune", "--quiet")
+        for half in halves:
+            half.unlink(missing_ok=True)
+
     def create(self) -> None:
         """Create the repository. Raise NoRepositoryError if its folder is missing, which restic would create."""
         place = destination.parse(self.access.destination)
