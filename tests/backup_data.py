@@ -23,6 +23,15 @@ from services.backup.repository.manifest import Missing, Stream
 from utopia import definition
 
 NAME = "20260101-000000"
+_TEXTS = {"password": "of the repository", "login": "reader:secret", "state": "1\n{}", "topology/cluster.yaml": "{}"}
+_FILES = {  # by setting
+    **{f"{name}_file": name for name in ("password", "login", "state", "release")},
+    **dict.fromkeys(("certificate", "key"), "admin"),
+    "ca": "ca",
+    "destination": "destination",
+    "folder": "service",
+    "topology_folder": "topology",
+}
 
 
 @dataclass
@@ -64,7 +73,10 @@ def running(folder: Path) -> Iterator[Platform]:
             patch.setenv("UTOPIA_STATE_DIR", str(folder))
             issued = Authority("test").issue("admin", [], [data_agent.BACKUP, "127.0.0.1"])
         (folder / "admin").write_bytes(b"".join(issued))
-        (folder / "password").write_text("of the repository")
+        for name in ("topology", "destination"):
+            (folder / name).mkdir()
+        for name, text in _TEXTS.items():
+            (folder / name).write_text(text)
         config = {
             "environment": "test",
             "lineage": "a",
@@ -75,16 +87,6 @@ def running(folder: Path) -> Iterator[Platform]:
         }
         platform = Platform(agents, config, console["certificate"])
         yield platform
-
-
-_FILES = {
-    "destination": "destination",
-    "password_file": "password",
-    "certificate": "admin",
-    "key": "admin",
-    "ca": "ca",
-    "folder": "service",
-}
 
 
 def stored(source: Source, missing: Missing | None = None) -> Stored:

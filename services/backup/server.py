@@ -10,7 +10,7 @@ from typing import Any
 
 from aiohttp import web
 
-from services.backup import schedule, status
+from services.backup import console_api, schedule, status
 from services.backup.settings import Settings
 from services.common import daemon, http_server, logins
 from services.common.settings import SettingsError, address
@@ -58,6 +58,7 @@ def application(settings: Settings, readers: Mapping[str, str]) -> web.Applicati
 
     made = web.Application()
     made.add_routes([web.get("/health", health), web.get("/v1/status", as_json), web.get("/metrics", as_metrics)])
+    console_api.add(made, settings)
     return made
 
 

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass
 
 from services.backup.data import applications
-from services.backup.data.agents import AgentError, Agents, Json
+from services.backup.data.agents import AgentError, Agents
 from services.backup.data.applications import Application
 from services.backup.repository.errors import PartError
 from services.backup.settings import Settings
@@ -26,11 +26,10 @@ POLL_SECONDS = 1.0
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """`size`: of the folder, if known. `prepared`: the command has succeeded. `folder`: the subfolder to save."""
+    """`exists`: the host has the folder. `prepared`: the command has succeeded. `folder`: the subfolder to save."""
 
     app: Application
     exists: bool = True
-    size: int | None = None
     prepared: bool = False
     folder: str = ""
     error: PartError | None = None
@@ -63,24 +62,23 @@ class _Work:
 
     def outcome(self, app: Application) -> Outcome:
         try:
-            room = self._room(app)
-            if not room["exists"] or not app.has_command:
-                return Outcome(app, room["exists"], room["bytes"])
+            if not (exists := self._exists(app)) or not app.has_command:
+                return Outcome(app, exists)
             app = self._settled(app)
             try:
-                return self._prepared(app, room["bytes"])
+                return self._prepared(app)
             except AgentError:
                 now = applications.one(self._settings, app.id)
                 if now is None or now.serving == app.serving:
                     raise
             app = self._settled(now)  # the instance was replaced under the command, so it gets a second attempt
-            return self._prepared(app, room["bytes"])
+            return self._prepared(app)
         except PartError as error:
             return Outcome(app, error=error)
 
-    def _room(self, app: Application) -> Json:
+    def _exists(self, app: Application) -> bool:
         with self._checks[self._host(app)]:
-            return self._agents.ask("GET", app.host, f"/v1/moves/{app.id}/room")
+            return bool(self._agents.ask("GET", app.host, f"/v1/moves/{app.id}/room")["exists"])
 
     def _host(self, app: Application) -> str:
         if not app.host:
@@ -90,7 +88,7 @@ class _Work:
         return app.host
 
     def _settled(self, app: Application) -> Application:
-        """Return the application when it is healthy or stopped. After the wait, the command may try its luck."""
+        """Return the application when it is healthy or stopped. After the wait, the command is tried anyway."""
         end = min(time.monotonic() + INSTANCE_SECONDS, self._last_start)
         while True:
             now = applications.one(self._settings, app.id)
@@ -99,11 +97,11 @@ class _Work:
             if now.serving or not now.instances or time.monotonic() >= end or self._agents.stop.wait(POLL_SECONDS):
                 return now
 
-    def _prepared(self, app: Application, size: int | None) -> Outcome:
+    def _prepared(self, app: Application) -> Outcome:
         if not (app.has_command and app.instances):  # the files of a stopped application need no command
-            return Outcome(app, size=size)
+            return Outcome(app)
         with self._commands[self._host(app)]:
             if time.monotonic() >= self._last_start or self._agents.stop.is_set():
                 raise PartError("the backup command was not started, because other commands took too long")
             answer = self._agents.ask("POST", app.host, f"/v1/backups/{app.id}/prepare")
-        return Outcome(app, size=size, prepared=True, folder=answer["folder"])
+        return Outcome(app, prepared=True, folder=answer["folder"])

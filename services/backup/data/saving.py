@@ -4,24 +4,21 @@ from __future__ import annotations
 
 import json
 import re
-import time
 from collections.abc import Iterator
 from urllib.parse import urlencode
 
 from services.backup.data.agents import AgentError, Agents, Json
 from services.backup.data.preparing import Outcome
-from services.backup.parts import Say, Source
+from services.backup.parts import Source
 from services.backup.repository.manifest import Missing
-from utopia.sizes import byte_size
 
 PART = "data"
-REPORT_SECONDS = 10.0
 OUTPUT_LINES = 20
 _TAIL = 1 << 14  # bytes, more than the last line of a stream has
 _CONTROL = re.compile(r"\x1b\[[0-9;]*[A-Za-z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 
-def source(agents: Agents, outcome: Outcome, say: Say) -> Source | Missing:
+def source(agents: Agents, outcome: Outcome) -> Source | Missing:
     """Return the stream, whose facts are complete after its last block."""
     app = outcome.app
     if outcome.error is not None:
@@ -29,19 +26,15 @@ def source(agents: Agents, outcome: Outcome, say: Say) -> Source | Missing:
         lines = [_CONTROL.sub("", each) for each in output.splitlines()[-OUTPUT_LINES:]]
         return Missing(PART, app.id, str(outcome.error), {"host": app.host, "output": lines})
     facts = {"host": app.host, "command": outcome.prepared, "folder": outcome.folder}
-    return Source(app.id, _blocks(agents, outcome, facts, say), facts)
+    return Source(app.id, _blocks(agents, outcome, facts), facts)
 
 
-def _blocks(agents: Agents, outcome: Outcome, facts: Json, say: Say) -> Iterator[bytes]:
-    app, tail, size, reported = outcome.app, b"", 0, time.monotonic()
+def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:
+    app, tail = outcome.app, b""
     path = f"prepared?{urlencode({'folder': outcome.folder})}" if outcome.prepared else "files"
-    whole = f" of about {byte_size(outcome.size)}" if outcome.size and not outcome.folder else ""
     for block in agents.read("GET", app.host, f"/v1/backups/{app.id}/{path}"):
         yield block
-        tail, size = (tail + block[-_TAIL:])[-_TAIL:], size + len(block)
-        if time.monotonic() - reported >= REPORT_SECONDS:
-            say(f"data {app.id}: read {byte_size(size)}{whole}")
-            reported = time.monotonic()
+        tail = (tail + block[-_TAIL:])[-_TAIL:]
     end = _last_line(app.host, tail)
     if end["changed"] and outcome.folder:
         raise AgentError(app.host, "files in `backup.folder` changed after the backup command had ended")

@@ -36,7 +36,7 @@ def save(settings: Settings, say: Say) -> Iterator[Source | Missing]:
     with contextlib.closing(preparing.outcomes(settings, agents, apps)) as outcomes:
         for outcome in outcomes:
             if outcome.exists:
-                yield saving.source(agents, outcome, say)
+                yield saving.source(agents, outcome)
             else:
                 say(f"{outcome.app.id} has no data on {outcome.app.host} yet")
 
@@ -51,7 +51,7 @@ def of_application(settings: Settings, app: str, say: Say) -> Source | Missing:
     (outcome,) = preparing.outcomes(settings, agents, [found])
     if not outcome.exists:
         raise PartError(f"{app} has no data on {found.host}")
-    return saving.source(agents, outcome, say)
+    return saving.source(agents, outcome)
 
 
 def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, Any]:
