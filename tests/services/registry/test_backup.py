@@ -1,0 +1,186 @@
+"""The part `images` of a backup, from one real registry into another."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import random
+import shutil
+from dataclasses import replace
+
+import backup_parts
+import pytest
+from backup_parts import quiet, saved
+from kazoo.security import OPEN_ACL_UNSAFE
+from registry_lab import AGENT, IMAGE, digest, push
+
+from services.backup import settings as backup_settings
+from services.backup.parts import images
+from services.backup.repository.errors import DamagedError, PartError
+from services.common.zookeeper import client
+
+pytestmark = pytest.mark.services
+OWN = "registry.test:5000"
+BACKUP = ("backup", "the backup's secret")
+INDEX = "application/vnd.oci.image.index.v1+json"
+SHARED = random.Random(1).randbytes(3_000_000)
+
+
+@pytest.fixture(scope="module")
+def login(tmp_path_factory):
+    file = tmp_path_factory.mktemp("backup") / "login"
+    file.write_text(":".join(BACKUP))
+    return str(file)
+
+
+@pytest.fixture(scope="module")
+def source(make_registry, login):
+    return make_registry(backup_login_file=login).start()
+
+
+@pytest.fixture(scope="module")
+def second(make_registry, login):
+    return make_registry(backup_login_file=login).start()
+
+
+@pytest.fixture
+def empty(second):
+    shutil.rmtree(second.folder / "docker", ignore_errors=True)
+    return second
+
+
+@pytest.fixture
+def store(own_zookeeper):
+    """Yield a function that stores a document."""
+    session = client.create(own_zookeeper.address, None, default_acl=OPEN_ACL_UNSAFE)
+    session.start(60)
+    yield lambda path, **document: session.create(path, json.dumps(document).encode(), makepath=True)
+    for tree in ("/utopia", "/marathon"):
+        session.delete(tree, recursive=True)
+    session.stop()
+    session.close()
+
+
+@pytest.fixture(scope="module")
+def own_zookeeper(tmp_path_factory, zookeeper):
+    """Yield a server without the trees of other tests, which only their logins can read."""
+    server = type(zookeeper)(tmp_path_factory.mktemp("zookeeper"))
+    server.start()
+    yield server
+    server.stop()
+
+
+@pytest.fixture
+def of(own_zookeeper, login):
+    """Return a function that gives the settings for a registry."""
+
+    def settings(registry):
+        section = backup_settings.Registry(f"https://{registry.name}", OWN, login, str(registry.folder / "tls.pem"))
+        ensemble = backup_settings.ZooKeeper((own_zookeeper.address,), login)
+        return backup_parts.settings(registry=section, zookeeper=ensemble)
+
+    return settings
+
+
+def ask(registry, method, path, login=AGENT, kind=f"{IMAGE}, {INDEX}", body=None):
+    async def run():
+        headers = {"Accept": kind, "Content-Type": kind}
+        async with registry.client(*login) as http, http.request(method, path, headers=headers, data=body) as answer:
+            return answer.status, await answer.read()
+
+    return asyncio.run(run())
+
+
+def has(registry, image):
+    repository, _, reference = image.partition(":")
+    status, content = ask(registry, "GET", f"/v2/{repository}/manifests/{reference}")
+    return digest(content) if status == 200 else None
+
+
+def layer_file(registry, content):
+    name = digest(content).removeprefix("sha256:")
+    return registry.folder / f"docker/registry/v2/blobs/sha256/{name[:2]}/{name}/data"
+
+
+def test_needed_images_return_with_their_tags_and_shared_layers_are_saved_once(source, empty, store, of):
+    web = push(source, BACKUP, "shop/web", "1", SHARED)
+    push(source, BACKUP, "shop/web", "stable", SHARED)
+    push(source, BACKUP, "shop/web", "unused", b"no release has it")
+    job = push(source, BACKUP, "bank/job", "latest", SHARED)
+    part = push(source, BACKUP, "shop/many", "amd64", b"one platform")
+    size = len(ask(source, "GET", f"/v2/shop/many/manifests/{part}")[1])
+    entry = {"mediaType": IMAGE, "digest": part, "size": size}
+    index = json.dumps({"schemaVersion": 2, "mediaType": INDEX, "manifests": [entry]}).encode()
+    assert ask(source, "PUT", "/v2/shop/many/manifests/2", BACKUP, INDEX, index)[0] == 201
+    store("/utopia/apps/shop:web/releases/1", image=f"{OWN}/shop/web:1@{web}", result="live")
+    store("/utopia/apps/shop:web/releases/2", image="other.example/shop/web:unused", result="live")
+    store("/utopia/apps/shop:many/releases/1", image=f"{OWN}/shop/many:2", result="live")
+    store("/marathon/utopia/apps/bank_job", current="1")
+    store("/marathon/utopia/apps/bank_job/1", container={"image": f"{OWN}/bank/job"})
+    streams, missing = saved(images, of(source))
+    assert len(images.compare(of(empty), streams, quiet)) == 4
+
+    for _ in range(2):
+        assert images.load(replace(of(empty), zookeeper=None), streams, quiet) == {"manifests": 4}
+
+    wanted = {"shop/web:1": web, "shop/web:stable": web, "bank/job:latest": job, "shop/many:2": digest(index)}
+    assert {image: has(empty, image) for image in wanted} == wanted
+    assert has(empty, "shop/web:unused") is None
+    assert {ask(empty, "GET", f"/v2/{each}/blobs/{digest(SHARED)}")[1] for each in ("shop/web", "bank/job")} == {SHARED}
+    assert (missing, streams[0].stream.facts) == ([], {"images": 3})
+    assert streams[0].stream.bytes < len(SHARED) * 1.01
+    assert images.compare(of(empty), streams, quiet) == []
+    layer_file(empty, b"one platform").unlink()
+    assert images.compare(of(empty), streams, quiet) == [f"shop/many@{part} lacks the layer {digest(b'one platform')}"]
+
+
+def test_images_that_the_registry_lacks_are_reported_and_spoil_no_other(source, empty, store, of):
+    names = ("damaged", "gone", "layerless", "odd name/../x", "whole")
+    for name in ("damaged", "layerless", "whole"):
+        push(source, BACKUP, f"lack/{name}", "1", name.encode())
+    layer_file(source, b"damaged").write_bytes(b"DAMAGED")
+    layer_file(source, b"layerless").unlink()
+    for number, name in enumerate(names):
+        store(f"/utopia/apps/lack:all/releases/{number}", image=f"{OWN}/lack/{name}:1", result="live")
+    store("/utopia/apps/lack:all/releases/9", image=f"{OWN}/lack/typo:1", result="failed")
+
+    streams, missing = saved(images, of(source))
+    images.load(of(empty), streams, quiet)
+
+    assert [str(each) for each in missing] == [
+        f"images lack/damaged:1: its layer {digest(b'damaged')} is damaged in the registry",
+        "images lack/gone:1: the registry does not have it",
+        f"images lack/layerless:1: the registry lacks its layer {digest(b'layerless')}",
+        "images lack/odd name/../x:1: this is not the name of an image",
+    ]
+    assert has(empty, "lack/whole:1") == has(source, "lack/whole:1")
+    assert has(empty, "lack/damaged:1") is None
+
+
+def test_a_load_that_broke_off_continues_and_moves_no_newer_tag(source, empty, store, of):
+    old = push(source, BACKUP, "again/web", "latest", SHARED)
+    store("/utopia/apps/again:web/releases/1", image=f"{OWN}/again/web@{old}", result="live")
+    streams, _ = saved(images, of(source))
+    newer = push(empty, BACKUP, "again/web", "latest", b"newer")
+    with streams[0].open() as stream, pytest.raises(DamagedError):
+        images.load(of(empty), [backup_parts.stored("", stream.read(2_000_000))], quiet)
+    assert has(empty, f"again/web:{old}") is None
+
+    images.load(of(empty), streams, quiet)
+
+    assert (has(empty, f"again/web:{old}"), has(empty, "again/web:latest")) == (old, newer)
+
+
+def test_a_registry_with_another_certificate_is_not_trusted(source, second, store, of):
+    store("/utopia/apps/shop:web/releases/1", image=f"{OWN}/shop/web:1", result="live")
+    settings = of(source)
+
+    with pytest.raises(PartError, match="CERTIFICATE_VERIFY_FAILED"):
+        saved(images, replace(settings, registry=replace(settings.registry, ca_file=of(second).registry.ca_file)))
+
+
+def test_the_login_of_the_backup_deletes_nothing(source):
+    image = push(source, BACKUP, "stays/web", "1", b"stays")
+
+    assert ask(source, "DELETE", f"/v2/stays/web/manifests/{image}", BACKUP)[0] == 403
+    assert has(source, "stays/web:1") == image
