@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 from collections.abc import Callable
 from typing import Any, Protocol
@@ -23,7 +24,7 @@ _PROGRAM = "/opt/utopia/services/current/bin/utopia-backup"
 _CONFIG = f"{backup.CONFIG}/config.json"
 _SECONDS = 7 * 86400  # the size of the data decides; the service has its own limits for what hangs
 _NOT_INSTALLED = 69
-_PROGRESS = '{"progress"'
+_PROGRESS = re.compile(r'\{"progress": "([^"\\]|\\.)*"\}')
 _KINDS: dict[str, type[OperatorError]] = {errors.BusyError.kind: BusyError, errors.NoSuchBackupError.kind: UsageError}
 
 
@@ -47,7 +48,7 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
     admin, ending = _admin(context.cluster), list[str]()
 
     def hear(line: str) -> None:
-        if line.startswith(_PROGRESS):
+        if _PROGRESS.fullmatch(line):
             progress(json.loads(line)["progress"])
         else:
             ending.append(line)

@@ -101,3 +101,17 @@ def test_units_that_nobody_restarts_are_read_again_where_systemd_knows_old_ones(
     tried = load("_states/units", salt=salt, test=True).reread("x", ["x.service", "x.timer"])
     assert tried["result"] is (None if stale else True)
     assert done == did, "test mode acts"
+
+
+@pytest.mark.parametrize(
+    ("installed", "test", "result", "calls"), [(False, False, True, 0), (True, True, None, 0), (True, False, True, 1)]
+)
+def test_only_an_installed_service_is_stopped(load, tmp_path, installed, test, result, calls):
+    commands = []
+    salt = {"cmd.run_all": lambda command, python_shell: commands.append(command) or {"retcode": 0}}
+    state = load("_states/units", salt=salt)
+    state.OURS, state.__opts__ = tmp_path, {"test": test}
+    if installed:
+        (tmp_path / "utopia-backup.service").touch()
+    assert state.stopped("utopia-backup")["result"] is result
+    assert commands == [["systemctl", "disable", "--quiet", "--now", "utopia-backup"]] * calls

@@ -177,6 +177,14 @@ groups:
       runbook: "Marathon runs but is not registered: its framework was removed or its id is lost; restore /marathon from a backup, never delete it"
     expr: >-
       max(mesos_master_frameworks_active) < 1
+  - alert: StoreLost
+    for: 10s
+    labels: {severity: critical}
+    annotations:
+      summary: "ZooKeeper has lost the data of the scheduler"
+      runbook: "applications keep running, but none is started or changed: bootstrap status --env local has the way out"
+    expr: >-
+      max(utopia_store_lost_gauge) == 1
   - alert: DeploymentStuck
     for: 10s
     labels: {severity: warning}

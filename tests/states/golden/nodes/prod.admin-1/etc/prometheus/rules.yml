@@ -177,6 +177,14 @@ groups:
       runbook: "Marathon runs but is not registered: its framework was removed or its id is lost; restore /marathon from a backup, never delete it"
     expr: >-
       max(mesos_master_frameworks_active) < 1
+  - alert: StoreLost
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "ZooKeeper has lost the data of the scheduler"
+      runbook: "applications keep running, but none is started or changed: bootstrap status --env prod has the way out"
+    expr: >-
+      max(utopia_store_lost_gauge) == 1
   - alert: DeploymentStuck
     for: 30m
     labels: {severity: warning}
@@ -368,3 +376,13 @@ groups:
       runbook: "lines from there do not reach the log index: bootstrap ssh --env prod {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
     expr: >-
       time() - max by (source) (utopia_log_canary_found_seconds) > 600
+- name: backup
+  rules:
+  - alert: BackupNotConfigured
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "this production environment has no backup"
+      runbook: "set utopia-backup.destination (docs/backup.md), then bootstrap cluster --env prod"
+    expr: >-
+      vector(1)
