@@ -98,9 +98,10 @@ def test_the_guide_of_utopia_explains_every_setting() -> None:
     example = text.partition("All settings:\n\n```yaml\n")[2].partition("```")[0]
     settings = example.replace("tcp: 15432  ", "# tcp: 15432")  # host names exclude it
     settings = settings.replace("data: /var", "# data: /var")  # `processes` excludes it
+    settings = settings.replace("\nbackup: ", "\n# backup: ")  # it needs `data`
     app = definition.read(settings.replace("instances: 1 ", "instances: 0 "), "utopia.yaml", "prod")
     page = (paths.CHECKOUT / "docs" / "builds.md").read_text()
     builds = page.partition("```yaml\n")[2].partition("```")[0]  # `image` excludes it
-    shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "tcp", "data"}
+    shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "tcp", "data", "backup"}
     unused = {field.name for field in dataclasses.fields(app)} - shown - {"lines", "cpu_capped"}  # no settings
     assert unused == set()

@@ -212,3 +212,17 @@ transcripts:
       shop/db       agent-1   40.0 MiB   former: before-20261226-084015
 
       Deleted the former folder before-20261226-084015 of shop/db on agent-1.
+
+  - title: a console of an older release cannot restore
+    command: data restore -a shop/db --yes
+    console:
+      - POST /v1/apps/shop/db/plan:
+          http: 400
+          error:
+            status: 2
+            what: the request is invalid; nothing was changed
+            lines: ["backup: no such setting", "to: no such setting"]
+    status: 2
+    screen: |
+      error: this console is too old to restore data; nothing was changed
+        next:  ask an operator to upgrade the platform
