@@ -23,15 +23,6 @@ from services.backup.repository.manifest import Missing, Stream
 from utopia import definition
 
 NAME = "20260101-000000"
-_TEXTS = {"password": "of the repository", "login": "reader:secret", "state": "1\n{}", "topology/cluster.yaml": "{}"}
-_FILES = {  # by setting
-    **{f"{name}_file": name for name in ("password", "login", "state", "release")},
-    **dict.fromkeys(("certificate", "key"), "admin"),
-    "ca": "ca",
-    "destination": "destination",
-    "folder": "service",
-    "topology_folder": "topology",
-}
 
 
 @dataclass
@@ -58,7 +49,7 @@ class Platform:
 
 @contextmanager
 def running(folder: Path) -> Iterator[Platform]:
-    """Yield a platform with the agents `one` and `two`, and no application."""
+    """Yield a platform with the agents `one` and `two`, and no application. backup_site.Site has a real destination."""
 
     class Scheduler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
@@ -73,14 +64,11 @@ def running(folder: Path) -> Iterator[Platform]:
             patch.setenv("UTOPIA_STATE_DIR", str(folder))
             issued = Authority("test").issue("admin", [], [data_agent.BACKUP, "127.0.0.1"])
         (folder / "admin").write_bytes(b"".join(issued))
-        for name in ("topology", "destination"):
-            (folder / name).mkdir()
-        for name, text in _TEXTS.items():
-            (folder / name).write_text(text)
         config = {
             "environment": "test",
             "lineage": "a",
-            **{key: str(folder / name) for key, name in _FILES.items()},
+            **{key: str(folder / key) for key in ("destination", "password_file", "ca")},
+            **dict.fromkeys(("certificate", "key"), str(folder / "admin")),
             "consoles": [data_agent.CONSOLE],
             "scheduler": {"urls": [f"http://127.0.0.1:{server.server_address[1]}"]},
             "agents": {"file": console["agents"].file, "ca": console["agents"].ca},

@@ -3,7 +3,7 @@
     .venv/bin/python tests/bench/bench_backup_memory.py [MIB]
 
 Half of the data is one file, the other half files of 16 KiB. The second size is ten times the first. The backup service
-and the agent's server are the real programs, on loopback. It needs restic, and free space of three times the data.
+and the agent's server are the real programs, on loopback. It needs free space of three times the data.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ ROOT = Path(__file__).parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 
 import backup_data  # noqa: E402
+import backup_site  # noqa: E402
 import data_agent  # noqa: E402
 
 MIB = 1 << 20
@@ -75,7 +76,9 @@ def measure(work: Path, mib: int) -> None:
 
     with backup_data.running(work) as platform:
         platform.define("shop/db")
-        (config := work / "service.json").write_text(json.dumps(platform.config))
+        (config := work / "service.json").write_text(
+            json.dumps(platform.config | backup_site.Site(work / "site").document)
+        )
         agent = {"certificate": work / "agent", "key": work / "agent", "ca": work / "ca", "root": work / "data"}
         agent |= {"consoles": [], "backups": [data_agent.BACKUP], "docker_socket": "", "locks": work}
         (work / "agent.json").write_text(json.dumps(agent, default=str))

@@ -14,10 +14,10 @@ from types import SimpleNamespace
 
 import backup_data
 import pytest
+from backup_site import ONLY_LAST, Site
 from free_ports import free_port
 from waiting import eventually
 
-from bootstrap.base import engine
 from services.backup import console_api, server, take
 from services.backup.data import history
 from services.common import http_server
@@ -32,8 +32,9 @@ MIB = 1 << 20
 
 @pytest.fixture
 def platform(tmp_path):
-    engine.install({"restic": "restic"}, lambda _node, _text: None, why="backups are tested with the real program")
+    (tmp_path / "login").write_text("reader:secret")
     with backup_data.running(tmp_path) as made:
+        made.config |= Site(tmp_path / "site", login_file=str(tmp_path / "login"), keep=ONLY_LAST).document
         yield made
 
 
@@ -64,7 +65,6 @@ def test_a_backup_is_taken_listed_and_read(platform):
 
     async def check():
         async with serving(platform) as console:
-            assert await backups.listed(console, "shop/db") == []
             entry = await taken(console, "shop/db")
             assert entry.items() >= {"kind": "application", "by": "dev", "host": "one", "command": False}.items()
             assert await backups.listed(console, "shop/db") == [entry]
@@ -91,6 +91,7 @@ def test_only_a_console_is_served_and_it_learns_why_a_backup_failed(platform, mo
     async def check():
         async with serving(platform) as console:
             assert await failure(console, "shop/db") == ("one: the command failed", ["no space"])
+            assert await backups.listed(console, "shop/db") == []
             assert await failure(console, "shop/web") == ("shop/web is not deployed with `data`", [])
             console.certificate = console.key = str(Path(platform.console).with_name("agent"))
             assert await failure(console, "shop/db") == ("this needs the certificate of a console", [])
@@ -131,7 +132,6 @@ def test_backups_outlast_their_console_and_a_team_has_its_own_limit(platform, mo
 
 @pytest.mark.release
 def test_data_that_stands_in_for_a_gap_stays_readable_and_damage_breaks_the_stream(platform):
-    platform.config["keep"] = {"last": 1, "daily": 0, "weekly": 0, "monthly": 0}
     platform.define("shop/db")
     (platform.agents["one"].store("shop/db") / "file").write_bytes(random.Random(1).randbytes(40 * MIB))
     first = take.platform(platform.settings, print)
