@@ -1,0 +1,1 @@
+"""Restore a backup into throwaway machines on this computer, compare them with it, and remove them."""
