@@ -28,6 +28,11 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="NAME",
         help=f"test that a backup can be read ('{LATEST}': the newest)",
     )
+    what.add_argument(
+        "--rehearse",
+        action="store_true",
+        help="restore the newest backup into throwaway local machines, compare, and remove them",
+    )
     what.add_argument("--remove", metavar="NAME", help="remove a backup from the destination")
     parser.add_argument(
         "--only", action="append", default=[], metavar="ROLE", help="only this role's own snapshots: elasticsearch"
@@ -40,6 +45,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.topology import backup, config
 
     cluster = config.load(args.env)
+    if args.rehearse:
+        from bootstrap.cli import _rehearsal
+
+        return _rehearsal.run(cluster, args, report)
     if cluster.with_role(backup.ROLE) and not args.only:
         from bootstrap.cli import _platform_backup
 

@@ -165,7 +165,8 @@ def _arguments(cluster: Cluster, node: Node, boot: Sequence[str], *, cgroup_v2: 
     if "mesos-agent" in node.roles and cgroup_v2:
         arguments.append(f"--mount={_FREEZER}")
     if backup.ROLE in node.roles and cluster.driver == "docker" and (folder := backup.folder(cluster)):
-        arguments.append(f"--volume={folder}:{folder}")  # the backups outlive the machine
+        mode = ":ro" if cluster.driver_settings.get("rehearsal") else ""  # no topology has this key
+        arguments.append(f"--volume={folder}:{folder}{mode}")  # the backups outlive the machine
     return arguments
 
 

@@ -100,6 +100,7 @@ def _sources(cluster: Cluster) -> dict[str, Any]:
         scheme = cluster.scheme(logins.MARATHON, "http")
         urls = _urls(cluster, logins.MARATHON, "http", scheme)
         found["scheduler"] = {"urls": urls, "ca": CA_FILE if scheme == "https" else ""}
+    if cluster.with_role(_AGENT):
         found["agents"] = {"file": f"{CONFIG}/agents.json", "ca": CA_FILE}
     if "index" in files:
         prefix = component_settings.of(cluster, _INDEX)["index"]["prefix"]
