@@ -21,9 +21,10 @@ FILE = "utopia-services_1.tar"
 SCRIPT = "package/dist/htmx.min.js"
 SHARED = ("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/suggestions.py")  # used by all services
 DEFINITION = ("utopia/definition/", "utopia/yaml_file.py")
+SCHEDULERS_STORE = ("services/scheduler/__init__.py", "services/scheduler/storage/", "services/scheduler/instances/")
 # Used by one service, besides its own folder.
 MORE = {
-    "backup": ("utopia/atomic.py",),
+    "backup": ("utopia/atomic.py", "utopia/image_name.py", "utopia/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
     "console": ("utopia/", "wheels/", "scripts/"),
     "router": ("utopia/atomic.py", *DEFINITION),
     "scheduler": DEFINITION,
