@@ -55,7 +55,7 @@ def load(
     with store.reading(settings) as catalogue:
         backup = _of_platform(settings, catalogue, name)
         streams = stored(catalogue, backup, part)
-        if streams and part not in parts.configured(settings):
+        if streams and not parts.is_loadable(settings, part):
             raise InvalidError(f"backup {name} has the part {part}, but this environment has no service for it")
         facts = named(part).load(settings, streams, say) if streams else {}
     return {"name": backup.name, "part": part, "facts": facts}
@@ -70,7 +70,7 @@ def compare(
         backup = _of_platform(settings, catalogue, name)
         for part in filter(backup.of, only or parts.LOADABLE):
             say(f"comparing {part}")
-            if part in parts.configured(settings):
+            if parts.is_loadable(settings, part):
                 differences[part] = named(part).compare(settings, stored(catalogue, backup, part), say)
             else:
                 differences[part] = ["this environment has no service for this part"]

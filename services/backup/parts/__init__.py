@@ -69,6 +69,11 @@ def configured(settings: Settings) -> list[str]:
     return ["state", "topology", *(name for name, section in sections.items() if section)]
 
 
+def is_loadable(settings: Settings, name: str) -> bool:
+    """Return whether the environment has the service of a part. A rehearsal loads data, but has no scheduler."""
+    return settings.agents is not None if name == "data" else name in configured(settings)
+
+
 def named(name: str) -> Part:
     """Return a part. It is imported only now: `bootstrap` uses this package without the libraries of all parts."""
     return cast("Part", importlib.import_module(f"{__name__}.{name}"))
