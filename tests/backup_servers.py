@@ -22,7 +22,7 @@ from waiting import eventually
 
 from bootstrap.base import engine, file_lock, paths
 
-S3_KEYS = "access-of-tests:secret-of-tests"
+S3_KEYS = "access-of-tests:secret#of;'tests'"
 SFTP_SERVER = "/usr/lib/openssh/sftp-server"
 
 

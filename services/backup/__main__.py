@@ -8,6 +8,7 @@ import os
 import signal
 import sys
 import time
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -93,7 +94,7 @@ async def _serve(options: argparse.Namespace) -> None:
     settings = load(options.config)
     if options.check:
         server.check(settings, options.config)
-        settings.access.variables()
+        settings.access.check()
     else:
         await server.serve(settings, options.config)
 
@@ -109,7 +110,7 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
                 status.refresh(settings, catalogue)
         return status.current(settings, time.time())
 
-    return {
+    work: dict[str, Callable[[], dict[str, Any]]] = {
         "take": lambda: take.platform(settings, _say, by=options.by).as_json() | status.last_retention(settings),
         "list": lambda: commands.listing(settings),
         "status": current,
@@ -118,7 +119,8 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         "remove": remove,
         "load": lambda: commands.load(settings, options.name, options.part, _say),
         "compare": lambda: commands.compare(settings, options.name, options.parts, _say),
-    }[options.command]()
+    }
+    return work[options.command]()
 
 
 def _say(text: str) -> None:

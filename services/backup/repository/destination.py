@@ -86,21 +86,24 @@ class Access:
     host_key: str = ""
     ca_file: str = ""  # of an S3 server; without it, the CAs of the system
 
-    def variables(self) -> dict[str, str]:
-        """Return restic's environment variables. Raise InvalidError."""
-        password = _secret(self.password_file, "the backup's password")
-        variables = {"RESTIC_REPOSITORY": self.destination, "RESTIC_PASSWORD": password}
-        kind = parse(self.destination).kind
-        if kind == "sftp" and self.ssh_key_file:
+    def check(self) -> None:
+        """Raise InvalidError if a file of secrets that the destination needs cannot be used."""
+        _secret(self.password_file, "the backup's password")
+        if parse(self.destination).kind == "sftp" and self.ssh_key_file:
             _secret(self.ssh_key_file, "the SSH key")
-        if kind == "s3":
-            # Without keys, restic would ask the metadata address of a cloud for some.
-            text = _secret(self.s3_file, "the S3 keys")
-            try:
-                variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"] = s3_keys(text)
-            except InvalidError as error:
-                raise InvalidError(f"{self.s3_file}: {error}") from None
-        return variables
+        self.s3_credentials()
+
+    def s3_credentials(self) -> str:
+        """Return the keys as a credentials file of AWS, or "" if the destination is not S3. Raise InvalidError."""
+        if parse(self.destination).kind != "s3":
+            return ""
+        text = _secret(self.s3_file, "the S3 keys")
+        try:
+            access, secret = s3_keys(text)
+        except InvalidError as error:
+            raise InvalidError(f"{self.s3_file}: {error}") from None
+        # The quotes keep # and ; from starting a comment.
+        return f'[default]\naws_access_key_id = """{access}"""\naws_secret_access_key = """{secret}"""\n'
 
     def ssh_options(self, scratch: Path) -> list[str]:
         """Return the options of ssh and sftp. They may name a new file in the folder `scratch`."""

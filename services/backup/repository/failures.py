@@ -19,8 +19,9 @@ _KINDS: tuple[tuple[type[errors.BackupError], str, str], ...] = (
     (
         errors.FullError,
         "the destination {} is full",
-        r"no space left|quota exceeded|quota.?exceeded|minimum free (drive|disk) threshold|insufficient storage",
+        r"no space left|quota.?exceeded|minimum free (drive|disk) threshold|insufficient storage",
     ),
+    (errors.FullError, "the destination {} takes no more data; it is probably full", r'Write: sftp: "Failure"'),
     (
         errors.UnreachableError,
         "the SFTP server of {} does not have the expected host key",
@@ -41,14 +42,14 @@ _KINDS: tuple[tuple[type[errors.BackupError], str, str], ...] = (
     (
         errors.NoRepositoryError,
         "there are no backups at {}",
-        r"repository does not exist|unable to open config file.*(no such file|not exist)",
+        r"(repository|bucket) does not exist|unable to open config file.*(no such file|not exist)",
     ),
     (
         errors.DamagedError,
         "the data at {} is damaged",
         r"ciphertext verification failed|invalid data returned|not found in (repository|index)|does not match"
         r"|no such file|not exist|unexpected eof|too short|wrong data|no matching id|could not find|is damaged"
-        r"|packs from index missing|data seems to be missing|range is not satisfiable|: eof|decrypting|load\(<",
+        r"|packs from index missing|data seems to be missing|range is not satisfiable|: eof|decrypting",
     ),
 )
 
@@ -60,6 +61,12 @@ def explain(destination: str, lines: Sequence[str]) -> errors.BackupError:
             return kind(f"{message.format(destination)} ({_short(found[-1])})")
     fatal = [line for line in lines if "Fatal" in line] or lines[-3:]
     return errors.BackupError(f"restic failed at {destination}: {_short(' '.join(fatal)) or 'it gave no reason'}")
+
+
+def is_lasting(line: str) -> bool:
+    """Return whether it is useless that restic repeats the request that failed with this message."""
+    is_gone = re.search(r"^Load\(<data/.*(no such file|not exist)", line) is not None
+    return is_gone or isinstance(explain("", [line]), errors.FullError | errors.NoRepositoryError)
 
 
 def _short(line: str) -> str:

@@ -1,4 +1,4 @@
-"""Run restic. Secrets reach it in its environment, which has nothing of ours that could redirect it."""
+"""Run restic. Secrets reach it in files, and its environment has nothing of ours that could redirect it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from typing import IO, Any
 
 from services.backup.repository import destination, failures
 from services.backup.repository.destination import Access
-from services.backup.repository.errors import BackupError, FullError, InvalidError, NoRepositoryError
+from services.backup.repository.errors import BackupError, InvalidError, NoRepositoryError
 
 FILE = "stream"  # the only file of each snapshot
 _INHERITED = ("PATH", "HOME", "TMPDIR", "SSH_AUTH_SOCK", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy")
@@ -64,7 +64,7 @@ class Run:
                 if "retrying after" in line:
                     now = time.monotonic()
                     first, last = (now if now - last > _RETRY_SECONDS else first), now
-                    if now - first > self._patience or isinstance(failures.explain("", [line]), FullError):
+                    if now - first > self._patience or failures.is_lasting(line):
                         self.stop()
 
 
@@ -79,16 +79,30 @@ class Restic:
     @contextlib.contextmanager
     def start(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> Iterator[Run]:
         """Run a command inside the context. Raise InvalidError if it cannot start."""
-        variables = {**_inherited(), **self.access.variables(), "TZ": "UTC", "RESTIC_PROGRESS_FPS": "0.0001"}
-        with tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch:
+        self.access.check()
+        # The file of the S3 keys has no name, so a kill leaves nothing behind.
+        with tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch, tempfile.TemporaryFile("w") as keys:
+            keys.write(self.access.s3_credentials())
+            keys.seek(0)
+            variables = {
+                **_inherited(),
+                "RESTIC_REPOSITORY": self.access.destination,
+                "RESTIC_PASSWORD_FILE": self.access.password_file,
+                "RESTIC_PROGRESS_FPS": "0.0001",
+                "AWS_SHARED_CREDENTIALS_FILE": f"/dev/fd/{keys.fileno()}",
+                # Without keys, restic would ask the metadata address of a cloud. Nothing can listen at this one.
+                "AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://127.0.0.1:0",
+                "TMPDIR": scratch,
+                "TZ": "UTC",
+            }
             try:
                 process = subprocess.Popen(
                     ["restic", *self._options(Path(scratch)), *arguments],
                     stdin=stdin,
                     stdout=subprocess.PIPE,
                     stderr=subprocess.PIPE,
-                    env={**variables, "TMPDIR": scratch},
-                    pass_fds=self.locks,
+                    env=variables,
+                    pass_fds=(*self.locks, keys.fileno()),
                     start_new_session=True,  # it must not take the terminal, as it does for ssh
                 )
             except FileNotFoundError:
