@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from services.backup.parts import Source, Stored
+from services.backup.repository.errors import PartError
 from services.backup.repository.manifest import Missing, Stream
 from services.backup.settings import Settings
 
@@ -32,8 +33,11 @@ def saved(part: Any, chosen: Settings) -> tuple[list[Stored], list[Missing]]:
     """Return the streams of a part, and what it could not take."""
     streams, missing = [], []
     for each in part.save(chosen, quiet):
-        if isinstance(each, Source):
-            streams.append(stored(each.key, b"".join(each.blocks), each.facts))
-        else:
+        if not isinstance(each, Source):
             missing.append(each)
+            continue
+        try:
+            streams.append(stored(each.key, b"".join(each.blocks), each.facts))
+        except PartError as error:
+            missing.append(Missing(part.__name__.rpartition(".")[2], each.key, str(error)))
     return streams, missing

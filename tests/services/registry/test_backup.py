@@ -14,9 +14,14 @@ from backup_parts import quiet, saved
 from kazoo.security import OPEN_ACL_UNSAFE
 from registry_lab import AGENT, IMAGE, digest, push
 
+from bootstrap.base import engine
+from services.backup import commands
 from services.backup import settings as backup_settings
+from services.backup import store as backup_store
+from services.backup import take as backup_take
 from services.backup.parts import images
 from services.backup.repository.errors import DamagedError, PartError
+from services.backup.writer import Writer
 from services.common.zookeeper import client
 
 pytestmark = pytest.mark.services
@@ -148,6 +153,7 @@ def test_images_that_the_registry_lacks_are_reported_and_spoil_no_other(source, 
     images.load(of(empty), streams, quiet)
 
     assert [str(each) for each in missing] == [
+        "images: the registry does not have all that releases need",
         f"images lack/damaged:1: its layer {digest(b'damaged')} is damaged in the registry",
         "images lack/gone:1: the registry does not have it",
         f"images lack/layerless:1: the registry lacks its layer {digest(b'layerless')}",
@@ -155,6 +161,42 @@ def test_images_that_the_registry_lacks_are_reported_and_spoil_no_other(source, 
     ]
     assert has(empty, "lack/whole:1") == has(source, "lack/whole:1")
     assert has(empty, "lack/damaged:1") is None
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("loss", ["everything", "a layer"])
+def test_later_backups_keep_the_last_copy_of_what_the_registry_has_lost(empty, store, of, tmp_path, loss):
+    engine.install({"restic": "restic"}, lambda _node, _text: None, why="backups are tested with the real program")
+    (tmp_path / "password").write_text("the password of the backups")
+    (tmp_path / "destination").mkdir()
+    files = {"destination": "destination", "password_file": "password", "folder": "service"}
+    settings = replace(of(empty), **{key: str(tmp_path / name) for key, name in files.items()})
+
+    def take():
+        with backup_store.writing(settings, quiet) as catalogue:
+            writer = Writer(settings, catalogue, quiet)
+            return writer.commit(backup_take._one_part(settings, writer, "images", images, quiet), "")
+
+    def release(number):
+        store(f"/utopia/apps/kept:web/releases/{number}", image=f"{OWN}/kept/web:{number}", result="live")
+        return push(empty, BACKUP, "kept/web", str(number), b"release %d" % number)
+
+    first = release(1)
+    whole = take()
+    if loss == "everything":
+        shutil.rmtree(empty.folder / "docker")
+    else:
+        layer_file(empty, b"release 1").unlink()
+    take()
+    second = release(2)
+    newest = take()
+    shutil.rmtree(empty.folder / "docker")
+
+    commands.load(settings, newest.name, "images", quiet)
+
+    assert [stream.backup for stream in newest.streams] == [newest.name, whole.name]
+    assert (has(empty, "kept/web:1"), has(empty, "kept/web:2")) == (first, second)
+    assert take().missing == ()
 
 
 def test_a_load_that_broke_off_continues_and_moves_no_newer_tag(source, empty, store, of):

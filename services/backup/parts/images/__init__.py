@@ -5,13 +5,14 @@ All are one stream, because each stream costs a start of restic. Images of other
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any
 
 from services.backup.parts import Say, Source, Stored
 from services.backup.parts.images import needed, records
-from services.backup.parts.images.pulling import ABSENT, LackingError, Puller, blobs_of, digest_of
+from services.backup.parts.images.pulling import ABSENT, NOT_THERE, LackingError, Puller, blobs_of, digest_of, has
 from services.backup.parts.images.records import BLOB, MANIFEST, MOUNT, Record
 from services.backup.parts.server import Server
 from services.backup.parts.zookeeper import session
@@ -21,30 +22,49 @@ from services.backup.settings import Registry, Settings
 from utopia.image_name import ImageName
 
 PART = "images"
+_INCOMPLETE = "the registry does not have all that releases need"
 
 
 def save(settings: Settings, say: Say) -> Iterator[Source | Missing]:
-    """Yield the stream, and then each image that should be in the registry, but is not."""
+    """Yield the stream, and then each image that should be in the registry, but is not.
+
+    Only a complete stream has the key "". Otherwise the whole part counts as a gap, so that the backup also keeps the
+    streams of the one before: they may have the last copies. Of those that lack the same images, it keeps one.
+    """
     with session.opened(session.section(settings)) as client:
         wanted = needed.of(session.read(client), _section(settings).name)
-    lacking: dict[ImageName, str] = {}
-    facts: dict[str, Any] = {}
-    if wanted:
-        yield Source("", _blocks(Puller(_registry(settings)), wanted, lacking, facts, say), facts)
-    yield from (Missing(PART, str(name), reason) for name, reason in lacking.items() if wanted[name])
+    registry = _registry(settings)
+    lacking = {name: NOT_THERE for name, required in wanted.items() if required and not has(registry, name)}
+    if lacking:
+        yield Missing(PART, "", _INCOMPLETE)
+    elif wanted:
+        yield _source("", Puller(registry), wanted, lacking, say)
+    if lacking:
+        key = hashlib.sha256("\n".join(map(str, lacking)).encode()).hexdigest()[:8]
+        yield _source(f"partial-{key}", Puller(registry), wanted, lacking, say)
+        yield from (Missing(PART, str(name), reason) for name, reason in sorted(lacking.items()))
 
 
-def _blocks(
-    puller: Puller, wanted: Mapping[ImageName, bool], lacking: dict[ImageName, str], facts: dict[str, Any], say: Say
-) -> Iterator[bytes]:
-    yield records.START
-    for number, name in enumerate(wanted, 1):
-        say(f"{name} ({number} of {len(wanted)})")
-        try:
-            yield from puller.image(name)
-        except LackingError as error:
-            lacking[name] = str(error)
-    facts["images"] = len(wanted) - len(lacking)
+def _source(
+    key: str, puller: Puller, wanted: Mapping[ImageName, bool], lacking: dict[ImageName, str], say: Say
+) -> Source:
+    """Return a stream, which adds to `lacking`. Without a key, it fails if it cannot be complete."""
+    facts = {"images": 0}
+
+    def blocks() -> Iterator[bytes]:
+        yield records.START
+        for number, (name, required) in enumerate(wanted.items(), 1):
+            say(f"{name} ({number} of {len(wanted)})")
+            try:
+                yield from puller.image(name)
+                facts["images"] += 1
+            except LackingError as error:
+                if required:
+                    lacking[name] = str(error)
+                    if not key:
+                        raise PartError(_INCOMPLETE) from None
+
+    return Source(key, blocks(), facts)
 
 
 def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, Any]:

@@ -15,6 +15,7 @@ from services.common.manifests import ACCEPTED
 from utopia.image_name import ImageName
 
 ABSENT = (HTTPStatus.NOT_FOUND,)
+NOT_THERE = "the registry does not have it"
 _ACCEPT = {"Accept": ACCEPTED}
 # Definitions may contain any text as an image. No registry has other names than these, and they must not become URLs.
 _REPOSITORY = re.compile(r"[a-z0-9]+(([._]|__|-+|/)[a-z0-9]+)*")
@@ -29,6 +30,15 @@ def digest_of(registry: Server, repository: str, reference: str) -> str:
     """Return the digest of a manifest, or an empty text if the registry lacks it."""
     with registry.request("HEAD", f"/v2/{repository}/manifests/{reference}", None, _ACCEPT, also=ABSENT) as answer:
         return answer.headers.get("Docker-Content-Digest", "") if answer.status == HTTPStatus.OK else ""
+
+
+def has(registry: Server, name: ImageName) -> bool:
+    """Return whether the registry has the manifest of an image."""
+    return _is_valid(name) and bool(digest_of(registry, name.repository, name.digest or name.tag))
+
+
+def _is_valid(name: ImageName) -> bool:
+    return bool(_REPOSITORY.fullmatch(name.repository) and _REFERENCE.fullmatch(name.digest or name.tag))
 
 
 def blobs_of(manifest: bytes) -> list[str]:
@@ -48,16 +58,15 @@ class Puller:
 
     def image(self, name: ImageName) -> Iterator[bytes]:
         """Yield what the stream still lacks of an image. Raise LackingError."""
-        reference = name.digest or name.tag
-        if not _REPOSITORY.fullmatch(name.repository) or not _REFERENCE.fullmatch(reference):
+        if not _is_valid(name):
             raise LackingError("this is not the name of an image")
-        yield from self._manifest(name.repository, reference)
+        yield from self._manifest(name.repository, name.digest or name.tag)
 
     def _manifest(self, repository: str, reference: str) -> Iterator[bytes]:
         path = f"/v2/{repository}/manifests/{reference}"
         with self._registry.request("GET", path, None, _ACCEPT, also=ABSENT) as answer:
             if answer.status in ABSENT:
-                raise LackingError("the registry does not have it")
+                raise LackingError(NOT_THERE)
             content, media_type = answer.read(), answer.headers.get("Content-Type", "")
             digest = answer.headers.get("Docker-Content-Digest", "")
         if (repository, digest) in self._done:
