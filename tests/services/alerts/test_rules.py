@@ -25,6 +25,10 @@ def growing(step: int) -> str:
     return f"0+{step}x120"
 
 
+def gauge(name: str) -> tuple[Series, Series]:
+    return {name: "1x120"}, {name: "0x120"}
+
+
 # Alert -> (metrics of the failure, those of a healthy cluster). `local` has 3 masters, 3 members and 2 agents.
 CASES: dict[str, tuple[Series, Series]] = {
     "NodeDown": ({f'up{{job="utopia",{NODE}}}': "0x120"}, {f'up{{job="utopia",{NODE}}}': "1x120"}),
@@ -81,6 +85,7 @@ CASES: dict[str, tuple[Series, Series]] = {
     "OrphanContainers": ({"utopia_orphan_containers": "1x120"}, {"utopia_orphan_containers": "0x120"}),
     "MarathonAway": ({'up{job="marathon",node="a"}': "0x120"}, {'up{job="marathon",node="a"}': "1x120"}),
     "FrameworkGone": ({"mesos_master_frameworks_active": "0x120"}, {"mesos_master_frameworks_active": "1x120"}),
+    "StoreLost": gauge("utopia_store_lost_gauge"),
     "DeploymentStuck": (
         {"marathon_deployments_active_gauge": "1x120"},
         {"marathon_deployments_active_gauge": "1 0 1 0 1 0 1 0 0x112"},
@@ -188,6 +193,11 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'utopia_log_canary_found_seconds{source="s"}': "60x120"},
         {'utopia_log_canary_found_seconds{source="s"}': "0+60x120"},
     ),
+    "BackupOld": gauge("utopia_backup_old"),
+    "BackupFailed": gauge("utopia_backup_failed"),
+    "BackupIncomplete": gauge("utopia_backup_missing"),
+    "BackupHeld": gauge("utopia_backup_held"),
+    "BackupsPileUp": gauge("utopia_backup_retention_failed"),
 }
 
 
@@ -230,10 +240,11 @@ def promtool() -> str:
 
 @pytest.fixture(scope="module")
 def rules() -> str:
-    """Return the rules that the admin node of `local` gets, without the shorter times of labs."""
+    """Return the rules that the admin node of `local` gets with a backup, without the shorter times of labs."""
     defaults = yaml.safe_load((paths.SALT / "prometheus/defaults.yaml").read_text())
     made = plan.make(config.load("local"))
     pillar = next(own for own in made.node_pillar.values() if "alerts" in own)
+    pillar["alerts"]["wanted"]["backup"] = 1
     environment = jinja2.Environment(autoescape=False)
     environment.filters["json"] = json.dumps
     environment.filters["regex_replace"] = lambda text, pattern, new: re.sub(pattern, new, text)  # one of Salt's
