@@ -67,7 +67,7 @@ CHANGES: list[tuple[str, str, Any]] = [
     ("DELETE", "/v2/apps/{}/web", None),
     ("DELETE", "/v2/groups/{}", None),
 ]
-OF_THE_SCHEDULER = {("DELETE", "/v2/leader"), ("POST", "/logging"), ("POST", "/v2/edges")}
+OF_THE_SCHEDULER = {("DELETE", "/v2/leader"), ("POST", "/logging"), ("POST", "/v2/edges"), ("POST", "/v2/recovery")}
 WITH_OWN_TESTS = ("/v2/secrets", "/v2/runs", "/v2/drains")  # in api/
 
 
@@ -123,6 +123,7 @@ def test_each_handler_that_changes_something_has_a_case() -> None:
 def test_only_who_may_write_everything_changes_the_scheduler() -> None:
     async def body(api: Api) -> None:
         assert (await api.ask("DELETE", "/v2/leader", headers=as_user("shop"))).status == 403
+        assert (await api.ask("POST", "/v2/recovery", {"anew": True}, headers=as_user("shop"))).status == 403
         assert not api.abdicated
         assert (await api.ask("DELETE", "/v2/leader", headers=as_user("operator"))).status == 200
         assert api.abdicated
