@@ -141,7 +141,7 @@ def test_a_full_destination_damages_nothing_and_is_freed(tmp_path: Path, small_d
         if kind == "sftp":
             site.change(**stack.enter_context(backup_servers.sftp(tmp_path / "sftp", site.destination)))
         first = site.take(images={"": b"small"}).name
-        with pytest.raises(errors.FullError, match="is (probably )?full"):
+        with pytest.raises(errors.FullError, match=r"is (probably )?full"):
             site.take(images={"": (chance.randbytes(1_000_000) for _ in range(80))})
         assert site.names() == [first] and site.content(first, "images") == {"": b"small"}
         assert status.current(site.settings, time.time())["failure"]["kind"] == "full"
