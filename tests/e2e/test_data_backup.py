@@ -1,0 +1,203 @@
+"""A developer backs up and restores a real PostgreSQL. The tests build on each other."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import sys
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import backup_lab
+import lab
+import pytest
+import yaml
+from backup_lab import BackupLab
+
+from utopia.errors import Exit
+
+pytestmark = [pytest.mark.e2e, pytest.mark.release]
+
+SOURCE = Path(__file__).parents[1] / "real_applications" / "postgres"
+FIRST, OTHER = "agent-2", "agent-1"  # the edge is on agent-1
+COPY = "/var/lib/postgresql/backup"
+PREPARE = f"rm -rf {COPY} && pg_basebackup --checkpoint=fast -D {COPY}/15/main"
+SECONDS = 900  # for a command, which may install Debian's packages
+
+
+@dataclass(frozen=True)
+class Database:
+    """The application in `folder`, and its developer."""
+
+    env: BackupLab
+    folder: Path
+
+    def command(self, *words: str) -> list[str]:
+        return [sys.executable, "-m", "utopia.cli", words[0], "-e", self.env.name, *words[1:]]
+
+    def utopia(self, *words: str, status: int = Exit.OK) -> str:
+        """Run a command, check its exit status, and return its output."""
+        for _ in range(5):  # on a busy machine, an agent can miss the 8 s of a list or a plan
+            done = subprocess.run(
+                self.command(*words),
+                cwd=self.folder,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                timeout=SECONDS,
+                check=False,
+            )
+            if done.returncode in (status, Exit.ROLLED_BACK) or "no answer in time" not in done.stdout + done.stderr:
+                break
+        assert done.returncode == status, done.stdout[-3000:] + done.stderr[-3000:]
+        return done.stdout + (done.stderr if status else "")
+
+    def document(self, *words: str) -> Any:
+        """Return the last line of a command's JSON."""
+        return json.loads(self.utopia(*words, "--json").splitlines()[-1])
+
+    def deploy(self, command: str, **more: Any) -> None:
+        settings = yaml.safe_load((SOURCE / "utopia.yaml").read_text())
+        settings |= {"backup": {"command": command, "folder": COPY}, "place": {"only": {"host": FIRST}}}
+        (self.folder / "utopia.yaml").write_text(yaml.safe_dump({**settings, "update": {"watch": 0}, **more}))
+        self.utopia("deploy")
+
+    def sql(self, statement: str) -> str:
+        return self.utopia("exec", "--", "psql", "-Atqc", statement).strip()
+
+    def add(self) -> int:
+        """Commit 1000 rows, and return the number of all."""
+        insert = "INSERT INTO rows SELECT count + n FROM (SELECT count(*) FROM rows) c, generate_series(1, 1000) n"
+        return int(self.sql(f"{insert}; SELECT count(*) FROM rows"))
+
+    def rows(self) -> int:
+        """Return the number of rows. None may be missing in between."""
+        count, highest = self.sql("SELECT count(*), coalesce(max(n), 0) FROM rows").split("|")
+        assert count == highest
+        return int(count)
+
+    def folders(self) -> list[tuple[str, str]]:
+        """Return the host, and the state or name, of each folder."""
+        found = self.document("data", "list")
+        return [(each["host"], each.get("name", each["state"])) for each in (*found["folders"], *found["former"])]
+
+
+@pytest.fixture(scope="module")
+def database(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Database]:
+    folder = tmp_path_factory.mktemp("data-backup")
+    with backup_lab.running(folder, "databackup", 75, agents=2) as env:
+        made = Database(env, shutil.copytree(SOURCE, folder / "postgres"))
+        made.deploy(PREPARE)
+        made.sql("CREATE TABLE IF NOT EXISTS rows (n bigint PRIMARY KEY)")
+        yield made
+
+
+def test_confirmed_rows_return_and_the_restore_can_be_undone(database: Database) -> None:
+    assert "has no backup with data" in database.utopia("data", "restore", "--yes", status=Exit.INVALID)
+    confirmed, over = database.add(), threading.Event()
+
+    def write() -> None:
+        while not over.is_set():
+            database.add()
+
+    with ThreadPoolExecutor(1) as pool:
+        writing = pool.submit(write)
+        try:
+            backup = database.document("data", "backup")["backup"]
+        finally:
+            over.set()
+        writing.result()
+    assert [(each["name"], each["command"]) for each in database.document("data", "backups")["backups"]] == [
+        (backup["name"], True)
+    ]
+    newest = database.add()
+
+    assert backup["name"] in database.utopia("data", "restore", "--plan")
+    assert database.rows() == newest
+    lab.say(database.utopia("data", "restore", "--yes"))
+    assert confirmed <= database.rows() < newest
+    live, (_, former) = database.folders()
+    assert (live, former.startswith("before-")) == ((FIRST, "in use"), True)
+
+    lab.say(database.utopia("data", "restore", former, "--yes"))
+    assert database.rows() == newest
+    for _, name in database.folders()[1:]:
+        database.utopia("data", "remove", "--former", name, "--yes")
+    assert database.folders() == [live]
+
+
+def test_a_failing_command_and_a_useless_backup_cost_no_row(database: Database) -> None:
+    database.deploy("psql -c 'SELECT * FROM nowhere'")
+    lab.say(failed := database.utopia("data", "backup", status=Exit.PROBLEM))
+    assert 'relation "nowhere" does not exist' in failed
+
+    database.deploy(f"{PREPARE} && rm {COPY}/15/main/global/pg_control")
+    database.utopia("data", "backup")
+    rows = database.add()
+    lab.say(database.utopia("data", "restore", "--yes", status=Exit.ROLLED_BACK))
+    assert database.rows() == rows
+    assert database.folders()[1][1].startswith("failed-")
+    database.deploy(PREPARE)
+
+
+def test_a_restore_from_the_platforms_backup_outlives_the_laptop_and_the_console(database: Database) -> None:
+    saved = database.add()
+    database.env.run("backup").expect()
+    assert database.document("data", "backups")["backups"][0]["kind"] == "platform"
+    database.add()
+
+    command = database.command("data", "restore", "--yes", "--json")
+    with subprocess.Popen(command, cwd=database.folder, stdout=subprocess.PIPE, text=True) as laptop:
+        assert any(json.loads(line).get("text", "").startswith("copying") for line in laptop.stdout or ())
+        laptop.kill()
+    database.env.on("control-1", "systemctl kill --signal=KILL utopia-console && systemctl restart utopia-console")
+
+    def result() -> str:
+        done = subprocess.run(
+            database.command("releases", "--json"), cwd=database.folder, capture_output=True, check=False
+        )
+        return "" if done.returncode else json.loads(done.stdout)["releases"][0]["result"]
+
+    assert lab.wait_for("the end of the restore", result, within=SECONDS, every=3) == "live"
+    assert database.rows() == saved
+
+
+def test_the_data_of_a_dead_host_returns_on_another(database: Database) -> None:
+    saved = database.add()
+    database.utopia("data", "backup")
+    subprocess.run(["docker", "kill", lab.container(database.env.name, FIRST)], check=True, capture_output=True)
+
+    lab.say(refused := database.utopia("data", "restore", "--yes", status=Exit.UNREACHABLE))
+    assert f"--to {OTHER}" in refused
+    lab.say(database.utopia("data", "restore", "--to", OTHER, "--yes"))
+    assert database.rows() == saved
+    database.utopia("deploy")  # `place` still names the dead host
+    assert database.document("data", "backup")["backup"]["host"] == OTHER
+
+
+def test_the_dead_host_returns_without_a_second_writer(database: Database) -> None:
+    rows = database.add()
+    subprocess.run(["docker", "start", lab.container(database.env.name, FIRST)], check=True, capture_output=True)
+
+    def state() -> list[str]:
+        done = subprocess.run(
+            database.command("data", "list", "--json"), cwd=database.folder, capture_output=True, check=False
+        )
+        return [] if done.returncode else [each["state"] for each in json.loads(done.stdout)["folders"]]
+
+    lab.wait_for("the old folder", lambda: state() == ["in use", "left behind"], within=300, every=3)
+    assert database.rows() == rows
+
+
+def test_the_command_has_the_secrets_and_needs_no_exec(database: Database) -> None:
+    setting = database.command("secret", "set", "PASSPHRASE")
+    subprocess.run(setting, cwd=database.folder, input=b"open sesame", capture_output=True, check=True)
+    database.deploy(f'test "${{#PASSPHRASE}}" = 11 && {PREPARE}', secrets=["PASSPHRASE"])
+    database.env.on(OTHER, """sed -i 's/"exec": true/"exec": false/' /etc/utopia-data/config.json""")
+    database.utopia("exec", "--", "true", status=Exit.NO_PERMISSION)
+    assert database.document("data", "backup")["backup"]["command"] is True
