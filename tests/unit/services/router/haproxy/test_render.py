@@ -32,12 +32,12 @@ def test_a_backend_has_its_servers_and_free_slots():
     text = renderer().config(made())
     assert text.startswith(MANAGED)
     found = lines(text)
-    start = found.index("backend ::a-cluster from web")
+    start = found.index("backend ::a-cluster from application")
     assert found[start - 1 : start + 4] == [
-        *("# app /a", "backend ::a-cluster from web", "balance leastconn"),
+        *("# app /a", "backend ::a-cluster from application", "balance leastconn"),
         *("server s1 10.0.0.1:31000", "server s2 127.0.0.1:9 disabled"),
     ]
-    assert "backend spare-0 from web" in found
+    assert "backend spare-0 from application" in found
 
 
 def test_what_a_shape_asks_for():
@@ -55,7 +55,7 @@ def test_what_a_shape_asks_for():
 def test_restrictions_come_before_everything_else():
     shape = Shape(networks=("10.0.0.0/8 ::1", "10.1.0.0/16"), root="/home", strip="/a.b", location="/a.b", hsts=True)
     found = lines(renderer().config(made(shape=shape)))
-    start = found.index("backend ::a-cluster from web")
+    start = found.index("backend ::a-cluster from application")
     assert found[start + 2 : start + 7] == [
         "http-request deny if ! { src 10.0.0.0/8 ::1 }",
         "http-request deny if ! { src 10.1.0.0/16 }",
@@ -113,7 +113,7 @@ def test_a_fixed_route_comes_before_all_applications():
     silent = "http-request set-log-level silent if fixed_console { path_beg /welcome/ /v1/welcome/ }"
     redirect = next(index for index, line in enumerate(found) if line.startswith("http-request redirect location"))
     assert found.index(silent) < redirect  # requests for an invitation are never logged
-    start = found.index("backend fixed-console from web")
+    start = found.index("backend fixed-console from application")
     assert "option httpchk GET /health" in found[start:]
     assert "default-server ssl verify required ca-file /ca.crt" in found[start:]
     assert "server control-1.x 10.0.0.1:8070 verifyhost control-1.x" in found[start:]
