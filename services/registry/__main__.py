@@ -55,7 +55,8 @@ async def serve(settings: Settings) -> None:
     owners = Owners(partial(tokens.owner, documents))
     pushes = Pushes(settings.folder, settings.quiet_seconds)
     pullers = logins.load(settings.pull_login_file, "pull_login_file")
-    front = Front(Relay(settings.storage), owners, pushes, pullers, _backup_login(settings))
+    relay, backup = Relay(settings.storage), _backup_login(settings)
+    front = Front(relay, owners, pushes, pullers, backup, private_teams=settings.private_teams)
     async with http_server.listening(
         front.application(),
         *address(settings.bind),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Mapping
 
 import aiohttp
 from aiohttp import web
@@ -15,6 +16,7 @@ from services.registry.errors import invalid, unavailable
 log = logging.getLogger(__name__)
 BUFFER = 512 * 1024  # bytes that one direction of a request can hold
 _SILENCE = 900  # seconds: docker-registry checks whole layers before it answers
+_AWAY = "the registry's storage does not answer; try again in a minute"
 _TIMEOUT = aiohttp.ClientTimeout(total=None, sock_connect=3, sock_read=_SILENCE)
 # They belong to one connection (RFC 9110, 7.6.1), or to this program alone.
 _OWN = frozenset(
@@ -52,9 +54,25 @@ class Relay:
         except (aiohttp.ClientError, TimeoutError):
             return False
 
-    async def answer(self, request: web.Request) -> web.StreamResponse:
-        """Send the request to docker-registry, and its answer to the client. Raise RegistryError."""
-        url = self._storage.with_path(request.path).with_query(request.query)
+    async def repositories(self) -> list[str]:
+        """Return the whole catalogue. Raise RegistryError."""
+        names: list[str] = []
+        while True:
+            query = {"last": names[-1]} if names else {}
+            try:
+                async with self._client.get(self._storage / "v2/_catalog", params=query, raise_for_status=True) as page:
+                    names += (await page.json())["repositories"]
+            except (aiohttp.ClientError, TimeoutError) as error:
+                raise unavailable(_AWAY) from error
+            if "next" not in page.links:
+                return names
+
+    async def answer(self, request: web.Request, query: Mapping[str, str] | None = None) -> web.StreamResponse:
+        """Send the request to docker-registry, and its answer to the client. Raise RegistryError.
+
+        `query` replaces that of the request.
+        """
+        url = self._storage.with_path(request.path).with_query(request.query if query is None else query)
         body = request.content.iter_any() if request.body_exists else None
         try:
             upstream = await self._client.request(
@@ -63,7 +81,7 @@ class Relay:
         except (aiohttp.ClientConnectionError, TimeoutError) as error:
             if broken := request.content.exception():
                 raise invalid(f"the request cannot be read: {broken}") from error
-            raise unavailable("the registry's storage does not answer; try again in a minute") from error
+            raise unavailable(_AWAY) from error
         async with upstream:
             response = web.StreamResponse(status=upstream.status, headers=_passed(upstream.headers))
             try:

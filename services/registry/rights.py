@@ -1,4 +1,4 @@
-"""Decide who may do what. Everyone with a login may pull. TEAM/NAME belongs to TEAM."""
+"""Decide who may do what. TEAM/NAME belongs to TEAM. Everyone with a login may pull, but see private.py."""
 
 from __future__ import annotations
 
@@ -15,19 +15,24 @@ _PATH = re.compile(rf"/v2/(?P<rest>(?:{_PART}/)*(?:{_PART})?)")
 
 def check(person: Person, method: str, path: str) -> None:
     """Raise RegistryError if the person may not do this. `path`: decoded."""
-    found = _PATH.fullmatch(path)
-    if found is None:
-        raise RegistryError(404, "NAME_INVALID", f"{path!r} is not a path of the registry")
+    wanted = repository(path)
     if method in READING:
         return
-    repository = re.split(r"/(?:manifests|blobs|tags)/", found["rest"])[0]
-    team, _, name = repository.partition("/")
+    team, _, name = wanted.partition("/")
     if may(person, "push", team):
         return
     if not name:
-        raise denied(f"{repository}: images need a team; push to TEAM/{repository}")
+        raise denied(f"{wanted}: images need a team; push to TEAM/{wanted}")
     teams = ", ".join(person.teams) or "none"
-    raise denied(f"{person.name} may not push to {repository}: it belongs to team {team} (your teams: {teams})")
+    raise denied(f"{person.name} may not push to {wanted}: it belongs to team {team} (your teams: {teams})")
+
+
+def repository(path: str) -> str:
+    """Return the repository that a path is about. Raise RegistryError."""
+    found = _PATH.fullmatch(path)
+    if found is None:
+        raise RegistryError(404, "NAME_INVALID", f"{path!r} is not a path of the registry")
+    return re.split(r"/(?:manifests|blobs|tags)/", found["rest"])[0]
 
 
 def pushes(method: str, path: str) -> bool:

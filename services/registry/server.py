@@ -10,7 +10,7 @@ from aiohttp import web
 
 from services.common import logins
 from services.common.accounts.people import Person
-from services.registry import rights
+from services.registry import private, rights
 from services.registry.errors import RegistryError, denied, unauthorized
 from services.registry.owners import Owners
 from services.registry.pushes import Pushes
@@ -31,9 +31,11 @@ class Front:
         pushes: Pushes,
         pullers: Mapping[str, str],
         backup: Mapping[str, str] | None = None,
+        *,
+        private_teams: bool = False,
     ) -> None:
         self._relay, self._owners, self._pushes, self._pullers = relay, owners, pushes, pullers
-        self._backup = backup or {}
+        self._backup, self._private = backup or {}, private_teams
 
     def application(self) -> web.Application:
         """Return the HTTP application."""
@@ -58,11 +60,16 @@ class Front:
             rights.check(person, request.method, request.path)
             if person is BACKUP and request.method == "DELETE":
                 raise denied("the backup service may not delete images")
+            query = None
+            if self._private and person is not AGENT and not person.operator:
+                query = private.checked(person, request)
+                if request.path == private.CATALOGUE:
+                    return await private.catalogue(person, request, self._relay)
             if rights.pushes(request.method, request.path):
                 async with self._pushes.request():
-                    response = await self._relay.answer(request)
+                    response = await self._relay.answer(request, query)
             else:
-                response = await self._relay.answer(request)
+                response = await self._relay.answer(request, query)
         except RegistryError as error:
             return error.response()
         if request.method not in rights.READING and "/manifests/" in request.path and response.status < 300:

@@ -26,6 +26,7 @@ class Settings:
     zookeeper_path: str = "/utopia"
     zookeeper_ca_file: str | None = None  # for TLS
     backup_login_file: str | None = None  # user:password of the backup service, which may push for every team
+    private_teams: bool = False  # people and CI tokens pull only the images of their teams, and base/
     offers: dict[str, str] = field(default_factory=dict)  # images that are always here: NAME:TAG -> file
 
 

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import math
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 CHANGES = ("deploy", "rollback", "scale", "restart")  # of applications
 ACTIONS = (*CHANGES, "push")  # what a CI token can be limited to. `push`: images to the platform's registry
 ON_REQUEST = ("config", "secret", "job", "exec", "backup")  # a CI token has these only if its creator names them
 OPERATOR = "operator"  # the first operator of each environment; the password comes from the platform's secrets
+SHARED_IMAGES = "base"  # its images are for all teams
 
 _NAME = re.compile(r"[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?")
 
@@ -21,6 +23,7 @@ class Person:
     teams: tuple[str, ...] = ()
     operator: bool = False
     actions: tuple[str, ...] | None = None
+    until: float = field(default=math.inf, compare=False)  # the end of a person's token, in seconds since 1970
 
 
 def may(person: Person, action: str, team: str) -> bool:
@@ -33,6 +36,12 @@ def may(person: Person, action: str, team: str) -> bool:
 def belongs(person: Person, team: str) -> bool:
     """Return whether a person sees the variables of a team's applications."""
     return person.operator or team in person.teams
+
+
+def may_pull(person: Person, repository: str) -> bool:
+    """Return whether a person may use an image of the platform's registry while images are private to their team."""
+    team = repository.partition("/")[0]
+    return team == SHARED_IMAGES or belongs(person, team)
 
 
 def is_name(text: str) -> bool:
