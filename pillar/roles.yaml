@@ -219,6 +219,7 @@ roles:
       - elasticsearch-reader
       - prometheus-operator
       - registry-pull
+      - given-login-client-secret
     artifacts: [service-wheels, services]
     site: {name: utopia, port: https, health: /health}
     certificate: ["console.{domain}"]

@@ -5,19 +5,18 @@ Playwright's wheel has its own driver. It downloads no browser if it gets the pa
 
 from __future__ import annotations
 
-import hashlib
 import json
-import subprocess
 import sys
 import tarfile
-import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from locked_packages import installed
+
 from bootstrap.artifacts.store import Store
-from bootstrap.base import engine, file_lock, paths
+from bootstrap.base import engine
 from bootstrap.topology import catalogue
 from bootstrap.topology.catalogue import Entry, Source
 
@@ -43,26 +42,13 @@ def quiet(_node: str, _text: str) -> None: ...
 def chromium() -> Iterator[Any]:
     """Yield a browser of Playwright."""
     engine.install({SHELL.name: SHELL.name}, quiet, why="the dashboard is tested with a real browser")
-    sys.path.append(str(_playwright()))
+    sys.path.append(str(installed("playwright", LOCK)))
     from playwright.sync_api import sync_playwright  # type: ignore[import-not-found]
 
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=SHELL, args=["--no-sandbox", "--disable-gpu"])
         yield browser
         browser.close()
-
-
-def _playwright() -> Path:
-    """Return the folder with Playwright for this Python."""
-    key = hashlib.sha256(LOCK.read_bytes() + sys.version.encode()).hexdigest()[:16]
-    target = paths.cache_dir() / "playwright" / key
-    with file_lock.exclusive(target.with_name(f"{key}.lock")):
-        if not target.exists():
-            with tempfile.TemporaryDirectory(dir=target.parent) as draft:
-                words = ["install", "--quiet", "--require-hashes", f"--requirement={LOCK}", f"--target={draft}/site"]
-                subprocess.run([sys.executable, "-m", "pip", *words], check=True)
-                (Path(draft) / "site").rename(target)
-    return target
 
 
 def scripts() -> tuple[str, str]:

@@ -5,11 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from bootstrap.topology import sites
+from bootstrap.topology import component_settings, sites
 from bootstrap.topology.model import CA_FILE, Cluster
 
-ROLE = "console"
+ROLE, COMPONENT = "console", "utopia-console"
 LOGIN = {"user": "console", "secret": "zookeeper-console"}  # in ZooKeeper
+CLIENT_SECRET = "given-login-client-secret"  # noqa: S105 - its name. For the company's OpenID provider
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +56,8 @@ def of(cluster: Cluster) -> dict[str, Any]:
 
 def unused_secrets(cluster: Cluster) -> set[str]:
     """Return the secrets of services that this environment lacks, or whose provider has no login."""
-    return {used.secret for used in _SERVICES.values() if not _has_login(cluster, used)}
+    unused = {used.secret for used in _SERVICES.values() if not _has_login(cluster, used)}
+    return unused if component_settings.of(cluster, COMPONENT)["login"] else unused | {CLIENT_SECRET}
 
 
 def _service(cluster: Cluster, used: _Used) -> dict[str, Any]:

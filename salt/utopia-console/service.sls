@@ -1,3 +1,6 @@
+include:
+  - utopia-console.login
+
 write the utopia-console unit:
   file.managed:
     - name: /etc/systemd/system/utopia-console.service
@@ -16,6 +19,9 @@ mark utopia-console for a restart when it runs with old files:
 {%- for file in pillar.console.logins %}
       - /etc/utopia-console/{{ file }}-login
 {%- endfor %}
+{%- if pillar.settings['utopia-console'].login %}
+      - /etc/utopia-console/client-secret
+{%- endif %}
       - /opt/utopia/services/part-utopia-console
       - /opt/utopia/services/python/.stamp
 

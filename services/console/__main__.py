@@ -27,6 +27,8 @@ async def check(settings: Settings) -> None:
     daemon.server_tls(settings.certificate, settings.key)
     logins.load_first(settings.zookeeper_login_file, "zookeeper_login_file")
     secret(settings.operator_password_file, "operator_password_file")
+    if settings.login:
+        secret(settings.login.client_secret_file, "login.client_secret_file")
 
 
 if __name__ == "__main__":

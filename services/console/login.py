@@ -27,15 +27,16 @@ OPEN = frozenset(
         "/static/{file}",
     }
 )
+_COMPANY = frozenset({"/login/company", "/login/company/done", "/v1/login/company"})  # open too, if they exist
 API = "/v1/"
-_NEED_ACCOUNTS = frozenset({"/welcome/{code}", "/v1/login", "/v1/welcome/{code}", "/login"})
+_NEED_ACCOUNTS = frozenset({"/welcome/{code}", "/v1/login", "/v1/welcome/{code}", "/login", *_COMPANY})
 
 
 @web.middleware
 async def check(request: web.Request, handler: Handler) -> web.StreamResponse:
     """Find the person who sent the request. Raise ConsoleError if there is none."""
     resource = request.match_info.route.resource
-    if resource is None or resource.canonical not in OPEN:
+    if resource is None or resource.canonical not in OPEN | _COMPANY:
         request[PERSON] = await (session.check(request) if _from_browser(request) else _person(request))
         if request.method != hdrs.METH_GET:
             await recovery.restored(request.app[CONSOLE])  # the rest of a restore would overwrite the change

@@ -59,6 +59,10 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
     app.on_shutdown.append(_end_streams)
     exec_api.add_to(app)
     rules_api.add_to(app)
+    if console.settings.login:  # other environments do not load its libraries
+        from services.console.pages import company_login
+
+        company_login.add_to(app, console.settings.login)
     for module in (*MODULES, *PAGES):
         app.add_routes(module.ROUTES)
     return app

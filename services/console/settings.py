@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import re
+import ssl
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.common import settings
+from utopia.names import is_label
+
+_HTTPS = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][!-~]*)?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +36,23 @@ class Agents:
 
     file: str
     ca: str
+
+
+@dataclass(frozen=True, slots=True)
+class CompanyLogin:
+    """The company's OpenID provider, and what its groups mean. docs/company-login.md explains each key."""
+
+    issuer: str
+    client_id: str
+    client_secret_file: str
+    team_prefix: str | None = None
+    teams: dict[str, str] = field(default_factory=dict)  # group -> team
+    operators: str = ""  # a group
+    hours: float = 12
+    scopes: tuple[str, ...] = ("profile", "email")
+    name_claim: str = "preferred_username"
+    groups_claim: str = "groups"
+    ca: str = ""  # PEM; replaces the system's CAs
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,15 +85,61 @@ class Settings:
     images: Endpoints | None = None  # the platform's registry, to resolve tags
     other_registries: bool = False  # also resolve tags at other registries, without a login
     backup: Endpoints | None = None  # the backup service. The console logs in with its certificate
+    login: CompanyLogin | None = None
+    private_teams: bool = False  # only its team reads an application's logs and uses its images
 
 
 def load(path: str | Path) -> Settings:
     """Read and check the file. Raise SettingsError with every error."""
-    return settings.parse(Settings, settings.read(path), str(path), settings.Rules(value=_value))
+    return settings.parse(Settings, settings.read(path), str(path), _rules())
+
+
+def login_problems(document: object) -> list[str]:
+    """Return the errors in the setting `login`, each as `login.KEY: PROBLEM`."""
+    try:
+        login = settings.parse(_OnlyLogin, {"login": document}, "settings", _rules()).login
+    except settings.SettingsError as error:
+        return error.problems
+    admits = login.team_prefix is not None or login.teams or login.operators
+    return [] if admits else ["login: no one could log in: add team_prefix, teams or operators"]
+
+
+@dataclass(frozen=True, slots=True)
+class _OnlyLogin:
+    login: CompanyLogin
+
+
+def _rules() -> settings.Rules:
+    return settings.Rules({"login.hours": (0.25, 720)}, value=_value)
+
+
+def is_https(url: object) -> bool:
+    """Return whether this is an address with TLS, and without a login."""
+    return isinstance(url, str) and _HTTPS.fullmatch(url) is not None
 
 
 def _value(key: str, value: object) -> str | None:
     """Return the error in a value."""
     if key == "bind" and not (isinstance(value, str) and value.rpartition(":")[2].isdecimal()):
         return f"expected address:port, found {value}"
+    return _of_login(key.removeprefix("login."), value) if key.startswith("login.") and isinstance(value, str) else None
+
+
+def _of_login(key: str, value: str) -> str | None:
+    if key == "issuer" and (not is_https(value) or "?" in value or "/.well-known/" in value):
+        return "expected the provider's https:// address, without /.well-known/..."
+    if key in ("client_id", "name_claim", "groups_claim") and not value:
+        return "is empty"
+    if key.startswith("teams.") and not is_label(value):
+        return f"expected a team of a-z, 0-9 and '-', found {value}"
+    if key == "ca" and value and not _is_certificate(value):
+        return "expected the text of a CA's certificate, in PEM format"
     return None
+
+
+def _is_certificate(text: str) -> bool:
+    try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
+    except (ssl.SSLError, ValueError, TypeError):
+        return False
+    return "PRIVATE KEY" not in text

@@ -35,7 +35,7 @@ class Owners:
         """Return the owner of a valid token. Raise RegistryError."""
         digest = hashlib.sha256(token.encode()).digest()
         known = self._known.get(digest)
-        age = time.monotonic() - known.at if known else KNOWN_SECONDS
+        age = time.monotonic() - known.at if known and known.person.until > time.time() else KNOWN_SECONDS
         if known and age < FRESH_SECONDS:
             return known.person
         try:

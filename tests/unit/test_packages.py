@@ -43,7 +43,7 @@ CONSOLE = paths.CHECKOUT / "services" / "console"
 # Packages and single modules, from the top to the bottom.
 CONSOLE_LAYERS = (
     *("__init__", "__main__", "program", "server", "failed_requests", "login"),
-    *("pages", "api", "exec", "data", "releases", "config", "explain", "rules", "runs"),
+    *("pages", "api", "company", "exec", "data", "releases", "config", "explain", "rules", "runs"),
     *("logs", "records", "platform", "state"),
     *("audit", "defects", "errors", "phrases", "settings", "moved"),
 )

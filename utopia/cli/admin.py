@@ -90,8 +90,12 @@ def _list_people(console: Any, _args: argparse.Namespace) -> tuple[Any, list[str
 
     people = console.get("/v1/people")["people"]
     rows = [("name", "teams", "")]
-    rows += [(each["name"], ", ".join(each["teams"]), "operator" if each["operator"] else "") for each in people]
+    rows += [(each["name"], ", ".join(each["teams"]), _kind(each)) for each in people]
     return people, layout.table(rows)
+
+
+def _kind(person: Any) -> str:
+    return ", ".join(text for key, text in (("operator", "operator"), ("company", "company login")) if person.get(key))
 
 
 def _add_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
@@ -104,6 +108,8 @@ def _add_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]
 def _remove_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
     answer = console.delete(f"/v1/people/{args.name}")
     lines = [f"{args.name} has no access any more."]
+    if answer.get("company"):
+        lines.append("Also remove the person from the groups at the company's provider, or they can log in again.")
     if tokens := answer.get("tokens"):
         lines.append(f"These tokens for CI stay valid: {', '.join(tokens)}")
     return answer, lines

@@ -18,7 +18,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("url", nargs="?", default="", metavar="URL", help="of the console, or your one-time link")
     parser.add_argument("--list", action="store_true", help="show the saved environments")
-    parser.add_argument("--user", default="", metavar="NAME", help="your name; without it, `utopia` asks")
+    parser.add_argument("--user", default="", metavar="NAME", help="your name, to log in with a password")
     parser.add_argument("--password-stdin", action="store_true", help="read the password from standard input")
     parser.add_argument("--token-stdin", action="store_true", help="read a token instead of a password, for CI")
     parser.add_argument("--ca", metavar="FILE", help="certificates that verify the console; saved with the login")
@@ -53,6 +53,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         answer: dict[str, Any] = {"token": token, "expires": 0, "person": person}
     elif code:
         answer = console.post(f"/v1/welcome/{code}", {"password": _new_password(args)})
+    elif about.get("company_login") and not args.user and not args.password_stdin:
+        from utopia.cli import _company_login
+
+        answer = _company_login.log_in(console, about["url"], screen)
     else:
         name = args.user or _asked("Name: ")
         answer = console.post("/v1/login", {"name": name, "password": _password(args)})

@@ -9,6 +9,7 @@ from typing import Any
 
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, Keys
+from bootstrap.topology.rules import company_login
 from services.common.settings import SettingsError, parse
 from services.exporter import settings as exporter
 from services.registry import settings as registry
@@ -32,6 +33,7 @@ def refused(draft: Draft, reported: Collection[Keys]) -> Iterator[FileFinding]:
             # No value is shown: that of an unknown key may be a password.
             fix = f"correct or remove it: {service} would not start"
             yield draft.finding(("settings", *(keys or (service,))), None, message, fix)
+    yield from company_login.settings(draft)
 
 
 def _scheduler(draft: Draft, given: Given) -> object:
@@ -59,7 +61,6 @@ def _exporter(_draft: Draft, given: Given) -> object:
     return parse(exporter.Settings, {**own, **derived}, "settings")
 
 
-# The console has no settings in the topology.
 _READERS = {
     "utopia-scheduler": _scheduler,
     "utopia-router": _router,

@@ -19,6 +19,10 @@ INVITATION_DAYS = 7
 MOST_TOKENS = 100  # per person; a new one replaces the oldest
 
 
+class NameTakenError(Exception):
+    """The name belongs to someone who logs in another way."""
+
+
 @dataclass(frozen=True, slots=True)
 class Account:
     """The stored document. Times are seconds since 1970."""
@@ -30,6 +34,9 @@ class Account:
     tokens: dict[str, float] = field(default_factory=dict)  # hash -> end
     invitation: str = ""
     invited_until: float = 0.0
+    subject: str = ""  # issuer and id at the company's provider. Such an account never has a password
+    code: str = ""  # hash of what `utopia login` exchanges for a token after a company login
+    code_at: float = 0.0
 
     @property
     def person(self) -> Person:
@@ -53,7 +60,7 @@ class Accounts:
 
     async def login(self, name: str, password: str, seconds: float = TOKEN_SECONDS) -> Login | None:
         """Return a new token, or None if the name or the password is wrong."""
-        account = await self._read(name, newest=True) if is_name(name) else None
+        account = await self.read(name, newest=True) if is_name(name) else None
         if name == OPERATOR:
             return await self._operator_login(account, password, seconds)
         if not await hashes.matches(password, account.password if account else ""):
@@ -66,9 +73,9 @@ class Accounts:
         if not is_name(name):
             return None
         for newest in (False, True):
-            account = await self._read(name, newest=newest)
+            account = await self.read(name, newest=newest)
             if account and account.tokens.get(digest, 0) > time.time():
-                return account.person
+                return replace(account.person, until=account.tokens[digest])
         return None
 
     async def logout(self, token: str) -> None:
@@ -78,13 +85,18 @@ class Accounts:
         def without(account: Account) -> Account:
             return replace(account, tokens={each: end for each, end in account.tokens.items() if each != digest})
 
-        await self._change(hashes.owner(token), without)
+        await self.change(hashes.owner(token), without)
 
     async def invite(self, name: str, teams: Sequence[str], operator: bool) -> str:
-        """Create or change an account. Return the code with which the person chooses a password, once."""
+        """Create or change an account. Return the code with which the person chooses a password, once.
+
+        Raise NameTakenError for a person of the company login: a password would outlast their removal there.
+        """
         code = hashes.new_token(name)
 
         def invite(account: Account) -> Account:
+            if account.subject:
+                raise NameTakenError(name)
             return replace(
                 account,
                 teams=tuple(sorted(set(teams))),
@@ -93,13 +105,17 @@ class Accounts:
                 invited_until=time.time() + INVITATION_DAYS * DAY,
             )
 
-        if not await self._documents.create(_path(name), asdict(invite(Account(name)))):
-            await self._change(name, invite)
+        if not await self.create(invite(Account(name))):
+            await self.change(name, invite)
         return code
+
+    async def create(self, account: Account) -> bool:
+        """Store a new account. Return False if there is one with its name."""
+        return await self._documents.create(_path(account.name), asdict(account))
 
     async def invited(self, code: str) -> Person | None:
         """Return the person whom a valid invitation is for."""
-        account = await self._read(hashes.owner(code), newest=True) if is_name(hashes.owner(code)) else None
+        account = await self.read(hashes.owner(code), newest=True) if is_name(hashes.owner(code)) else None
         return account.person if account and _invites(account, code) else None
 
     async def welcome(self, code: str, password: str) -> Login | None:
@@ -116,11 +132,11 @@ class Accounts:
 
     async def exists(self, name: str) -> bool:
         """Return whether there is an account with this name."""
-        return await self._read(name, newest=True) is not None
+        return await self.read(name, newest=True) is not None
 
     async def list(self) -> list[Account]:
         """Return all accounts, in order."""
-        found = [await self._read(name) for name in await self._documents.names(FOLDER)]
+        found = [await self.read(name) for name in await self._documents.names(FOLDER)]
         return [account for account in found if account]
 
     async def remove(self, name: str) -> bool:
@@ -138,7 +154,7 @@ class Accounts:
         if account and await hashes.matches(password, account.password):
             return await self.new_token(OPERATOR, seconds=seconds)
         fresh = Account(OPERATOR, operator=True, password=await hashes.of_password(password))
-        if not await self._documents.create(_path(OPERATOR), asdict(fresh)):
+        if not await self.create(fresh):
             return await self.new_token(OPERATOR, lambda _: fresh, seconds=seconds)
         return await self.new_token(OPERATOR, seconds=seconds)
 
@@ -161,10 +177,10 @@ class Accounts:
             kept = {each: ends for ends, each in valid[-(MOST_TOKENS - 1) :]}
             return replace(changed, tokens={**kept, hashes.of_token(token): end})
 
-        account = await self._change(name, with_token)
+        account = await self.change(name, with_token)
         return Login(token, end, account.person) if account else None
 
-    async def _change(self, name: str, change: Callable[[Account], Account | None]) -> Account | None:
+    async def change(self, name: str, change: Callable[[Account], Account | None]) -> Account | None:
         """Change an account, again if others changed it meanwhile.
 
         Return None if it is gone, or if `change` returns None.
@@ -177,7 +193,8 @@ class Accounts:
                 return changed
         return None
 
-    async def _read(self, name: str, *, newest: bool = False) -> Account | None:
+    async def read(self, name: str, *, newest: bool = False) -> Account | None:
+        """Return an account, or None. `newest`: with all changes that other consoles have made."""
         stored = await self._documents.get(_path(name), newest=newest)
         return record(Account, stored.document) if stored else None
 

@@ -42,6 +42,7 @@ async def about(request: web.Request) -> web.Response:
             "apps_url": settings.apps_url,
             "registry": asdict(settings.registry) if settings.registry else None,
             "scheduler": settings.scheduler,
+            "company_login": settings.login is not None,
         }
     )
 

@@ -8,7 +8,7 @@ from aiohttp import web
 
 from services.common.numbers import whole
 from services.console import audit
-from services.console.api import streams
+from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, shown, source
 from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
@@ -81,7 +81,8 @@ async def events(request: web.Request) -> web.StreamResponse:
     if after is None:
         raise ConsoleError(f"after: expected a number, found {text}", status=Exit.USAGE, http=400)
     number = None if release == "current" else int(release)
-    return await streams.send(request, stream.events(request.app[CONSOLE], app_of(request), number, after))
+    found = stream.events(request.app[CONSOLE], app_of(request), number, after)
+    return await streams.send(request, private_logs.events(request, found))
 
 
 async def stop(request: web.Request) -> web.Response:

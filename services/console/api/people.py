@@ -7,7 +7,7 @@ from typing import Any
 
 from aiohttp import hdrs, web
 
-from services.common.accounts.accounts import TOKEN_SECONDS, Accounts, Login
+from services.common.accounts.accounts import TOKEN_SECONDS, Accounts, Login, NameTakenError
 from services.common.accounts.attempts import Attempts
 from services.common.accounts.people import Person, is_name
 from services.common.accounts.robots import Robots
@@ -82,9 +82,11 @@ async def everyone(request: web.Request) -> web.Response:
     """Return all accounts."""
     permit(request, "people")
     accounts = await request.app[ACCOUNTS].list()
-    return web.json_response(
-        {"people": [{**document(each.person), "invited_until": int(each.invited_until)} for each in accounts]}
-    )
+    rows = [
+        {**document(each.person), "invited_until": int(each.invited_until), "company": bool(each.subject)}
+        for each in accounts
+    ]
+    return web.json_response({"people": rows})
 
 
 async def invite(request: web.Request) -> web.Response:
@@ -92,7 +94,15 @@ async def invite(request: web.Request) -> web.Response:
     operator, wanted = permit(request, "people"), await body(request, Invited)
     if problems := await _problems(request, wanted):
         raise ConsoleError("no account was created", status=Exit.USAGE, http=400, lines=problems)
-    code = await request.app[ACCOUNTS].invite(wanted.name, wanted.teams, wanted.operator)
+    try:
+        code = await request.app[ACCOUNTS].invite(wanted.name, wanted.teams, wanted.operator)
+    except NameTakenError as error:
+        raise ConsoleError(
+            f"{wanted.name} uses the company login; nothing was changed",
+            status=Exit.USAGE,
+            http=409,
+            next_steps=("change the person's groups at the provider, or choose another name",),
+        ) from error
     teams = sorted(set(wanted.teams))
     audit.record(
         operator.name, "invite", "ok", source=source(request), person=wanted.name, teams=teams, operator=wanted.operator
@@ -104,13 +114,14 @@ async def invite(request: web.Request) -> web.Response:
 async def remove(request: web.Request) -> web.Response:
     """Delete an account. Return the CI tokens that the person created: they stay valid."""
     operator, name = permit(request, "people"), request.match_info["name"]
+    account = await request.app[ACCOUNTS].read(name, newest=True)
     if not await request.app[ACCOUNTS].remove(name):
         raise ConsoleError(f"there is no account {name}", status=Exit.USAGE, http=404)
     audit.record(operator.name, "remove", "ok", source=source(request), person=name)
     tokens = [
         f"{robot.team}/{robot.name}" for robot in await Robots(request.app[CONSOLE].store).list() if robot.by == name
     ]
-    return web.json_response({"tokens": tokens})
+    return web.json_response({"tokens": tokens, **({"company": True} if account and account.subject else {})})
 
 
 async def _problems(request: web.Request, wanted: Invited) -> list[str]:

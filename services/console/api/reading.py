@@ -1,4 +1,4 @@
-"""Show applications, their releases and their logs. Everyone with a login may look."""
+"""Show applications, their releases and their logs. Everyone with a login may look, but see private_logs.py."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from aiohttp import web
 
 from services.common.numbers import whole
-from services.console.api import streams
+from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import drained, reports, situation
@@ -71,7 +71,12 @@ async def releases(request: web.Request) -> web.Response:
         way_back.obstacles(console, name, found), reports.current_release(console, name, found)
     )
     rows = [
-        {**each.document(), "no_rollback": obstacles.get(each.release, ""), "current": each.release == current}
+        {
+            **each.document(),
+            "verdict": private_logs.end(request, each.verdict),
+            "no_rollback": obstacles.get(each.release, ""),
+            "current": each.release == current,
+        }
         for each in found
     ]
     return web.json_response({"releases": rows})
@@ -80,11 +85,13 @@ async def releases(request: web.Request) -> web.Response:
 async def verdict(request: web.Request) -> web.StreamResponse:
     """Send the verdict on a release when its watch is over."""
     release, after = int(request.match_info["release"]), _number(request.query, "after") or 0
-    return await streams.send(request, verdict_events(request.app[CONSOLE], app_of(request), release, after))
+    events = verdict_events(request.app[CONSOLE], app_of(request), release, after)
+    return await streams.send(request, private_logs.events(request, events))
 
 
 async def logs(request: web.Request) -> web.StreamResponse:
     """Send log lines, and new ones with `follow=1`. `after`: the time of the last line that the client has."""
+    private_logs.require(request)
     console, name, query = request.app[CONSOLE], app_of(request), request.query
     wanted = Wanted(
         app_id=f"/{name}",

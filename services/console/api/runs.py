@@ -5,7 +5,7 @@ from __future__ import annotations
 from aiohttp import web
 
 from services.console import audit
-from services.console.api import streams
+from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, source
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import jobs, situation
@@ -88,6 +88,7 @@ async def stop(request: web.Request) -> web.Response:
 
 async def followed(request: web.Request) -> web.StreamResponse:
     """Send the output of a run from the position `after`. With `follow=1`, go on until it has ended."""
+    private_logs.require(request)
     scheduler.require(console := request.app[CONSOLE])
     after, follow = output.position(request.query.get("after", "")), request.query.get("follow") == "1"
     stream = output.Output(console, app_of(request), request.match_info["run"], after, follow=follow)

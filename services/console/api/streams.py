@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import time
 from collections.abc import AsyncGenerator
 from typing import Any
 
@@ -12,6 +13,7 @@ from aiohttp import web
 
 from services.console import defects
 from services.console.api import limits
+from services.console.api.requests import PERSON
 from services.console.errors import ConsoleError
 
 HEARTBEAT = 5.0  # s
@@ -49,7 +51,7 @@ async def _send(request: web.Request, response: web.StreamResponse, documents: A
     try:
         while True:
             await asyncio.wait({following, ending}, timeout=patience, return_when=asyncio.FIRST_COMPLETED)
-            if ending.done():
+            if ending.done() or request[PERSON].until < time.time():  # the client connects again, and is refused
                 return
             document: Any = {}
             if following.done():

@@ -9,6 +9,7 @@ from typing import Any
 from aiohttp import web
 
 from services.common.numbers import whole
+from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, app_of, shown
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
@@ -65,7 +66,7 @@ async def _application(request: web.Request) -> web.Response:
         why=why,
         releases=releases,
         more_releases=not all_releases and len(releases.data or ()) == recent.NUMBER,
-        lines=lines,
+        lines=lines if private_logs.readable(request) else None,
         obstacles=obstacles.data or {},
         instances=cut(request, (app.data or {}).get("instances_list", [])),
     )

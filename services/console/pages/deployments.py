@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 
 from aiohttp import web
 
+from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, app_of
 from services.console.explain import reports
 from services.console.logs import audit_trail
@@ -40,9 +42,12 @@ async def deployment(request: web.Request) -> web.Response:
         sections.get(("job", name), lambda: running.job_of(console.store, name)),
         sections.get(("changes", name, number), lambda: reports.changes_of(console, name, number), every=CHANGES_EVERY),
     )
+    if events.data:
+        visible_events = [private_logs.event(request, each) for each in events.data.list]
+        events = replace(events, data=replace(events.data, list=visible_events))
     over = events.data is not None and events.data.over
     end = events.data.list[-1]["end"] if over else None
-    verdict = record.data.verdict if record.data else None
+    verdict = private_logs.end(request, record.data.verdict) if record.data else None
     return page(
         request,
         "deployment.html",

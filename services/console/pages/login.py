@@ -42,10 +42,13 @@ async def log_out(request: web.Request) -> web.StreamResponse:
 
 
 def _target(request: web.Request) -> str:
+    return inside(request.query.get("next", "/"))
+
+
+def inside(wanted: str) -> str:
     """Return the path after the login. Never lead to another site."""
-    wanted = request.query.get("next", "/")
-    inside = wanted.startswith("/") and not wanted.startswith("//") and "\\" not in wanted and wanted.isprintable()
-    return wanted if inside else "/"
+    is_own = wanted.startswith("/") and not wanted.startswith("//") and "\\" not in wanted and wanted.isprintable()
+    return wanted if is_own else "/"
 
 
 ROUTES = (

@@ -8,6 +8,7 @@ from aiohttp import web
 
 from services.common.accounts.people import is_name
 from services.console import audit
+from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, PERSON, source
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
@@ -32,6 +33,7 @@ async def logs(request: web.Request) -> web.Response:
     lines, follow = None, "follow" in request.query
     if query["app"]:
         wanted, since = _wanted(query), None if follow else _SECONDS.get(query["since"])
+        private_logs.require(request, query["app"].partition("/")[0])
         lines = await sections.get(
             ("search", wanted, since), lambda: _search(console, wanted, since), seconds=SEARCH_SECONDS, keep=False
         )
@@ -44,7 +46,9 @@ async def logs(request: web.Request) -> web.Response:
         "logs.html",
         refresh=2 if follow and lines else 0,
         query=query,
-        names=[f"{row['team']}/{row['name']}" for row in apps.data or ()],
+        names=[
+            f"{row['team']}/{row['name']}" for row in apps.data or () if private_logs.readable(request, row["team"])
+        ],
         spans=SPANS,
         lines=lines,
         follow=follow,

@@ -27,6 +27,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     neighbours.free_routes,
     neighbours.free_port,
     neighbours.used_exist,
+    image.is_of_team,
     image.exists,
     image.is_exact,
     runs.have_scheduler,

@@ -4,9 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from services.common.accounts.people import Person, may_pull
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
 from services.console.rules.finding import Finding, Proposal
+
+
+def is_of_team(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse a private image of another team: hosts can pull all, and `utopia exec` would show its files.
+
+    An application keeps the image that it runs already, so the setting stops no restart.
+    """
+    application, around = proposal.spec.application, proposal.around
+    name = ImageName.of(application.image)
+    is_new = proposal.before is None or proposal.before.application.image != application.image
+    is_private = around.private_teams and around.registry and name.registry.lower() == around.registry
+    if is_new and is_private and not may_pull(Person("", (application.team,)), name.path):
+        what = f"team {application.team} may not use the image {name.path}"
+        advice = f"use an image below {application.team}/ or base/"
+        yield Finding("image", what, "images are private to their team here", (advice,), http=403)
 
 
 def exists(proposal: Proposal) -> Iterator[Finding]:

@@ -21,6 +21,7 @@ class Surroundings:
     environment: str = ""
     scheduler: str = "utopia-scheduler"  # the provider of role marathon
     registry: str = ""  # the platform's, as hosts name it
+    private_teams: bool = False
     routes: Mapping[str, str] = field(default_factory=dict)
     ports: Mapping[str, str] = field(default_factory=dict)
     teams: Collection[str] = ()
@@ -52,6 +53,7 @@ async def gather(
         environment=settings.environment,
         scheduler=settings.scheduler,
         registry=settings.registry.pull if settings.registry else "",
+        private_teams=settings.private_teams,
         routes={host: app.strip("/") for app, hosts in rules.items() if app not in own for host in hosts},
         ports={port: each["id"].strip("/") for each in others if ports for port in migration.edge_ports(each)},
         teams={each["id"].split("/")[1] for each in others},

@@ -16,6 +16,7 @@ from services.console.runs.sandbox import STDERR, STDOUT, STREAMS
 MOST_LINES, MOST_BYTES = 300, 32 * 1024
 LONGEST = 500  # characters of a line
 LAST_LINES, LAST_BYTES = 15, 4 * 1024  # of each stream
+MARK = "|"  # starts each event that is a line of output
 _CONTROL = re.compile(r"\x1b\[[0-9;]*[A-Za-z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 

@@ -6,6 +6,7 @@ import sys
 
 import pytest
 
+from services.console.company.attempt import challenge
 from utopia import cli
 from utopia.console import environments
 
@@ -72,3 +73,21 @@ def test_a_ca_file_without_certificates(console, settings, tmp_path, capsys):
     (tmp_path / "ca").write_text("<html>")
     assert cli.main(["login", console.url, "--ca", str(tmp_path / "ca")]) == 2
     assert "PEM format" in capsys.readouterr().err
+
+
+def test_a_company_login_sends_the_pasted_code_with_the_secret_of_its_link(console, prod, typed, capsys):
+    about = ABOUT | {"company_login": True, "url": "https://utopia.example.com"}
+    console.script = [{"GET /v1/about": about}, {"POST /v1/login/company": LOGIN}]
+    typed(" dev1.code \n")
+    assert cli.main(["login", console.url]) == 0
+    sent, shown = console.bodies[-1], capsys.readouterr().err
+    assert f"https://utopia.example.com/login/company?terminal={challenge(sent['verifier'])}\n" in shown
+    assert (sent["code"], environments.chosen("").token) == ("dev1.code", "dev1.secret")
+
+    console.script = [{"GET /v1/about": about}]
+    assert cli.main(["login", console.url]) == 2
+    assert "no code was given" in capsys.readouterr().err
+
+    console.script = [{"GET /v1/about": about}, {"POST /v1/login": LOGIN}]
+    typed("long password\n")
+    assert cli.main(["login", console.url, "--user=dev1", "--password-stdin"]) == 0

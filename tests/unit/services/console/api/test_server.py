@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import math
 import re
 from collections.abc import AsyncGenerator, Awaitable, Callable
 from dataclasses import dataclass
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -300,3 +302,12 @@ def test_the_error_document() -> None:
         "error": {"status": 3, "what": "no", "lines": [], "cause": "", "next": ["again"], "findings": []},
         "running": {"release": 1},
     }
+
+
+def test_a_stream_ends_with_its_login(route: Callable[[Handler], None], monkeypatch: pytest.MonkeyPatch) -> None:
+    async def documents() -> AsyncGenerator[Any, None]:
+        yield {"n": 1}
+        monkeypatch.setattr(streams, "time", SimpleNamespace(time=lambda: math.inf))
+        yield {"n": 2}
+
+    assert b'{"n":2}' not in asyncio.run(lines(documents, route))

@@ -1,0 +1,3 @@
+# The console. `settings: {utopia-console: {...}}` of an environment overrides these keys.
+login: null  # company login by OpenID Connect: docs/company-login.md
+private_teams: false  # only its team reads an application's logs and pulls its images

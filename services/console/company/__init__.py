@@ -1,0 +1,1 @@
+"""Find out who a person is at the company's OpenID provider."""

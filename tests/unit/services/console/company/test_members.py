@@ -1,0 +1,62 @@
+"""Names and teams from claims."""
+
+from dataclasses import replace
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from services.common.accounts.people import Person, is_name
+from services.console.company import members
+from services.console.errors import ConsoleError
+from services.console.settings import CompanyLogin
+from utopia.names import is_label
+
+LOGIN = CompanyLogin("https://login.example.com", "utopia", "", team_prefix="team-", operators="team-platform")
+
+
+@pytest.mark.parametrize(
+    ("changes", "groups", "teams", "operator"),
+    [
+        ({}, ["team-shop", "shop2", "team-Not Valid", "team-", 7], ("shop",), False),
+        ({}, "team-shop", ("shop",), False),
+        ({}, ["team-platform"], (), True),
+        ({}, "team-platform-guests", ("platform-guests",), False),
+        ({"operators": ""}, ["", None], (), False),
+        ({"team_prefix": ""}, ["shop", "/pay"], ("shop",), False),
+        ({"team_prefix": None, "teams": {"3f1c": "pay"}}, ["3f1c", "shop"], ("pay",), False),
+        ({}, None, (), False),
+    ],
+)
+def test_teams(changes, groups, teams, operator):
+    claims = {"preferred_username": "Dev.One@example.com", "groups": groups}
+    assert members.person(claims, replace(LOGIN, **changes)) == Person("dev.one", teams, operator)
+
+
+@pytest.mark.parametrize(
+    ("claims", "cause"),
+    [
+        ({}, "no claim email"),
+        ({"email": "dev1@example.com", "email_verified": False}, "not verified"),
+        ({"email": "shop/ci@example.com"}, "does not fit"),
+        ({"email": "\u212aim@example.com"}, "does not fit"),
+    ],
+)
+def test_names_that_are_refused(claims, cause):
+    with pytest.raises(ConsoleError) as caught:
+        members.name(claims, replace(LOGIN, name_claim="email"))
+    assert cause in caught.value.cause
+
+
+ANYTHING = st.recursive(st.none() | st.integers() | st.text("team-shop/.@É\n", max_size=9), st.lists, max_leaves=4)
+
+
+@settings(derandomize=True, max_examples=100, deadline=None)
+@given(ANYTHING, ANYTHING)
+def test_any_claims_give_valid_names_or_a_refusal(name, groups):
+    try:
+        person = members.person({"preferred_username": name, "groups": groups}, replace(LOGIN, team_prefix=""))
+    except ConsoleError as error:
+        assert error.http == 403
+    else:
+        assert is_name(person.name) and all(map(is_label, person.teams))
