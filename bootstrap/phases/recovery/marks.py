@@ -38,7 +38,8 @@ def declare_loss(context: Context) -> None:
             return
         now = time.time()
         mark = restore_mark.Mark(uuid.uuid4().hex, "", now, now, complete=False)
-        client.create(restore_mark.path(tree), mark.encode(), acl=client.get_acls(tree)[0])
+        owners = [entry for entry in client.get_acls(tree)[0] if entry.id.scheme == "digest"]
+        client.create(restore_mark.path(tree), mark.encode(), acl=owners)
 
 
 def complete(context: Context) -> None:

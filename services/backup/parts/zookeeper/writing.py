@@ -14,6 +14,7 @@ from services.backup.parts.zookeeper.nodes import Entry, Nodes, parent, top
 from services.backup.parts.zookeeper.reading import ANSWER_SECONDS, AT_ONCE, counter
 
 _SEQUENTIAL = re.compile(r"[0-9]{10}$")
+_READERS = (1, "world", "anyone")  # the top of each tree has this entry
 _STEPS = 500  # of a counter in one transaction
 
 
@@ -67,13 +68,13 @@ def delete(client: Any, paths: Iterable[str]) -> None:
 
 
 def put_all(client: Any, live: Nodes, data: Mapping[str, bytes]) -> None:
-    """Set or create nodes in one transaction. New ones get the access control list of their parent."""
+    """Set or create nodes in one transaction. New ones belong to the owner of their parent, and only it reads them."""
     transaction = client.transaction()
     for path, content in data.items():
         if path in live:
             transaction.set_data(path, content)
         else:
-            transaction.create(path, content, _access(live[parent(path)].acl))
+            transaction.create(path, content, _access(each for each in live[parent(path)].acl if each != _READERS))
     _commit(transaction)
 
 

@@ -178,7 +178,9 @@ def test_a_new_ensemble_gets_all_trees_for_the_passwords_of_today(server, root, 
     with session(server, "console", "new") as console:
         assert console.get("/utopia/people/zoë x")[0] == large
         assert console.get_children("/utopia/leader") == []
-        assert console.exists(restore_mark.path("/utopia"))
+        assert console.get(restore_mark.path("/utopia"))
+        with pytest.raises(NoAuthError):
+            console.get(restore_mark.path("/marathon"))
     with session(server, "console") as former, pytest.raises(NoAuthError):
         former.get("/utopia/people/zoë x")
     with session(server, "stranger", "own") as stranger:
