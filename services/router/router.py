@@ -12,6 +12,7 @@ from typing import Any
 
 from services.router import state_file
 from services.router.haproxy.controller import Controller
+from services.router.haproxy.old_processes import OldProcesses
 from services.router.haproxy.reload import ReloadError
 from services.router.haproxy.render import Renderer
 from services.router.marathon.client import MarathonClient
@@ -81,6 +82,7 @@ class Router:
         self.targets = Targets(
             self.changed, [slot.server for section in sections for slot in section.slots if slot.server]
         )
+        self.old_processes = OldProcesses(settings.master_socket)
         self.verdicts = Verdicts(settings.haproxy_binary)
         self.routes: Routes | None = None
         self._routed: object = None  # the view from which the routes were computed
@@ -107,7 +109,7 @@ class Router:
         try:
             async with self.client, asyncio.TaskGroup() as tasks:
                 parts = (self.watcher.run, self.store.run, self.controller.run, self._route, self._share, self._save)
-                for work in (*parts, self.reporter.run):
+                for work in (*parts, self.old_processes.run, self.reporter.run):
                     tasks.create_task(_forever(work))
         finally:
             await self.targets.close()
@@ -134,6 +136,7 @@ class Router:
         found += [Problem(app, "haproxy", message) for app, message in self.controller.status.problems.items()]
         certificates = self.controller.status.certificate_problems
         found += [Problem("", "certificate", f"{name}: {message}") for name, message in certificates.items()]
+        found += [Problem("", "haproxy", message) for message in self.old_processes.problems()]
         found += [Problem("", "task", message) for message in self.targets.problems.values()]
         return sorted(found, key=lambda problem: (problem.app, problem.source, problem.message))
 
@@ -154,6 +157,7 @@ class Router:
             "reloads": status.reloads,
             "failed_reloads": status.failed_reloads,
             "draining": self.controller.draining,
+            "old_processes": self.old_processes.count,
             "apps": len(self.watcher.apps),
             "rules": len(self.store.rules),
             "kept": {"rules": len(self.store.memory.apps), "apps": len(self.watcher.newer)},

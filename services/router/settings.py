@@ -67,6 +67,7 @@ class Settings:
     template: str = str(TEMPLATE)
     resync_seconds: float = 60
     hard_stop_after: int = 600
+    cut_old_connections: bool = False  # `hard_stop_after` after a reload, whichever application caused it
     drain_seconds: float = 60
     coalesce_milliseconds: int = 75
     reload_seconds: float = 2  # at most one reload in so many
