@@ -47,6 +47,7 @@ class Planning:
             "/v2/apps/shop/db": {"app": {"id": "/shop/db", "version": "0"}},
             f"/v2/secrets/{APP}": {"secrets": [{"name": "S", "revision": 1, "by": "dev1", "at": 0}]},
             "/api/services": {},
+            "/api/problems": {"problems": []},
             "/master/slaves": {"slaves": [_agent(f"agent-{number}") for number in (1, 2, 3, 4)]},
         }
         service, made = Answers(self.answers), small_console(app_domains=("example.com",), **settings)

@@ -53,7 +53,7 @@ class HAProxy:
                     self.steps.append((rules[words[-1]], found.group(1)))
                 else:
                     self.ports[section] = found.group(1)
-            elif "set-var(txn.bk)" in line and (found := MAP.search(line)):
+            elif "set-var(txn.bk)" in line and "txn.wildcard" not in line and (found := MAP.search(line)):
                 self.steps.append((f"{found.group(1)}.map", ""))
 
     def serves(self, host: str, path: str) -> frozenset[str] | None:

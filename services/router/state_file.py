@@ -14,7 +14,7 @@ from typing import Any, get_args, get_origin, get_type_hints
 import orjson
 
 from services.router.haproxy import layout as consistency
-from services.router.haproxy.model import PLAIN, Layout
+from services.router.haproxy.model import PLAIN, Layout, Shape
 from services.router.marathon import view
 from services.router.rules import inherited
 from services.router.rules.codec import Rule
@@ -24,6 +24,7 @@ from utopia import atomic
 log = logging.getLogger(__name__)
 
 VERSION = 4
+_LATER = {name: getattr(PLAIN, name) for name in ("timeout", "http2", "internal")}  # shapes of 0.2.0 lack these
 
 
 @dataclass
@@ -139,6 +140,8 @@ def typed(found: Any, hint: Any, where: str) -> Any:
     origin, inner = get_origin(kind), get_args(kind)
     if origin is UnionType:
         return None if found is None else typed(found, inner[0], where)
+    if hint is Shape and isinstance(found, dict):
+        found = _LATER | found
     if is_dataclass(hint) and isinstance(found, dict) and found.keys() == _hints(kind).keys():
         return kind(**{name: typed(found[name], one, f"{where}.{name}") for name, one in _hints(kind).items()})
     if origin in (tuple, list) and isinstance(found, list):

@@ -46,6 +46,16 @@ class Update:
 
 
 @dataclass(frozen=True, slots=True)
+class Edge:
+    """How the edges treat requests, on all routes. `timeout`: seconds of silence. `allow`: networks; none means all."""
+
+    https_only: bool = False
+    timeout: int | None = None
+    allow: tuple[str, ...] = ()
+    http2: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class BuildSecret:
     """Where the building machine has the value of a secret: in the variable `env`, or in `file`."""
 
@@ -147,6 +157,7 @@ class Application:
     jobs: Mapping[str, ScheduledJob] = field(default_factory=dict)
     processes: Mapping[str, Process] = field(default_factory=dict)
     backup: BackupCommand | None = None
+    edge: Edge = field(default_factory=Edge)
 
     @property
     def id(self) -> str:

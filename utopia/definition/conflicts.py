@@ -24,7 +24,7 @@ def _of_health(app: Application, document: Item) -> Iterator[Conflict]:
     tcp = _written(document, "health.tcp")
     if app.health is None:
         yield "health", "`port` or `health.command`, too", "there is nothing to check, so it has no effect"
-    elif app.health.kind == "tcp" and tcp and tcp.content == "false":
+    elif app.health.kind == "tcp" and tcp and str(tcp).lower() == "false":
         yield "health.tcp", "`path` or `command` instead", "without another check, the port is checked"
 
 
@@ -33,6 +33,9 @@ def _of_requests(app: Application) -> Iterator[Conflict]:
         yield "config.PORT", "the number of `port`", f"requests and health checks go to port {app.port}"
     if app.port and not app.tcp and not app.routes:
         yield "routes", "a host name", f"with an empty list, the application is still at {app.name}.DOMAIN"
+    if app.edge.http2 and app.health and app.health.path:
+        why = "`health.path` is requested with HTTP/1.1, which most gRPC servers do not answer"
+        yield "edge.http2", "a server that also speaks HTTP/1.1, or `health.tcp` or `health.command`", why
 
 
 def _of_instances(app: Application, document: Item) -> Iterator[Conflict]:

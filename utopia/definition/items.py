@@ -6,6 +6,7 @@ the stack.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -54,6 +55,8 @@ def parse(text: str, path: str, deepest: int = _DEEPEST) -> Item:
             reason = "one of its spaces is another character, such as a no-break space"
         elif "\t" in near[: len(near) - len(near.lstrip())]:
             reason = "the line is indented with a tab; YAML needs spaces"
+        elif re.search(r"[\s\[,]\*\.", near):
+            reason = "a value that begins with * needs quotes: '*.shop.example.com'"
         raise _error(path, line, near.strip(), "valid YAML", why=str(reason)) from None
 
 

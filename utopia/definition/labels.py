@@ -10,3 +10,10 @@ ALONE = "UTOPIA_ALONE"  # a replacement starts only when the instance before it 
 JOBS = "UTOPIA_JOBS"  # JSON: commands that run on a schedule, with the definition of the application
 BACKUP = "UTOPIA_BACKUP"  # for the backup service. The variable with this name has the command, for the agent
 PROCESS = "UTOPIA_PROCESS"  # the name in `processes`. Without a health check, it replaces another after 5 s
+
+# For our router. The names follow marathon-lb's, so a router of an older release closes the port instead of opening it.
+ROUTES = "HAPROXY_0_UTOPIA_ROUTES"  # separated by blanks, with paths and wildcards. It also means: no service ports
+TIMEOUT = "HAPROXY_0_UTOPIA_TIMEOUT"  # seconds
+HTTP2 = "HAPROXY_0_UTOPIA_HTTP2"
+HTTPS_ONLY = "HAPROXY_0_REDIRECT_TO_HTTPS"
+ALLOW = "HAPROXY_0_BACKEND_NETWORK_ALLOWED_ACL"

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import command, labels
+from utopia.definition import command, labels, routes
 from utopia.definition.application import Application, Health, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -66,7 +66,7 @@ def marathon(
 
 
 def host_names(app: Application, domains: Sequence[str]) -> tuple[str, ...]:
-    """Return the host names that lead to the application. The default is NAME.DOMAIN for each domain."""
+    """Return the routes of the application. The default is NAME.DOMAIN for each domain."""
     if app.port is None or app.tcp:
         return ()
     return app.routes or tuple(f"{app.name}.{domain}" for domain in domains)
@@ -76,7 +76,21 @@ def health_host(app: Application, domains: Sequence[str] = ()) -> str:
     """Return the header Host of health checks: the first host name, or else the name for other applications."""
     if not domains or "localhost" in domains:  # users of a lab request this name, and so does `utopia run`
         domains = ("localhost",)
-    return next(iter(host_names(app, domains)), internal_name(app.id))
+    return routes.host(routes.example(host_names(app, domains))) or internal_name(app.id)
+
+
+def edge_labels(app: Application) -> dict[str, str]:
+    """Return the labels for our router. Plain host names need none: they are in a rule, which Bamboo reads, too."""
+    edge = app.edge
+    found = {
+        labels.ROUTES: " ".join(route for route in app.routes if not routes.is_plain(route)),
+        labels.HTTPS_ONLY: labels.ON if edge.https_only else "",
+        labels.TIMEOUT: str(edge.timeout or ""),
+        labels.ALLOW: " ".join(edge.allow),
+        labels.HTTP2: labels.ON if edge.http2 else "",
+    }
+    given = {name: value for name, value in found.items() if value}
+    return {labels.ROUTES: "", **given} if given else {}
 
 
 def internal_name(app_id: str) -> str:
@@ -102,7 +116,7 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
         labels.ALONE: bool(app.data),
         labels.BACKUP: app.backup is not None,
     }
-    found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on}
+    found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on} | edge_labels(app)
     if app.health and app.health.kind != "command":
         found[labels.HEALTH_HOST] = health_host(app, domains)
     if process := app.name.partition(".")[2]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from utopia.definition.application import Application
+from utopia.definition.application import Application, Edge
 
 MAIN = "web"  # the name of the main process, as in a Procfile
 
@@ -24,6 +24,7 @@ def worker(app: Application, name: str) -> Application:
         port=None,
         ports={},
         routes=(),
+        edge=Edge(),
         tcp=None,
         release=None,
         jobs={},

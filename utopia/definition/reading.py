@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from utopia.definition import conflicts, processes, reading_backup, reading_runs, reading_secrets, values
+from utopia.definition import conflicts, processes, reading_backup, reading_edge, reading_runs, reading_secrets, values
 from utopia.definition.application import Application, Build, Health, Place, Process, Update
 from utopia.definition.environments import FIXED, idle_removals, merged
 from utopia.definition.finding import DefinitionError, Finding
@@ -95,7 +95,8 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         place=_place(top.section("place")),
         update=_update(top.section("update")),
         data=(data := top.take("data", values.folder, "")),
-        routes=top.take("routes", values.listed(values.host_name), ()),
+        routes=top.take("routes", reading_edge.route_list, ()),
+        edge=reading_edge.edge(top),
         tcp=top.take("tcp", values.whole(*values.TCP_PORTS), None),
         uses=top.take("uses", values.listed(values.application), ()),
         config=top.take_map("config", values.variable),

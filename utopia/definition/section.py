@@ -26,6 +26,7 @@ _OTHER_NAMES = {
     "env": "config",
     "environment": "config",
     "file": "dockerfile",
+    "grpc": "http2",
     "healthcheck": "health",
     "host": "routes",
     "hosts": "routes",
@@ -35,6 +36,8 @@ _OTHER_NAMES = {
     "mem": "memory",
     "min": "least",
     "minimum": "least",
+    "networks": "allow",
+    "redirect": "https_only",
     "replicas": "instances",
     "retries": "failures",
     "scale": "instances",
@@ -57,6 +60,10 @@ class Section:
     def has(self, key: str) -> bool:
         """Return whether a setting has a value, be it right or wrong."""
         return key in self._items and self._items[key].content is not None
+
+    def is_empty(self, key: str) -> bool:
+        """Return whether a setting is written without a value."""
+        return key in self._items and not self.has(key)
 
     def take(self, key: str, read: Callable[[Item], T], default: T) -> T:
         """Return the value of a setting. A missing, empty or wrong one has the default."""

@@ -57,10 +57,15 @@ def name(item: Item) -> str:
 def host_name(item: Item) -> str:
     """Return a host name in small letters."""
     given = item.content
-    if isinstance(given, str) and _HOST.fullmatch(given.lower()):
+    if isinstance(given, str) and is_host_name(given.lower()):
         return given.lower()
     bare = re.sub(r"^[a-z]+://|[:/].*$", "", given.lower()) if isinstance(given, str) else ""
-    raise WrongError("a host name without protocol, port or path", fix=bare if _HOST.fullmatch(bare) else "")
+    raise WrongError("a host name without protocol, port or path", fix=bare if is_host_name(bare) else "")
+
+
+def is_host_name(text: str) -> bool:
+    """Return whether a text is a host name in small letters."""
+    return _HOST.fullmatch(text) is not None
 
 
 def application(item: Item) -> str:
@@ -161,10 +166,10 @@ def shell_command(item: Item) -> str:
 
 def yes(item: Item) -> bool:
     """Return true or false."""
-    if item.content in ("true", "false"):
-        return item.content == "true"
-    other = item.content.lower() if isinstance(item.content, str) else ""
-    fix = "true" if other in ("true", "yes", "on") else "false" if other in ("false", "no", "off") else ""
+    given = item.content.lower() if isinstance(item.content, str) else ""
+    if given in ("true", "false"):
+        return given == "true"
+    fix = "true" if given in ("yes", "on") else "false" if given in ("no", "off") else ""
     raise WrongError("true or false", fix=fix)
 
 
@@ -186,7 +191,8 @@ def listed(read: Callable[[Item], str]) -> Callable[[Item], tuple[str, ...]]:
         if wrong:
             named = ", ".join(f"`{each}`" for each, _ in wrong[:_MOST_NAMED])
             more = f" and {len(wrong) - _MOST_NAMED} more" if len(wrong) > _MOST_NAMED else ""
-            fix = f"[{', '.join(dict.fromkeys(found))}]" if all(found) else ""  # a fix must not drop an entry
+            written = (f"'{each}'" if each.startswith("*") else each for each in dict.fromkeys(found))
+            fix = f"[{', '.join(written)}]" if all(found) else ""  # a fix must not drop an entry
             raise WrongError(wrong[0][1].needs, why=f"wrong in this list: {named}{more}", fix=fix)
         return tuple(dict.fromkeys(found))
 

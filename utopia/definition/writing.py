@@ -13,6 +13,7 @@ from utopia.definition.application import (
     Application,
     BackupCommand,
     Build,
+    Edge,
     Health,
     Process,
     ReleaseCommand,
@@ -74,6 +75,7 @@ def settings_of(app: Application) -> dict[str, Any]:
         "data": app.data,
         "backup": _of_part(app.backup) if app.backup else None,
         "routes": list(app.routes),
+        "edge": _of_edge(app.edge),
         "tcp": app.tcp,
         "uses": list(app.uses),
         "config": dict(app.config),
@@ -96,6 +98,11 @@ def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> A
     if isinstance(part, Process) and part.health:
         settings["health"] = _of_health(part.health)
     return settings["command"] if list(settings) == ["command"] else settings
+
+
+def _of_edge(edge: Edge) -> dict[str, Any]:
+    settings = asdict(edge) | {"allow": list(edge.allow), "timeout": edge.timeout and f"{edge.timeout}s"}
+    return {name: value for name, value in settings.items() if value}
 
 
 def _of_build(build: Build) -> dict[str, Any]:

@@ -6,6 +6,7 @@ import time
 from collections.abc import Iterator
 
 from utopia import names
+from utopia.definition import labels, routes
 from utopia.rules.subject import Breach, Options, Subject
 
 _MOST_PARTS = 127  # of a domain
@@ -31,31 +32,38 @@ def name_fits(subject: Subject, options: Options) -> Iterator[Breach]:
 
 
 def own_route(subject: Subject, options: Options) -> Iterator[Breach]:
-    """Check host names. The longest domain in `teams` or `allow` that contains one decides who may use it."""
+    """Check host names. The longest domain in `teams` or `allow` that contains one decides who may use it.
+
+    A wildcard must not cover the domain of another team either.
+    """
     app, shared, teams = subject.app, options.get("allow"), options.get("teams", {})
     users: dict[str, list[str]] = {domain: [app.team] for domain in shared or ()}
     for team, domains in teams.items():
         for domain in domains:
             users.setdefault(domain, []).append(team)
     defaults = {f"{app.name}.{domain}" for domain in subject.domains}
-    for host in dict.fromkeys((*app.routes, *_labelled(subject))):
+    for route in dict.fromkeys((*app.routes, *_labelled(subject))):
+        host = routes.host(route)
         parts = host.split(".")[-_MOST_PARTS:]
         around = (".".join(parts[start:]) for start in range(len(parts)))
         owners = next((users[domain] for domain in around if domain in users), [])
-        if owners and app.team not in owners:
+        covered = [domain for domain in users if routes.wildcard_of(domain) == host and app.team not in users[domain]]
+        if covered:
+            needs = f"host names of your team; {covered[0]} belongs to team {users[covered[0]][0]}"
+        elif owners and app.team not in owners:
             needs = f"a host name of your team; this one belongs to team {owners[0]}"
         elif not owners and shared is not None and host not in defaults:
             own = [*teams.get(app.team, ()), *shared]
             needs = f"a host name in {' or '.join(own)}" if own else "the default host name"
         else:
             continue
-        yield Breach("routes", host, needs, "set `routes` to another host name")
+        yield Breach("routes", route, needs, "set `routes` to another host name")
 
 
 def _labelled(subject: Subject) -> Iterator[str]:
     """Yield the host names that another tool requests with the labels of marathon-lb."""
     for key, value in (subject.definition.get("labels") or {}).items():
-        if key.startswith("HAPROXY_") and key.endswith("_VHOST"):
+        if key.startswith("HAPROXY_") and key.endswith(("_VHOST", labels.ROUTES.removeprefix("HAPROXY_0"))):
             yield from value.lower().replace(",", " ").split()
 
 

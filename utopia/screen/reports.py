@@ -58,6 +58,7 @@ def one_app(environment: str, app: Json) -> list[str]:
     if app["release"]:
         why = f": {app['why']}" if app["why"] else ""
         lines.append(f"release {app['release']} by {app['by']}, {app.get('release_age') or app['age']} ago{why}")
+    lines += [f"{name}: {text}" for name, text in app.get("routing", {}).items()]
     if app["deploying"]:
         lines.append("deploying")
     lines += [f"warning: {text}" for text in app.get("reminders", ())]

@@ -14,6 +14,7 @@ from services.console.platform import router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import recent
+from utopia.definition import Application, routes
 
 SECONDS = 1.0  # for each source: `status` must answer without them
 WINDOW = 60  # s of requests that describe the present
@@ -34,6 +35,19 @@ async def seen(console: Console, app: App) -> App:
     found = (await unreached(console)).get(app.id, {})
     instances = (replace(each, unreached=found[each.id]) if each.id in found else each for each in app.instances)
     return replace(app, instances=tuple(instances))
+
+
+async def unrouted(console: Console, app: App, settings: Application) -> dict[str, str]:
+    """Return the routes with a path or wildcard that the edge refuses, each with the reason."""
+    wanted = [route for route in settings.routes if not routes.is_plain(route)]
+    try:
+        async with asyncio.timeout(SECONDS):
+            key = ("unrouted", app.id, app.version)
+            return (
+                await console.shared.get(key, lambda: router.refused(console.router, app.id, wanted)) if wanted else {}
+            )
+    except (AwayError, TimeoutError):
+        return {}
 
 
 async def failing(console: Console) -> dict[str, Requests]:

@@ -86,6 +86,7 @@ async def gather(console: Console, name: str) -> Situation:
         deploying=job.release if job else None,
         starts=starts,
         failing=failing.get(name),
+        unrouted=await evidence.unrouted(console, app, spec.application),
         drains=await drains.known(console),
     )
 

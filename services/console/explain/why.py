@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from services.console.explain import drained, restarts, risks, waiting
+from services.console.explain import drained, restarts, risks, routing, waiting
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.phrases import age, count, duration, either, joined
@@ -48,6 +48,7 @@ class Situation:
     undone: Release | None = None  # the last release that someone asked for, if it was rolled back
     undone_cause: str = ""
     drains: drained.Drains = field(default_factory=dict)
+    unrouted: Mapping[str, str] = field(default_factory=dict)  # route -> why the edge refuses it
 
 
 def explain(situation: Situation) -> Json:
@@ -60,12 +61,13 @@ def explain(situation: Situation) -> Json:
     if len(serving) < app.wanted:
         problems += [*_unreached(situation), *_unhealthy(situation), *_lost(situation), *_waiting(situation)]
         problems = problems or [_unexplained(situation, len(serving))]
-    problems = [*risks.shared_data(app), *problems, *_requests(situation)]
+    problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
+    notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
     return {
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
         "risks": [risk.document() for risk in (*drained.waiting(app, situation.drains), *risks.one_host(app))],
-        "notes": [_undone(situation.undone, situation.undone_cause).document()] if situation.undone else [],
+        "notes": [note.document() for note in (*notes, *routing.restricted(situation.settings))],
     }
 
 

@@ -9,6 +9,8 @@ from typing import Any, NamedTuple
 
 import aiohttp
 
+from utopia.definition import Application, internal_name
+
 SECONDS = 10.0  # at most, until all edges have the route
 PAUSE = 0.2
 NO_ROUTE = frozenset({404, 502, 503, 504})
@@ -33,20 +35,35 @@ async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any])
     return not (await probe(edges, host, path)).failing
 
 
-async def probe(edges: Sequence[str], host: str, path: str) -> Probe:
-    """Request the application through each edge until it answers, for 10 s at most. `path`: of its health check."""
+async def probe_application(edges: Sequence[str], host: str, app: Application) -> Probe:
+    """Probe by its host name, or by its internal name if a redirect or another application would answer there."""
+    path = app.health.path if app.health else ""
+    if app.edge.https_only or (app.routes and host not in app.routes):
+        return await probe(edges, internal_name(app.id), path, knows_host=False)
+    return await probe(edges, host, path)
+
+
+async def probe(edges: Sequence[str], host: str, path: str, *, knows_host: bool = True) -> Probe:
+    """Request the application through each edge until it answers, for 10 s at most. `path`: of its health check.
+
+    Without `knows_host`, the application may answer 404.
+    """
+    failing = (NO_ROUTE if knows_host else NO_ROUTE - {404}) if path else frozenset({503})
     if path and not path.startswith("/"):  # Marathon accepts this. It must not become a part of the edge's address
         path = f"/{path}"
     found = Probe([], {})
     async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(sock_connect=2.0)) as session:
         with contextlib.suppress(TimeoutError):  # `found` has the last answers
             async with asyncio.timeout(SECONDS):
-                await asyncio.gather(*(_until_routed(session, edge, host, path, found) for edge in edges))
+                await asyncio.gather(
+                    *(_until_routed(session, edge, host, path, found, failing=failing) for edge in edges)
+                )
     return found
 
 
-async def _until_routed(session: aiohttp.ClientSession, edge: str, host: str, path: str, found: Probe) -> None:
-    failing = NO_ROUTE if path else frozenset({503})
+async def _until_routed(
+    session: aiohttp.ClientSession, edge: str, host: str, path: str, found: Probe, *, failing: frozenset[int]
+) -> None:
     request = f"GET http://{host}{path or '/'} at the edge {edge}"
     if path:  # any other page may be slow, or never end
         found.failing[edge] = f"{request} got no answer"

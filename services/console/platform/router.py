@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from services.console.errors import AwayError
 from services.console.platform.service import Answer, Service
 from utopia.definition import internal_name
+from utopia.definition.routes import is_plain
 
 _HOSTS = "hdr(host) -i "
 
@@ -42,6 +43,25 @@ async def served(router: Service) -> dict[str, list[str]]:
     return {app_id: list(each["routes"]) for app_id, each in answer.document.items()}
 
 
+async def reads_labels(router: Service) -> bool:
+    """Return whether the edges can apply paths, wildcards and `edge`. Bamboo would ignore them. Raise AwayError."""
+    answer = await router.request("GET", "/api/problems")
+    if answer.status not in (200, 404):
+        raise _away(router, answer)
+    return answer.status == 200
+
+
+async def refused(router: Service, app_id: str, wanted: Sequence[str]) -> dict[str, str]:
+    """Return those of an application's routes that do not lead to it, each with the reason. Raise AwayError."""
+    have = {route.removesuffix("/") for route in (await served(router)).get(app_id, ())}
+    missing = [route for route in wanted if route not in have]
+    said = [each["message"] for each in await problems(router) if each["app"] == app_id] if missing else []
+    other = said[0] if said else "the edge does not have this route"
+    return {
+        route: next((text for text in said if text.startswith((f"{route} ", f"{route}:"))), other) for route in missing
+    }
+
+
 async def problems(router: Service) -> list[dict[str, str]]:
     """Return what the router reports: app, source and message. Bamboo has no such list. Raise AwayError."""
     answer = await router.request("GET", "/api/problems")
@@ -71,10 +91,10 @@ async def unreached(router: Service) -> dict[str, dict[str, str]]:
 async def set_routes(router: Service, app_id: str, hosts: Sequence[str]) -> None:
     """Lead exactly these host names to the application. Raise RouteError and AwayError.
 
-    Other applications also reach it by its internal name.
+    Other applications also reach it by its internal name. Paths and wildcards are left out: they are in its labels.
     """
     if hosts:
-        names = dict.fromkeys([*hosts, internal_name(app_id.strip("/"))])
+        names = dict.fromkeys([*filter(is_plain, hosts), internal_name(app_id.strip("/"))])
         answer = await router.request("POST", "/api/services", {"id": app_id, "acl": _HOSTS + " ".join(names)})
     elif app_id in await routes(router):
         answer = await router.request("DELETE", f"/api/services{app_id}")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from services.console.settings import Settings
 from utopia.definition import Application, internal_name
+from utopia.definition.routes import example
 
 
 def address(settings: Settings, app: str, routes: list[str]) -> str:
@@ -11,9 +12,10 @@ def address(settings: Settings, app: str, routes: list[str]) -> str:
     name = app.rpartition("/")[2]
     if not routes:
         return ""
-    if routes[0] in [f"{name}.{domain}" for domain in settings.app_domains]:
+    route = example(routes)
+    if route in [f"{name}.{domain}" for domain in settings.app_domains]:
         return settings.apps_url.format(name=name)
-    return f"{settings.apps_url.partition('://')[0]}://{routes[0]}"
+    return f"{settings.apps_url.partition('://')[0]}://{route}"
 
 
 def tcp_address(application: Application) -> str:

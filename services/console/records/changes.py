@@ -17,7 +17,7 @@ from utopia.definition import Application
 
 _ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
 _UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB"} | dict.fromkeys(
-    ("health.every", "health.start", "update.patience", "update.stop", "update.watch", "timeout"), " s"
+    ("health.every", "health.start", "update.patience", "update.stop", "update.watch", "timeout", "edge.timeout"), " s"
 )
 _SWITCHES = {  # that follow from the absence of a setting: its name, the words for off, and for on
     "cpu_capped": ("cpu", "a share, plus idle processors", "a limit"),
@@ -113,8 +113,9 @@ def change(path: Path, old: Any, new: Any) -> Change:
         return Change(name, f"{words[old]} -> {words[new]}", key, old, new)
     if key == "image":
         text = images(old, new)
-    elif key in ("routes", "uses"):
-        text = " -> ".join(", ".join(each or ["none"]) for each in (old, new))
+    elif key in ("routes", "uses", "edge.allow"):
+        nothing = "all networks" if key == "edge.allow" else "none"
+        text = " -> ".join(", ".join(each or [nothing]) for each in (old, new))
     elif path[0] == "secrets" and len(path) > 1:
         was, now = (f"file {each}" if each else "variable" for each in (old, new))
         text = (

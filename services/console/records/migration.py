@@ -13,7 +13,7 @@ from services.console.records import compare
 from services.console.records.documents import Json, Release
 from services.console.records.spec import Spec, load
 from utopia.definition import Application, Health, Place, Update, upgrade_strategy
-from utopia.definition.labels import BACKUP
+from utopia.definition.labels import BACKUP, ROUTES
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
 
@@ -67,7 +67,9 @@ def edge_ports(definition: Mapping[str, Any]) -> set[str]:
     """Return the ports of the edges that an application requests, by Bamboo's variable or marathon-lb's labels."""
     env, labels = definition.get("env") or {}, definition.get("labels") or {}
     ports = [value for key, value in labels.items() if key.startswith("HAPROXY_") and key.endswith("_PORT")]
-    if any(key.startswith("HAPROXY_") for key in labels):  # it also answers on its service ports
+    if (
+        any(key.startswith("HAPROXY_") for key in labels) and ROUTES not in labels
+    ):  # it also answers on its service ports
         mappings = (definition.get("container") or {}).get("portMappings") or ()
         ports += [mapping.get("servicePort") for mapping in mappings]
         ports += [one.get("port") for one in definition.get("portDefinitions") or ()]

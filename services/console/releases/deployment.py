@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from services.console.errors import AwayError, Exit
 from services.console.explain import evidence, traffic
+from services.console.explain.routing import OTHER_ROUTES
 from services.console.phrases import exact_duration
 from services.console.platform import edge, marathon, router
 from services.console.platform.context import Console
@@ -206,13 +207,17 @@ class Deployment:
         """End a deployment that is complete in Marathon, if a request through the edges confirms it."""
         console, job, settings = self._console, self.job, await self._settings(app)
         if job.url and app.wanted and console.settings.edges and not self._record.journal.final:
-            found = await edge.probe(console.settings.edges, job.host, settings.health.path if settings.health else "")
+            found = await edge.probe_application(console.settings.edges, job.host, settings)
             if found.failing and not found.serving:
                 self._probes += 1
                 if self._probes >= PROBES:
                     cause = next(iter(found.failing.values()))
                     failed = progress.Failed("no edge reaches it", cause, LISTEN, app.instances[0].id)
                     await self._failed(failed, [], replaced=job.makes_release)
+                return
+            if job.routes is not None and (refused := await evidence.unrouted(console, app, settings)):
+                failed = progress.Failed("the edge refuses a route", "; ".join(refused.values()), OTHER_ROUTES)
+                await self._failed(failed, [], replaced=job.makes_release)
                 return
             events += [Event(f"{text}; other edges serve it, so inform an operator") for text in found.failing.values()]
             if not found.serving:

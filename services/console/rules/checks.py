@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from services.console.records import specs
-from services.console.rules import data, image, neighbours, runs
+from services.console.rules import data, edge, image, neighbours, runs
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -26,6 +26,8 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.follows_move,
     neighbours.free_routes,
     neighbours.free_port,
+    edge.has_router,
+    edge.keeps_protocol,
     neighbours.used_exist,
     image.is_of_team,
     image.exists,

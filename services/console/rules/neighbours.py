@@ -6,20 +6,30 @@ from collections.abc import Iterator, Sequence
 
 from services.console.phrases import joined
 from services.console.rules.finding import Finding, Proposal
+from utopia.definition import routes
 
 _MOST_CALLERS = 10  # that are named
 
 
 def free_routes(proposal: Proposal) -> Iterator[Finding]:
-    """Refuse host names of other applications and teams."""
+    """Refuse routes of other applications, and host names of other teams, also by a path or a wildcard."""
     around, advice = proposal.around, ("set `routes: [...]` in utopia.yaml to other host names",)
-    for host in proposal.spec.routes:
-        if proposal.before and host in proposal.before.routes:
+    own = proposal.spec.application.team
+    foreign = {route: app for route, app in around.routes.items() if app.rpartition("/")[0].partition("/")[0] != own}
+    for route in proposal.spec.routes:
+        if proposal.before and route in proposal.before.routes:
             continue
+        host = routes.host(route)
         name, _, team = host.partition(".")
-        if host in around.routes:
-            yield Finding("routes", f"{host} already leads to {around.routes[host]}", "", advice, http=409)
-        elif team in around.teams and team != proposal.spec.application.team:
+        if route in around.routes:
+            yield Finding("routes", f"{route} already leads to {around.routes[route]}", "", advice, http=409)
+        elif name == "*" and team in proposal.spec.domains:
+            cause = "it would cover the default host names of all applications"
+            yield Finding("routes", f"{host} belongs to the platform", cause, advice, http=409)
+        elif other := next((each for each in foreign if routes.overlap(route, each)), None):
+            cause = f"{other} leads to {foreign[other]}, and only applications of one team can share a host name"
+            yield Finding("routes", f"{route} overlaps with a route of another team", cause, advice, http=409)
+        elif team in around.teams and team != own:
             cause = f"other applications find {team}/{name} by this name"
             yield Finding("routes", f"{host} belongs to team {team}", cause, advice, http=409)
 

@@ -11,6 +11,8 @@ from services.console.platform.context import Console
 from services.console.platform.registries import Lookup
 from services.console.records import migration
 from services.console.records.spec import Spec
+from utopia.definition import labels
+from utopia.definition.marathon import edge_labels
 from utopia.names import is_label
 
 
@@ -24,6 +26,7 @@ class Surroundings:
     private_teams: bool = False
     routes: Mapping[str, str] = field(default_factory=dict)
     ports: Mapping[str, str] = field(default_factory=dict)
+    only_host_names: bool = False  # the edges ignore paths, wildcards and `edge`
     teams: Collection[str] = ()
     absent: Collection[str] = ()
     images: Mapping[str, Lookup] = field(default_factory=dict)
@@ -47,6 +50,10 @@ async def gather(
     ports = {spec.application.tcp for spec in specs} - {None, before.application.tcp if before else None}
     rules = await router.routes(console.router) if routes else {}
     others = [each for each in await marathon_lists.apps(console) if each["id"] not in own] if routes or ports else []
+    for each in others:
+        rules.setdefault(each["id"], []).extend((each.get("labels") or {}).get(labels.ROUTES, "").split())
+    changed = [spec for spec in specs if before is None or spec.scaled(0) != before.scaled(0)]
+    needs_labels = any(edge_labels(spec.application) for spec in changed)
     used = sorted({app for spec in specs for app in spec.uses if all(map(is_label, app.split("/")))})
     found = await asyncio.gather(*(marathon.read(console.marathon, f"/{app}") for app in used))
     return Surroundings(
@@ -56,6 +63,7 @@ async def gather(
         private_teams=settings.private_teams,
         routes={host: app.strip("/") for app, hosts in rules.items() if app not in own for host in hosts},
         ports={port: each["id"].strip("/") for each in others if ports for port in migration.edge_ports(each)},
+        only_host_names=needs_labels and not await router.reads_labels(console.router),
         teams={each["id"].split("/")[1] for each in others},
         absent={app for app, live in zip(used, found, strict=True) if live is None},
         images=images,

@@ -101,7 +101,9 @@ def change(layout: Layout, wanted: Wanted, certificates: str = "") -> Change:
         if section.shape != backend.shape:
             result.reload.append(f"other settings for {backend.app}")
         filled, drained, missing = _servers(section, backend.servers)
-        result.steps += filled
+        # A new task must not be served with the restrictions or the protocol of the old ones. It waits for the reload.
+        if (section.shape.networks, section.shape.http2) == (backend.shape.networks, backend.shape.http2):
+            result.steps += filled
         drains += drained
         if missing:
             result.reload.append(f"{missing} more slots for {backend.app}")

@@ -36,6 +36,9 @@ class Shape:
     strip: str = ""  # begin of the path that the application does not get
     root: str = ""  # where a request for / is redirected to
     location: str = ""  # replaces the address in the application's own redirects
+    timeout: int = 0  # seconds that the application may be silent; 0: the template's default
+    http2: bool = False  # to the application, without TLS
+    internal: str = ""  # the host name for other applications. No certificate has it, so `https_only` spares it
 
 
 PLAIN = Shape()

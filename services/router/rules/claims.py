@@ -13,6 +13,7 @@ from services.router.rules.codec import Rule
 from services.router.rules.labels import plain_address
 from services.router.rules.owners import Claim, Kind, Source
 from services.router.settings import Settings
+from utopia.definition import routes
 
 MOST_PROBLEMS = 20  # of the labels of one application
 APP_ID = re.compile(r"(/[a-z0-9][a-z0-9.-]*)+|/")
@@ -69,11 +70,19 @@ class Reader:
             holder = None
             if claim.kind in ("hosts", "paths"):
                 host = claim.key.partition("/")[0]
-                holder = "the edge" if plain_address(host) else self._settings.reserved_for(host, self._app.id)
+                holder = "the edge" if plain_address(host) else self._reserved_for(host)
             if holder:
                 self._problem(claim.source, f"{claim.place} belongs to {holder}")
             else:
                 yield claim
+
+    def _reserved_for(self, host: str) -> str | None:
+        """Return who alone may have the host, or one of the names that a wildcard covers."""
+        settings, names = self._settings, [host]
+        if host.startswith(routes.WILDCARD):
+            reserved = (*settings.domains, *(name for route in settings.fixed_routes.values() for name in route.hosts))
+            names += [name for name in reserved if routes.wildcard_of(name) == host]
+        return next(filter(None, (settings.reserved_for(name, self._app.id) for name in names)), None)
 
     def _claim(self, kind: Kind, key: str, index: int, shape: Shape, source: Source = "labels") -> Claim:
         return Claim(self._app, kind, key, index, shape, source)
@@ -100,7 +109,7 @@ class Reader:
     def _port(self, port: labels.Port) -> list[Claim]:
         number, index = port.port, port.index
         implied = self._settings.service_ports or (port.shape.mode == "tcp" and port.asks)
-        if number is None and implied and index < len(self._app.service_ports):
+        if number is None and implied and port.routes is None and index < len(self._app.service_ports):
             number = self._app.service_ports[index]
         if port.tls:
             number = None

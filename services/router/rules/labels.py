@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from itertools import chain, islice
 from reprlib import repr as shown  # a label can be megabytes long
@@ -15,10 +15,13 @@ from reprlib import repr as shown  # a label can be megabytes long
 from services.common.numbers import whole
 from services.router.haproxy.model import BALANCE, HOST, PATH, PLAIN, Shape
 from services.router.marathon.view import App
+from utopia.definition import routes
 
 LABEL = re.compile(r"HAPROXY_(?:([0-9]{1,3})_)?([A-Z][A-Z0-9_]*)")
+ROUTES = "UTOPIA_ROUTES"  # see utopia.definition.labels
 KNOWN = frozenset(
     {
+        *(ROUTES, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
         *("GROUP", "ENABLED", "VHOST", "PATH", "MODE", "PORT", "BIND_ADDR", "BALANCE", "STICKY", "REDIRECT_TO_HTTPS"),
         *("USE_HSTS", "BACKEND_NETWORK_ALLOWED_ACL"),
         *("HTTP_BACKEND_PROXYPASS_PATH", "HTTP_BACKEND_REVPROXY_PATH", "HTTP_BACKEND_REDIR"),
@@ -26,6 +29,7 @@ KNOWN = frozenset(
 )
 HTTP_ONLY = frozenset(
     {
+        *(ROUTES, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
         *("VHOST", "PATH", "STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS"),
         *("HTTP_BACKEND_PROXYPASS_PATH", "HTTP_BACKEND_REVPROXY_PATH", "HTTP_BACKEND_REDIR"),
     }
@@ -48,6 +52,7 @@ HTTP_CHECKS = frozenset({"HTTP", "MESOS_HTTP"})
 MOST_CHARACTERS = 50_000  # of all labels for the router
 MOST_PORTS = 100
 MOST_SITES = 1000  # host names times paths, of all ports
+MOST_SECONDS = 86_400
 MOST_SHOWN = 5  # wrong values of a label
 # Where a redirect leads to. It becomes a quoted word of HAProxy's language.
 TARGET = re.compile(r"(?:https?://[A-Za-z0-9_.-]+(?::[0-9]{1,5})?)?/[A-Za-z0-9_.~/:@+,=&()*?#!-]{0,500}")
@@ -65,17 +70,19 @@ class Port:
     address: str = "*"
     tls: bool = False  # clients expect TLS at its port of the edge
     asks: bool = False  # the labels name a route, and not only settings
+    routes: tuple[str, ...] | None = None  # of utopia.yaml, as keys of maps. With them, it has no service port
 
     @property
     def sites(self) -> Iterator[str]:
         """Yield each host with each path: `a.example/api`, or `a.example` for all paths."""
         for path in self.paths or ("/",):
             yield from (host if path == "/" else f"{host}{path}" for host in self.hosts)
+        yield from self.routes or ()
 
     @property
     def size(self) -> int:
         """Return the number of sites, or of paths without a host."""
-        return max(1, len(self.hosts)) * max(1, len(self.paths))
+        return max(1, len(self.hosts)) * max(1, len(self.paths)) + len(self.routes or ())
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +104,7 @@ def read(app: App, groups: Collection[str]) -> Labels:
     """Return what the labels ask for. `groups`: those that this edge serves, `*` for all.
 
     With any label of marathon-lb, all ports of the application are served. If one of them is refused, only those with
-    labels of their own are.
+    labels of their own are. The same holds with the routes of utopia.yaml, which all edges serve, as they do rules.
     """
     by_index, general, problems = _sorted(app.labels)
     ours = [label for label in app.labels if LABEL.fullmatch(label)]
@@ -120,15 +127,22 @@ def read(app: App, groups: Collection[str]) -> Labels:
                 refused, understood = True, False
                 held.append(own)
             else:
-                ports.append(port)
+                ports.append(_with_internal_name(port, app))
         if own or index == 0:
             default = default and meant and not refused
-        closed = closed or (index == 0 and (refused or ("GROUP" in found and not meant)))
-    if not understood:
+        restricted = found.keys() & {"GROUP", "BACKEND_NETWORK_ALLOWED_ACL"}
+        closed = closed or (index == 0 and (refused or (bool(restricted) and not meant)))
+    if not understood or any(ROUTES in own for own in by_index.values()):
         ports = [port for port in ports if port.index in by_index]
     if sum(port.size for port in ports) > MOST_SITES:
         return _too_much()
     return Labels(ports, problems, closed, default, _sites(held))
+
+
+def _with_internal_name(port: Port, app: App) -> Port:
+    name = ".".join(reversed(app.id.strip("/").split("/")))
+    is_spared = port.routes is not None and port.shape.https_only and HOST.fullmatch(name)
+    return replace(port, shape=replace(port.shape, internal=name)) if is_spared else port
 
 
 def _too_much() -> Labels:
@@ -166,6 +180,8 @@ def _sorted(labels: Mapping[str, str]) -> tuple[dict[int, dict[str, str]], dict[
 
 def _is_meant(found: Mapping[str, str], groups: Collection[str]) -> bool:
     """Return whether the port is for this edge."""
+    if ROUTES in found and "GROUP" not in found:
+        return True
     return "*" in groups or bool(set(groups) & {one.strip() for one in found.get("GROUP", "").split(",")})
 
 
@@ -182,6 +198,19 @@ def _paths(found: Mapping[str, str]) -> list[str]:
     return [word.lower() for word in found.get("PATH", "").split() if word != "-i"]
 
 
+def _routes(found: Mapping[str, str]) -> tuple[tuple[str, ...], list[str]]:
+    """Return the routes of utopia.yaml as keys of maps, and the wrong ones. With its slash, /api is not /apiary."""
+    keys, wrong = [], []
+    for route in dict.fromkeys(found.get(ROUTES, "").lower().split()):
+        host, _, path = route.partition("/")
+        name = host.removeprefix(routes.WILDCARD)
+        if HOST.fullmatch(name) and PATH.fullmatch(f"/{path}") and (name == host or "." in name.strip(".")):
+            keys.append(f"{route.rstrip('/')}/" if path.strip("/") else host)
+        else:
+            wrong.append(route)
+    return tuple(keys), wrong
+
+
 def _sites(refused: Iterable[Mapping[str, str]]) -> tuple[str, ...]:
     """Return the sites of ports that are refused. A path that is wrong must not close the whole host."""
     found: list[Iterator[str]] = []
@@ -189,6 +218,7 @@ def _sites(refused: Iterable[Mapping[str, str]]) -> tuple[str, ...]:
         paths = tuple(path for path in _paths(labels) if PATH.fullmatch(path))
         if paths or "PATH" not in labels:
             found.append(Port(0, hosts=tuple(_hosts(labels)), paths=paths).sites)
+        found.append(iter(_routes(labels)[0]))
     return tuple(islice(chain.from_iterable(found), MOST_SITES))
 
 
@@ -209,6 +239,8 @@ def _port(index: int, found: Mapping[str, str], http_check: bool) -> tuple[Port 
     wrong += [f"{prefix}PATH: {shown(path)} is not a path" for path in odd[:MOST_SHOWN]]
     if not hosts and "/" in paths:
         wrong.append(f"{prefix}PATH: / without a host would take the requests of all hosts")
+    keys, odd = _routes(found)
+    wrong += [f"{prefix}{ROUTES}: {shown(route)} is not a route" for route in odd[:MOST_SHOWN]]
     port = whole(found.get("PORT", ""), 1, 65535)
     if "PORT" in found and port is None:
         wrong.append(f"{prefix}PORT: {shown(found['PORT'])} is not a port")
@@ -218,14 +250,14 @@ def _port(index: int, found: Mapping[str, str], http_check: bool) -> tuple[Port 
     tls = "SSL_CERT" in found
     if tls:
         notes.append(f"{prefix}SSL_CERT is not supported, so the application has no port of the edge")
-    mode = found.get("MODE", "http" if found.keys() & {"VHOST", "PATH"} or http_check else "tcp").lower()
+    mode = found.get("MODE", "http" if found.keys() & {"VHOST", "PATH", ROUTES} or http_check else "tcp").lower()
     shape = _shape(prefix, found, mode, wrong)
     if wrong or shape is None:
         return None, [*notes, *wrong]
     if mode == "tcp":
         notes += [f"{prefix}{name} has no effect on a TCP service" for name in sorted(found.keys() & HTTP_ONLY)]
-    asks = bool(found.keys() & {"VHOST", "PATH", "PORT"}) or found.get("MODE", "").lower() == "tcp"
-    return Port(index, shape, hosts, paths, port, address, tls, asks), notes
+    asks = bool(found.keys() & {"VHOST", "PATH", "PORT", ROUTES}) or found.get("MODE", "").lower() == "tcp"
+    return Port(index, shape, hosts, paths, port, address, tls, asks, keys if ROUTES in found else None), notes
 
 
 def _not_supported(prefix: str, found: Mapping[str, str]) -> tuple[list[str], list[str]]:
@@ -265,10 +297,14 @@ def _shape(prefix: str, found: Mapping[str, str], mode: str, wrong: list[str]) -
             wrong.append(f"{prefix}HTTP_BACKEND_{name}: {shown(target)} is neither a path nor an address")
     if root == "/":
         wrong.append(f"{prefix}HTTP_BACKEND_REDIR: / would lead to itself")
-    sticky, https_only, hsts = (
-        found.get(name, "false").lower() in TRUE for name in ("STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS")
+    timeout = whole(found.get("UTOPIA_TIMEOUT", ""), 1, MOST_SECONDS)
+    if "UTOPIA_TIMEOUT" in found and timeout is None:
+        wrong.append(f"{prefix}UTOPIA_TIMEOUT: {shown(found['UTOPIA_TIMEOUT'])} is not 1 to {MOST_SECONDS} seconds")
+    sticky, https_only, hsts, http2 = (
+        found.get(name, "false").lower() in TRUE for name in ("STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS", "UTOPIA_HTTP2")
     )
-    return Shape("http", balance or "leastconn", sticky, https_only, hsts, networks, strip.rstrip("/"), root, location)
+    shape = Shape("http", balance or "leastconn", sticky, https_only, hsts, networks, strip.rstrip("/"), root, location)
+    return replace(shape, timeout=timeout or 0, http2=http2)
 
 
 def _is_network(text: str) -> bool:

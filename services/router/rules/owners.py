@@ -13,6 +13,7 @@ from typing import Literal
 from services.router.haproxy.model import Shape
 from services.router.marathon.view import App
 from services.router.rules import acl, labels
+from utopia.definition import routes
 
 Kind = Literal["hosts", "paths", "prefixes", "port", "rule"]
 Source = Literal["rule", "labels", "app"]
@@ -93,17 +94,17 @@ def settle(claims: Collection[Claim], kept: Mapping[str, str]) -> Settled:
     """Grant each place to its owner of `kept` while that one asks for it, otherwise to the one that asked first.
 
     A path is also refused if another team has the host or a shorter path, and a rule if it matches another's host.
-    Who was there before stays.
+    A wildcard and the names that it covers are of one team, too. Who was there before stays.
     """
     result = Settled()
-    matched = _matched(claims)
+    matched, overlaps = _matched(claims), _overlaps(claims)
     for claim in sorted(claims, key=lambda one: (not _keeps(one, kept), one.age)):
         place, name = claim.place, owner(claim.app)
         members = result.granted.get(place)
         if members:
             taken = place if result.owner_of(place) != name else None
         else:
-            taken = None if _keeps(claim, kept) else _taken_from(claim, result, matched)
+            taken = None if _keeps(claim, kept) else _taken_from(claim, result, matched, overlaps)
         if taken:
             result.contested[taken] = result.owner_of(taken)
             result.refused.append((claim, _reason(place, taken, result.owner_of(taken))))
@@ -112,7 +113,7 @@ def settle(claims: Collection[Claim], kept: Mapping[str, str]) -> Settled:
         elif all(member.app.id != claim.app.id for member in members if member.open):
             members.append(claim)
     for place, members in result.granted.items():
-        if taken := _taken_from(members[0], result, matched):  # it was there before the other one
+        if taken := _taken_from(members[0], result, matched, overlaps):  # it was there before the other one
             result.contested |= {one: result.owner_of(one) for one in (place, taken)}
     return result
 
@@ -129,15 +130,34 @@ def _matched(claims: Collection[Claim]) -> dict[str, list[str]]:
     return {text: acl.matching(acl.parse(text), sorted(hosts)) for text in texts}
 
 
-def _taken_from(claim: Claim, settled: Settled, matched: Mapping[str, list[str]]) -> str | None:
+def _overlaps(claims: Collection[Claim]) -> dict[str, list[str]]:
+    """Return for each wildcard the places that it covers, and for each covered host name those of its wildcard."""
+    places = sorted({claim.place for claim in claims if claim.kind in ("hosts", "paths")})
+    wildcards: dict[str, list[str]] = {}
+    for place in places:
+        if place.startswith(routes.WILDCARD):
+            wildcards.setdefault(routes.host(place), []).append(place)
+    found: dict[str, list[str]] = {}
+    for place in places if wildcards else ():
+        if (wildcard := routes.wildcard_of(place)) in wildcards:
+            found.setdefault(wildcard, []).append(place)
+            if routes.host(place) != wildcard:
+                found[routes.host(place)] = wildcards[wildcard]
+    return found
+
+
+def _taken_from(
+    claim: Claim, settled: Settled, matched: Mapping[str, list[str]], overlaps: Mapping[str, list[str]]
+) -> str | None:
     """Return a place of another owner whose requests the claim would get."""
     if claim.kind == "rule":
         name = owner(claim.app)
         return next((host for host in matched.get(claim.key, ()) if settled.owned_by_another(host, name)), None)
-    if claim.kind in ("hosts", "port") or claim.source == "app":  # the path of an id is its application's own
+    if claim.kind == "port" or claim.source == "app":  # the path of an id is its application's own
         return None
-    above = (settled.granted.get(place) for place in _above(claim.place))
-    return next((one[0].place for one in above if one and not are_of_one_team(one[0].app, claim.app)), None)
+    rules = [text for text in matched if claim.key in matched[text]] if claim.key.startswith(routes.WILDCARD) else []
+    near = map(settled.granted.get, (*_above(claim.place), *overlaps.get(routes.host(claim.place), ()), *rules))
+    return next((one[0].place for one in near if one and not are_of_one_team(one[0].app, claim.app)), None)
 
 
 def _above(place: str) -> Iterator[str]:

@@ -114,3 +114,12 @@ def test_a_layout_that_contradicts_itself_is_an_empty_state(tmp_path, place, val
 
 def test_no_file(tmp_path):
     assert state_file.load(str(tmp_path / "none")) == state_file.State()
+
+
+def test_a_shape_of_the_last_release_has_the_defaults():
+    document = saved()
+    expected = state_file.decode(orjson.dumps(document))
+    for section in document["layout"]["sections"].values():
+        for name in ("timeout", "http2", "internal"):
+            del section["shape"][name]
+    assert state_file.decode(orjson.dumps(document)) == expected

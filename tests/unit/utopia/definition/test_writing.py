@@ -9,7 +9,12 @@ CHOICES = (
     ["owner: Zoë"],
     ["image: redis:7", "build: ..", "build: {dockerfile: a, target: b, args: {A: ''}, secrets: {s: {env: S}}}"],
     ["command: 'a: \"b\" # c'", "command: [a, '', 1.10]"],
-    ["port: 80\nhealth: /\nroutes: a.example.com", "port: 80\ntcp: 15000\nhealth: {every: 1m}", "health: {command: a}"],
+    [
+        "port: 80\nhealth: /\nroutes: a.example.com",
+        "port: 80\ntcp: 15000\nhealth: {every: 1m}",
+        "health: {command: a}",
+        "port: 80\nroutes: '*.a.example/b'\nedge: {timeout: 2m, allow: 10.0.0.1, http2: true}",
+    ],
     ["ports: {metrics: 9000}"],
     ["cpu: 0.1", "cpu: 2"],
     ["memory: 64\ndisk: 5"],

@@ -113,6 +113,11 @@ own-route:
   - {options: {allow: [example.com], teams: {pay: [pay.example.com]}}, file: {routes: [a.pay.example.com]}, breaks: [routes]}
   - {options: {teams: {pay: [example.com], shop: [shop.example.com]}}, file: {routes: [shop.example.com]}, breaks: []}
   - {options: {teams: {pay: [example.com]}}, definition: {labels: {HAPROXY_0_VHOST: "a.test,Example.com"}}, breaks: [routes]}
+  - {options: {allow: [example.com]}, file: {routes: [example.com/a, "*.example.com/b"]}, breaks: []}
+  - {options: {teams: {pay: [example.com]}}, file: {routes: [example.com/a]}, breaks: [routes]}
+  - {options: {teams: {pay: [example.com]}}, file: {routes: ["*.example.com"]}, breaks: [routes]}
+  - {options: {teams: {shop: [example.com], pay: [pay.example.com]}}, file: {routes: ["*.example.com"]}, breaks: [routes]}
+  - {options: {teams: {pay: [example.com]}}, definition: {labels: {HAPROXY_0_UTOPIA_ROUTES: example.com/a}}, breaks: [routes]}
 team-quota:
   - {options: {default: {instances: 4}}, use: [[0, 0, 2], [9, 9, 4]], breaks: []}
   - {options: {default: {cpu: 1, instances: 4}}, use: [[0, 0, 2], [9, 9, 5]], breaks: [cpu, instances]}

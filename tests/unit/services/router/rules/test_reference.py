@@ -17,6 +17,7 @@ VALUES = {
     **{"ENABLED": "true", "VHOST": "b.example", "PATH": "/b", "PORT": "8001", "BIND_ADDR": "10.0.0.1", "MODE": "http"},
     **{"BALANCE": "source", "HTTP_BACKEND_PROXYPASS_PATH": "/b", "HTTP_BACKEND_REVPROXY_PATH": "/b"},
     **{"HTTP_BACKEND_REDIR": "/b", "BACKEND_NETWORK_ALLOWED_ACL": "10.0.0.0/8", "AUTH": "realm:user:hash"},
+    **{"UTOPIA_ROUTES": "*.b.example/c", "UTOPIA_TIMEOUT": "70"},
 }
 
 

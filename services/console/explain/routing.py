@@ -1,0 +1,42 @@
+"""Describe the routes of an application, and what the edges do with its requests. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from services.console.explain.problem import Problem
+from services.console.phrases import count, exact_duration
+from utopia.definition import Application, routes
+
+OTHER_ROUTES = "change `routes` in utopia.yaml, or ask an operator"
+
+
+def summary(app: Application) -> dict[str, str]:
+    """Return the lines for `status`, by name. One host name needs none, because the title has it."""
+    edge = app.edge
+    switches = {
+        "HTTPS only": edge.https_only,
+        "HTTP/2": edge.http2,
+        f"timeout {exact_duration(edge.timeout or 0)}": edge.timeout,
+        f"only from {', '.join(edge.allow)}": edge.allow,
+    }
+    is_simple = len(app.routes) < 2 and all(map(routes.is_plain, app.routes))
+    lines = {
+        "routes": "" if is_simple else ", ".join(app.routes),
+        "edge": "; ".join(text for text, is_on in switches.items() if is_on),
+    }
+    return {name: text for name, text in lines.items() if text}
+
+
+def refused(reasons: Mapping[str, str]) -> list[Problem]:
+    """Explain routes that do not lead to the application."""
+    text = f"The edge refuses {count(len(reasons), 'route')}."
+    return [Problem(text, lines=list(dict.fromkeys(reasons.values())), next=[OTHER_ROUTES])] if reasons else []
+
+
+def restricted(app: Application | None) -> list[Problem]:
+    """Explain why some clients cannot reach a healthy application."""
+    if app is None or not app.edge.allow:
+        return []
+    others = "The edge closes the connections of all others" if app.tcp else "All others get 403"
+    return [Problem(f"Only clients in {', '.join(app.edge.allow)} may connect (`edge.allow`). {others}.")]

@@ -1,0 +1,34 @@
+"""Check that the edges can do what `routes` and `edge` ask for. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from services.console.rules.finding import Finding, Proposal
+from utopia.definition import Edge, routes
+
+_BAMBOO = "its edges run Bamboo, which only knows host names and would ignore this"
+_SWITCH = "ask an operator for the provider utopia-router"
+
+
+def has_router(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse what Bamboo would ignore: an application with `allow` would be open to all."""
+    if not proposal.around.only_host_names:
+        return
+    app, environment = proposal.spec.application, proposal.around.environment
+    if app.edge != Edge():
+        steps = (f"remove `edge` from utopia.yaml, or {_SWITCH}",)
+        yield Finding("edge", f"`edge` cannot work on {environment}", _BAMBOO, steps)
+    if special := [route for route in app.routes if not routes.is_plain(route)]:
+        steps = (f"use whole host names in `routes`, or {_SWITCH}",)
+        yield Finding("routes", f"{', '.join(special)} cannot work on {environment}", _BAMBOO, steps)
+
+
+def keeps_protocol(proposal: Proposal) -> Iterator[Finding]:
+    """Warn of a change of `http2`: the edges have one protocol for all instances."""
+    before, http2 = proposal.before, proposal.spec.application.edge.http2
+    if before and before.application.port and before.application.edge.http2 != http2:
+        what = (
+            f"the edges change to {'HTTP/2' if http2 else 'HTTP/1.1'} at once; old instances without it fail requests"
+        )
+        yield Finding("edge.http2", what, refuses=False)

@@ -1,0 +1,41 @@
+"""A gRPC server and its client, for Debian's Python with python3-grpcio: `serve PORT`, or `call PORT CA_FILE`."""
+
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import grpc
+
+
+def serve(port):
+    methods = {
+        "One": grpc.unary_unary_rpc_method_handler(lambda text, _: text.upper()),
+        "Fail": grpc.unary_unary_rpc_method_handler(lambda _, call: call.abort(grpc.StatusCode.NOT_FOUND, "nothing")),
+        "Stream": grpc.stream_stream_rpc_method_handler(lambda texts, _: (text.upper() for text in texts)),
+    }
+    server = grpc.server(ThreadPoolExecutor(4), [grpc.method_handlers_generic_handler("Echo", methods)])
+    server.add_insecure_port(f"127.0.0.1:{port}")
+    server.start()
+    server.wait_for_termination()
+
+
+def call(port, ca):
+    """Print an answer and an error. Then send each line of the input in one stream, and print the answers."""
+    trust = grpc.ssl_channel_credentials(Path(ca).read_bytes())
+    # The name is in no DNS. It is still what the client asks for, and what the certificate must have.
+    options = [("grpc.ssl_target_name_override", "echo.example"), ("grpc.enable_http_proxy", 0)]
+    with grpc.secure_channel(f"127.0.0.1:{port}", trust, options) as channel:
+        say(channel.unary_unary("/Echo/One")(b"one", timeout=60))
+        error = channel.unary_unary("/Echo/Fail").future(b"", timeout=60).exception()
+        say(f"{error.code().name} {error.details()}".encode())
+        for answer in channel.stream_stream("/Echo/Stream")((line.strip().encode() for line in sys.stdin), timeout=600):
+            say(answer)
+
+
+def say(text):
+    sys.stdout.buffer.write(text + b"\n")
+    sys.stdout.buffer.flush()
+
+
+if __name__ == "__main__":
+    {"serve": serve, "call": call}[sys.argv[1]](*sys.argv[2:])

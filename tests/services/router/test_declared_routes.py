@@ -1,0 +1,196 @@
+"""`routes` and `edge` of utopia.yaml, from the file to a request through HAProxy."""
+
+from __future__ import annotations
+
+import asyncio
+import http.client
+import json
+import socket
+import ssl
+import subprocess
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from threading import Thread
+
+import pytest
+from router_lab import HOST, START_SECONDS, app, free_port, listens, task, until
+from self_signed import certificate
+
+from bootstrap.base import engine
+from services.console.platform import edge as probing
+from utopia import definition
+
+pytestmark = pytest.mark.services
+
+INSIDE = "127.0.0.2"  # a client of the allowed network
+DEBIAN_PYTHON = "/usr/bin/python3"
+GRPC = str(Path(__file__).with_name("grpc_echo.py"))
+
+
+@pytest.fixture(scope="module")
+def settings(tmp_path_factory, zookeeper):
+    folder = tmp_path_factory.mktemp("certificates")
+    (folder / "edge.pem").write_bytes(certificate("echo.example"))
+    return {
+        "certificates_dir": str(folder),
+        "https_port": free_port(),
+        "service_ports": True,
+        "zookeeper_hosts": [zookeeper.address],
+        "zookeeper_path": "/declared/state",
+    }
+
+
+@pytest.fixture
+def deploy(edge, marathon):
+    """Yield a function that does with a file what the console does, for a task at `port`."""
+    ruled = set()
+    until(lambda: edge.health()["zookeeper"]["connected"], edge.health)
+
+    def run(identity, port, **more):
+        team, name = identity.split("/")
+        read = definition.read(json.dumps({"name": name, "team": team, "port": 80, **more}), "utopia.yaml", "")
+        made = definition.marathon(read, "image")
+        hosts = [*filter(definition.routes.is_plain, read.routes), f"{name}.{team}"]
+        if not read.tcp:
+            rule = {"id": made["id"], "acl": f"hdr(host) -i {' '.join(hosts)}"}
+            assert edge.ask("/api/services", "POST", body=rule).status == 200
+            ruled.add(made["id"])
+        service_ports = [free_port(), free_port()]
+        tasks = [task(f"{name}.{port}", port, port)]
+        marathon.put(app(made["id"], tasks, labels=made["labels"], env=made["env"], ports=service_ports))
+        until(lambda: f"{name}.{port}" in edge.ask("/api/routes").text, edge.problems)
+        edge.settled()
+        return read, service_ports
+
+    yield run
+    for identity in ruled:
+        edge.ask(f"/api/services{identity}", "DELETE")
+
+
+def status(port, host, path="/", source=HOST, *, tls=False):
+    connection = http.client.HTTPConnection(HOST, port, timeout=START_SECONDS, source_address=(source, 0))
+    connection.connect()
+    if tls:
+        connection.sock = ssl._create_unverified_context().wrap_socket(connection.sock)
+    try:
+        connection.request("GET", path, headers={"Host": host})
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
+def test_paths_and_wildcards(edge, deploy, tasks):
+    deploy("shop/web", tasks.start("web"), routes=["shop.example", "eu.shop.example"])
+    deploy("shop/api", tasks.start("api"), routes=["shop.example/api", "*.shop.example/api"])
+    deploy("shop/any", tasks.start("any"), routes=["*.shop.example"])
+    expected = {
+        ("shop.example", "/"): "web",
+        ("shop.example", "/api"): "api",
+        ("SHOP.example:80", "/API/x?y=1"): "api",
+        ("shop.example", "/apiary"): "web",
+        ("eu.shop.example", "/api"): "web",
+        ("us.shop.example", "/"): "any",
+        ("us.shop.example", "/api/"): "api",
+        ("a.us.shop.example", "/"): None,
+        ("usshop.example", "/"): None,
+    }
+    assert {request: edge.name(*request) for request in expected} == expected
+    assert edge.get("shop.example", "/api/x").json()["path"] == "/api/x"
+    assert edge.problems() == []
+
+
+def test_allowed_networks_hold_on_every_way(edge, deploy, tasks, settings):
+    routes = ["in.example", "shared.example/in", "*.in.example"]
+    _, service_ports = deploy("shop/in", tasks.start("in"), routes=routes, edge={"allow": [INSIDE]}, ports={"db": 81})
+    for host, path in (("in.example", "/"), ("shared.example", "/in"), ("a.in.example", "/"), ("in.shop", "/")):
+        for port, tls in ((edge.http, False), (settings["https_port"], True)):
+            assert [status(port, host, path, source, tls=tls) for source in (HOST, INSIDE)] == [403, 200]
+    assert edge.get("in.example", headers={"X-Forwarded-For": INSIDE}).status == 403
+    assert edge.get("other.example", "/shop/in/").status == 404
+    assert not any(map(listens, service_ports))
+
+
+def test_allowed_networks_hold_for_a_tcp_port(edge, marathon, tasks):
+    read = definition.read(f"{{name: db, team: shop, port: 80, tcp: 15432, edge: {{allow: {INSIDE}}}}}", "", "")
+    labels, port = definition.marathon(read, "image")["labels"], free_port()
+    marathon.put(app("/shop/db", [task("db", tasks.start("db"))], labels=labels, env={"BAMBOO_TCP_PORT": str(port)}))
+    until(lambda: listens(port), edge.problems)
+    assert status(port, "db", source=INSIDE) == 200
+    with pytest.raises(ConnectionError):
+        status(port, "db")
+    assert edge.problems() == []
+
+
+def test_https_only_spares_other_applications(edge, deploy, tasks, settings):
+    read, _ = deploy("shop/safe", tasks.start("safe"), routes=["safe.example/a"], edge={"https_only": True})
+    answer, port = edge.get("safe.example", "/a?b=1"), settings["https_port"]
+    assert (answer.status, answer.headers["location"]) == (301, f"https://safe.example:{port}/a?b=1")
+    assert status(port, "safe.example", "/a", tls=True) == 200
+    assert edge.name("safe.shop") == "safe"
+    served = tasks.served["safe"]
+    found = asyncio.run(probing.probe_application([f"{HOST}:{edge.http}"], "safe.example", read))
+    assert (len(found.serving), found.failing, tasks.served["safe"]) == (1, {}, served + 1)
+
+
+def test_the_timeout_is_that_of_the_application(edge, deploy):
+    with socket.create_server((HOST, 0), backlog=500) as silent:
+        deploy("shop/slow", silent.getsockname()[1], routes=["slow.example"], edge={"timeout": "1s"})
+        connection = http.client.HTTPConnection(HOST, edge.http, timeout=45)  # less than the default of the edge
+        connection.request("GET", "/", headers={"Host": "slow.example"})
+        assert connection.getresponse().status == 504
+        connection.close()
+
+
+def test_the_limits_of_headers_in_the_guide(edge, deploy, tasks):
+    deploy("shop/big", tasks.start("big"), routes=["big.example"])
+    requests = (
+        {"Cookie": "x" * 15_000},
+        {"Cookie": "x" * 16_000},
+        *({f"H{n}": "x" for n in range(most)} for most in (95, 105)),
+    )
+    assert [edge.get("big.example", headers=each).status for each in requests] == [200, 400, 200, 400]
+
+
+@pytest.fixture
+def grpc_server():
+    """Yield the port of a real gRPC server."""
+    if subprocess.run([DEBIAN_PYTHON, "-c", "import grpc"], capture_output=True, check=False).returncode:
+        engine.install({"python3-grpcio": "python3-grpcio"}, lambda _node, _text: None, why="gRPC is tested for real")
+    port = free_port()
+    with subprocess.Popen([DEBIAN_PYTHON, GRPC, "serve", str(port)]) as server:
+        try:
+            until(lambda: listens(port), "the gRPC server does not listen")
+            yield port
+        finally:
+            server.kill()
+
+
+def test_grpc_by_host_name_over_tls(edge, deploy, grpc_server, settings, tasks):
+    read, _ = deploy("shop/echo", grpc_server, routes=["echo.example"], edge={"http2": True, "https_only": True})
+    assert not asyncio.run(probing.probe_application([f"{HOST}:{edge.http}"], "echo.example", read)).failing
+    command = [DEBIAN_PYTHON, GRPC, "call", str(settings["https_port"]), f"{settings['certificates_dir']}/edge.pem"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
+
+        def echo(text):
+            client.stdin.write(f"{text}\n")
+            client.stdin.flush()
+            return client.stdout.readline().strip()
+
+        assert [client.stdout.readline().strip() for _ in range(2)] == ["ONE", "NOT_FOUND nothing"]
+        assert echo("before") == "BEFORE"
+        reloads = edge.health()["reloads"]
+        deploy("pay/other", tasks.start("other"), routes=["other.example"], edge={"timeout": "5m"})
+        assert edge.health()["reloads"] > reloads
+        assert echo("after") == "AFTER"
+    assert client.returncode == 0
+
+
+def test_a_server_without_http2_is_reported(edge, deploy):
+
+    with HTTPServer((HOST, 0), BaseHTTPRequestHandler) as server:
+        Thread(target=server.serve_forever, daemon=True).start()
+        deploy("shop/old", server.server_port, routes=["old.example"], edge={"http2": True})
+        found = until(lambda: edge.ask("/api/unreached").json(), "it counts as reached")
+        server.shutdown()
+    assert found["/shop/old"][0]["reason"] == "it does not speak http/2 without tls"
+    assert edge.get("old.example").status == 503

@@ -1,0 +1,82 @@
+"""Plans with paths, wildcards and `edge`."""
+
+import asyncio
+
+import pytest
+from planning_console import Planning, file, lines
+
+from services.console.errors import ConsoleError
+from services.console.explain import reports
+from utopia.definition.labels import ALLOW, ROUTES
+
+
+@pytest.fixture
+def platform():
+    made = Planning()
+    made.answers |= {"/api/routes": {}, "/v2/queue": {"queue": []}}
+    return made
+
+
+def refusal(work):
+    with pytest.raises(ConsoleError) as raised:
+        asyncio.run(work)
+    return str(raised.value)
+
+
+def test_the_plan_names_each_change(platform):
+    asyncio.run(platform.deploy(routes=["a.example"]))
+    assert not [label for label in platform.live["labels"] if label.startswith("HAPROXY_")]
+    more = {"routes": ["*.a.example", "a.example/api"], "edge": {"allow": "10.0.0.0/8", "timeout": "2m", "http2": True}}
+    assert lines(asyncio.run(platform.deploy(**more))) == [
+        "edge: allow  all networks -> 10.0.0.0/8",
+        "edge: http2  false -> true",
+        "edge: timeout  120 s (new)",
+        "routes: a.example -> *.a.example, a.example/api",
+        "warning: the edges change to HTTP/2 at once; old instances without it fail requests",
+    ]
+    assert platform.job.url.endswith("://a.example/api")
+    assert asyncio.run(platform.plan("deploy", file=file(**more)))["changed"] is False
+    asyncio.run(platform.do("rollback"))
+    assert ALLOW not in platform.live["labels"]
+
+
+@pytest.mark.parametrize(
+    "more", [{"edge": {"allow": "10.0.0.0/8"}}, {"routes": "a.example/b"}, {"routes": "*.a.example"}]
+)
+def test_bamboo_refuses_what_it_would_ignore(platform, more):
+    asyncio.run(platform.deploy(**more))
+    del platform.answers["/api/problems"], platform.answers["/api/routes"]
+    assert "cannot work on" in refusal(platform.deploy(**more, memory=64))
+    asyncio.run(platform.deploy(routes="a.example"))
+    assert "cannot work on" in refusal(platform.do("rollback"))
+
+
+@pytest.mark.parametrize(
+    ("route", "said"),
+    [
+        ("pay.example/cart", "overlaps"),
+        ("*.eu.example", "overlaps"),
+        ("a.all.example", "overlaps"),
+        ("api.example", "overlaps"),
+        ("shop.example/web", "already leads to shop/web"),
+        ("*.example.com", "belongs to the platform"),
+        ("web.pay/cart", "overlaps"),
+        ("new.pay/cart", "belongs to team pay"),
+    ],
+)
+def test_routes_of_others(platform, route, said):
+    platform.answers["/api/services"] = {"/pay/web": {"Acl": "hdr(host) -i pay.example pay.eu.example web.pay"}}
+    others = {"/pay/web": "*.all.example api.example/pay", "/shop/web": "shop.example/web"}
+    platform.answers["/v2/apps"] = {"apps": [{"id": app, "labels": {ROUTES: text}} for app, text in others.items()]}
+    assert said in refusal(platform.deploy(routes=route))
+    assert asyncio.run(platform.deploy(routes=["shop.example", "shop.example/web/cart"]))["changed"]
+
+
+def test_why_and_status(platform):
+    asyncio.run(platform.deploy(routes=["a.example/a", "a.example/b"], edge={"allow": "10.0.0.0/8"}, instances=0))
+    platform.answers["/api/routes"] = {"/shop/cart": {"routes": ["a.example/a/"]}}
+    reason = "a.example/b: a.example belongs to /pay/web"
+    platform.answers["/api/problems"] = {"problems": [{"app": "/shop/cart", "message": reason}]}
+    found = asyncio.run(reports.explanation(platform.console, "shop/cart"))
+    assert [(each["text"], each["lines"]) for each in found["problems"]] == [("The edge refuses 1 route.", [reason])]
+    assert found["notes"][0]["text"].startswith("Only clients in 10.0.0.0/8 may connect")
