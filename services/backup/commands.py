@@ -51,8 +51,8 @@ def state(settings: Settings, name: str) -> dict[str, Any]:
 def load(
     settings: Settings, name: str, part: str, say: Say, named: Callable[[str], Part] = parts.named
 ) -> dict[str, Any]:
-    """Put one part of a backup into its service."""
-    with store.reading(settings) as catalogue:
+    """Put one part of a backup into its service. One at a time: the load of a killed restore goes on without it."""
+    with store.lock(settings, store.LOAD, seconds=0), store.reading(settings) as catalogue:
         backup = _of_platform(settings, catalogue, name)
         streams = stored(catalogue, backup, part)
         if streams and not parts.is_loadable(settings, part):

@@ -20,7 +20,7 @@ from services.backup.repository.restic import Restic
 from services.backup.settings import Settings
 from utopia import atomic
 
-TAKE, _USE = "take.lock", "use.lock"
+TAKE, LOAD, _USE = "take.lock", "load.lock", "use.lock"
 _SEEN = "repository"
 
 
@@ -60,7 +60,7 @@ def lock(settings: Settings, name: str, *, shared: bool = False, seconds: float 
                 break
             except BlockingIOError:
                 if time.monotonic() >= deadline:
-                    work = "taken" if name == TAKE else "taken, read or removed"
+                    work = {TAKE: "taken", LOAD: "loaded"}.get(name, "taken, read or removed")
                     raise BusyError(f"another backup is being {work}") from None
                 time.sleep(0.05)
         yield file.fileno()

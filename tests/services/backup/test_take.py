@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from backup_site import ONLY_LAST, SECTIONS, Site
 
-from services.backup import commands, status
+from services.backup import commands, status, store
 from services.backup.parts import topology
 from services.backup.repository.errors import BusyError, HeldError, PartError
 
@@ -59,6 +59,8 @@ def test_earlier_data_stands_in_for_gaps_and_outlives_its_backup(tmp_path: Path)
         "data": ["this environment has no service for this part"]
     }
     site.change(**SECTIONS["data"])
+    with store.lock(site.settings, store.LOAD), pytest.raises(BusyError, match="being loaded"):
+        commands.load(site.settings, third.name, "data", print, lambda _name: part)
     loaded = commands.load(site.settings, third.name, "data", print, lambda _name: part)
     assert loaded["facts"] == dict.fromkeys(("a/db", "a/files"), "the scheduler is away")
     assert commands.compare(site.settings, "", (), print, lambda _name: part)["differences"] == {"data": ["2 differ"]}
