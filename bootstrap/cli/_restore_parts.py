@@ -89,7 +89,7 @@ def admin(request: Request) -> ExitStatus:
     had_images = any(each.name == lost for each in cluster.with_role(registry.ROLE)) and contents.manifest.of("images")
     loads = ["images"] if had_images else []
     lines = [*request.describe(contents.manifest), about_topology(request)]
-    lines.append(about_state(env, contents.state) if is_behind else "keeps the state folder, which is as new")
+    lines.append(about_state(env, contents.state) if is_behind else "keeps the state folder, which is not older")
     lines.append(f"gives up the old {lost} with all its files, and sets up a new one")
     lines += ["loads the images; those that were pushed after the backup are lost"] if loads else []
     if args.plan:

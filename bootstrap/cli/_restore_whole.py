@@ -50,7 +50,7 @@ def run(request: Request) -> ExitStatus:
     outcome = execute(context, plans.whole(made, name, parts), report)
     if made.cluster.lab and made.pillar["console"] and not outcome.errors and (why := _login.ensure(made.cluster)):
         report.warning(f"`utopia` could not log in: {why}")
-    failed = "not restored yet; the same command continues"
+    failed = "not restored yet; the same command continues" if unfinished_restore.read(env) else "not restored"
     return _operation.show(outcome, report, done=f"restored backup {name}", failed=failed, backup=name, effects=lines)
 
 

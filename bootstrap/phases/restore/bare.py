@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from bootstrap.base import paths
 from bootstrap.base.errors import MachinesError, OperatorError, RefusedError
-from bootstrap.phases import Context, PhaseResult
+from bootstrap.phases import Context, PhaseResult, state_copy
 from bootstrap.phases.restore.plans import Step
 from bootstrap.state import node_records, shared_files, unfinished_restore
 from bootstrap.state.shared_files import some
@@ -16,8 +16,9 @@ from bootstrap.topology.model import CA_FILE
 from utopia import atomic
 
 _MARK = "/var/lib/utopia/restored"
-_LOOK = f"if [ -e {CA_FILE} ]; then echo set-up $(cat {_MARK} 2>/dev/null); fi"
 _SET_UP = "set-up"
+# An admin node gets its copy of the state folder before any other file.
+_LOOK = f"if [ -e {CA_FILE} ] || [ -e {state_copy.PLACES.state} ]; then echo {_SET_UP} $(cat {_MARK} 2>/dev/null); fi"
 
 
 def run(context: Context, phase: Step) -> PhaseResult:

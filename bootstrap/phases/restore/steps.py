@@ -39,6 +39,7 @@ def run(context: Context, phase: Step) -> PhaseResult:
 def _state(context: Restoration, phase: Step) -> PhaseResult:
     cluster, env = context.cluster, context.cluster.env
     if unfinished_restore.is_done(env, phase.name):
+        restored_folder.give(env, context.given)
         return PhaseResult()
     saved = restored_folder.for_new_machines(context.contents.state, {node.name for node in cluster.nodes})
     aside = restored_folder.write(env, saved)
@@ -52,6 +53,9 @@ def _state(context: Restoration, phase: Step) -> PhaseResult:
 
 
 def _hold(context: Context, _phase: Step) -> PhaseResult:
+    # The folder is up to date by now. Its record may have been of a restore that another operator has completed.
+    if context.restores and unfinished_restore.read(context.cluster.env) is None:
+        raise bare.in_use(context.cluster.env, ["another run has completed the restore"])
     service.hold(context)
     return PhaseResult()
 
