@@ -37,4 +37,12 @@ def text(router: Router) -> str:
     for kind, name, text, value in rows:
         lines += [f"# HELP utopia_router_{name} {text}", f"# TYPE utopia_router_{name} {kind}"]
         lines.append(f"utopia_router_{name} {value}")
-    return "\n".join([*lines, ""])
+    return "\n".join([*lines, *_spares(router), ""])
+
+
+def _spares(router: Router) -> list[str]:
+    """Return which application each spare backend serves. HAProxy's own metrics have only the backend's name."""
+    name, layout = "utopia_router_spare_backend", router.controller.layout
+    used = [one for one in layout.sections.values() if one.spare and one.wanted] if layout else []
+    lines = [f"# HELP {name} 1 while a spare backend serves an application", f"# TYPE {name} gauge"]
+    return lines + [f'{name}{{proxy="{one.name}",app="{one.app}"}} 1' for one in used]
