@@ -20,8 +20,8 @@ _PAGES = {
     "/audit": "/audit",
 }
 ROUTES = frozenset(_PAGES)
-# Files, a page without a login, and one that only exists during a deployment
-OTHERS = frozenset({"/static/{file}", "/login", "/apps/{team}/{name}/stop"})
+# Files, pages without a login, and one that only exists during a deployment
+OTHERS = frozenset({"/static/{file}", "/login", "/install", "/welcome/{code}", "/apps/{team}/{name}/stop"})
 
 
 def paths(app: str, host: str) -> list[str]:

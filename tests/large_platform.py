@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 import orjson
-from shop_console import CART, DAY, MARATHON, NOW, PROMETHEUS, SICK, TASK, V1, V2, Answers, console
+from shop_console import CART, MARATHON, NOW, PROMETHEUS, SICK, TASK, V1, V2, Answers, console, past
 from small_console import Tree
 
 from services.console.logs.audit_trail import PAGE
@@ -57,10 +58,22 @@ def router(apps: Iterable[str]) -> Answers:
     return Decoded({"/api/routes": routes, "/api/problems": {"problems": []}})
 
 
+class Metrics(Decoded):
+    """Prometheus without an alert. It has a value for each step, for each application that a query names."""
+
+    async def request(self, method: str, path: str, body: Any = None, **more: Any) -> Answer:
+        answer = await super().request(method, path, body, **more)
+        if path != "/api/v1/query_range":
+            return answer
+        question = more["query"]
+        apps = re.findall(r"/([\w.-]+/[\w.-]+)", question["query"].replace("\\", ""))
+        steps = (int(question["end"]) - int(question["start"])) // int(question["step"]) + 1
+        return Answer(200, orjson.loads(orjson.dumps(past(*apps, points=steps))))
+
+
 def metrics() -> Answers:
-    """Return Prometheus without an alert."""
-    answers = {"/api/v1/query": PROMETHEUS, "/api/v1/query_range": DAY, "/api/v1/alerts": {"data": {"alerts": []}}}
-    return Decoded(answers)
+    """Return Prometheus."""
+    return Metrics({"/api/v1/query": PROMETHEUS, "/api/v1/alerts": {"data": {"alerts": []}}})
 
 
 async def platform(apps: int, tasks: int, hosts: int, tree: Tree) -> Console:
@@ -121,6 +134,7 @@ def _agent(number: int) -> dict[str, Any]:
         "active": True,
         "attributes": {"rack": f"r{number % 40}"},
         "resources": total,
+        "used_resources": dict.fromkeys(total, number % 16),
         "unreserved_resources_full": resources,
         "used_resources_full": [{**each, "scalar": {"value": number % 16}} for each in resources],
     }

@@ -63,8 +63,15 @@ MARATHON: dict[str, Any] = {
     "/v2/queue": {"queue": []},
 }
 PROMETHEUS = {"data": {"result": [{"metric": {}, "value": [NOW, "0.54"]}]}}
-HOUR = 1797595200  # when a day of metrics ends
-DAY = {"data": {"result": [{"metric": {}, "values": [[HOUR - 3600, "0.54"], [HOUR - 1800, "0.71"], [HOUR, "0.5"]]}]}}
+
+
+def past(*apps: str, points: int = 3) -> dict[str, Any]:
+    """Return Prometheus' answer about the last minutes of each TEAM/NAME. The highest value is 0.71."""
+    values = [[int(NOW) - 60 * ago, "0.71" if ago == 1 else "0.5"] for ago in reversed(range(points))]
+    return {"data": {"result": [{"metric": {"app": f"/{app}"}, "values": values} for app in apps]}}
+
+
+DAY = past("shop/cart")
 
 
 class Answers(Service):

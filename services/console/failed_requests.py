@@ -6,8 +6,6 @@ import orjson
 from aiohttp import hdrs, web
 from aiohttp.typedefs import Handler
 
-from services.console.api import pages
-from services.console.api.requests import PERSON
 from services.console.defects import defect
 from services.console.errors import ConsoleError, Exit
 from services.console.pages import rendering
@@ -37,9 +35,7 @@ async def answered(request: web.Request, handler: Handler) -> web.StreamResponse
 def response(request: web.Request, error: ConsoleError) -> web.Response:
     """Return the answer for an error: a page for browsers, JSON for programs."""
     if "text/html" in request.headers.get(hdrs.ACCEPT, ""):
-        if PERSON in request:
-            return rendering.page(request, "error.html", status=error.http, error=error)
-        return pages.error(error)
+        return rendering.page(request, "error.html", status=error.http, error=error)
     return web.Response(status=error.http, body=orjson.dumps(error.document()), content_type="application/json")
 
 

@@ -18,6 +18,7 @@ MOVED = {
         *((f"releases.{name}", f"records.{name}") for name in _RECORDS),
         ("api.errors", "failed_requests"),
         ("api.login", "login"),
+        ("api.pages", "pages.start"),
         ("api.server", "server"),
         ("context", "platform.context"),
         ("explain.phrases", "phrases"),

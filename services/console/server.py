@@ -17,7 +17,7 @@ from services.console.api import rules as rules_api
 from services.console.api import runs as runs_api
 from services.console.api import secrets as secrets_api
 from services.console.api.requests import CONSOLE
-from services.console.pages import actions, audit, files, logs, overview, teams
+from services.console.pages import actions, audit, files, logs, overview, start, teams
 from services.console.pages import application as application_page
 from services.console.pages import config as config_page
 from services.console.pages import deployments as deployment_page
@@ -31,6 +31,7 @@ MODULES = (about, config_api, secrets_api, data, deployments, people, reading, w
 PAGES = (
     files,
     login_page,
+    start,
     overview,
     application_page,
     config_page,

@@ -1,4 +1,4 @@
-"""Describe this console to everyone: its environment, its health, a start page, and the command line to install."""
+"""Describe this console to everyone: its environment, its health, and the command line to install."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from aiohttp import web
 
 import services
 import utopia
-from services.console.api import pages
 from services.console.api.requests import CONSOLE
 from services.console.errors import ConsoleError, Exit
 
@@ -22,12 +21,6 @@ async def health(request: web.Request) -> web.Response:
     return web.Response(text="OK\n")
 
 
-async def install(request: web.Request) -> web.Response:
-    """Return the page for people who do not have `utopia` yet."""
-    settings = request.app[CONSOLE].settings
-    return pages.page("Utopia", pages.start(settings.environment, settings.url, _wheel_url(settings.url)))
-
-
 async def about(request: web.Request) -> web.Response:
     """Return what `utopia` must know before the login."""
     settings = request.app[CONSOLE].settings
@@ -37,7 +30,7 @@ async def about(request: web.Request) -> web.Response:
             "domain": settings.domain,
             "production": settings.production,
             "version": utopia.__version__,
-            "wheel": _wheel_url(settings.url),
+            "wheel": wheel_url(settings.url),
             "url": settings.url,
             "apps_url": settings.apps_url,
             "registry": asdict(settings.registry) if settings.registry else None,
@@ -61,13 +54,13 @@ def _wheel() -> Path | None:
     return next(iter(sorted(WHEELS.glob("utopia-*.whl"))), None)
 
 
-def _wheel_url(url: str) -> str:
+def wheel_url(url: str) -> str:
+    """Return the address of the wheel, or an empty text if this console has none."""
     found = _wheel()
     return f"{url}/{found.name}" if found else ""
 
 
 ROUTES = (
-    web.get("/install", install),
     web.get("/health", health),
     web.get("/v1/about", about),
     web.get("/utopia{version:.*}.whl", wheel),

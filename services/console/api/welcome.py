@@ -1,4 +1,4 @@
-"""Let invited people choose their password: in a browser, or with `utopia`."""
+"""Let invited people choose their password with `utopia`. The form for browsers is in pages/start.py."""
 
 from __future__ import annotations
 
@@ -8,9 +8,8 @@ from aiohttp import web
 
 from services.common.accounts.accounts import Login
 from services.console import audit
-from services.console.api import pages
 from services.console.api.people import ACCOUNTS, answer
-from services.console.api.requests import CONSOLE, body, form_fields, source
+from services.console.api.requests import body, source
 from services.console.errors import ConsoleError, Exit
 
 LEAST_CHARACTERS = 10
@@ -24,27 +23,13 @@ class Chosen:
     password: str
 
 
-async def form(request: web.Request) -> web.Response:
-    """Return the page with the form."""
-    person = await request.app[ACCOUNTS].invited(request.match_info["code"])
-    if person is None:
-        raise _too_late()
-    return pages.page("Choose a password", pages.password_form(person.name, LEAST_CHARACTERS))
-
-
-async def submitted(request: web.Request) -> web.Response:
-    """Set the password of the form. Return the page with the next steps."""
-    login = await _accept(request, (await form_fields(request)).get("password", ""))
-    settings = request.app[CONSOLE].settings
-    return pages.page(f"Welcome, {login.person.name}", pages.first_steps(settings.url, login.person.name))
-
-
 async def accepted(request: web.Request) -> web.Response:
     """Set the password, and return a token."""
-    return web.json_response(answer(await _accept(request, (await body(request, Chosen)).password)))
+    return web.json_response(answer(await accept(request, (await body(request, Chosen)).password)))
 
 
-async def _accept(request: web.Request, password: str) -> Login:
+async def accept(request: web.Request, password: str) -> Login:
+    """Set the password of the invitation in the path. Raise ConsoleError."""
     if not LEAST_CHARACTERS <= len(password) <= MOST_CHARACTERS:
         raise ConsoleError(
             f"the password has {len(password)} characters: use {LEAST_CHARACTERS} to {MOST_CHARACTERS}",
@@ -54,12 +39,13 @@ async def _accept(request: web.Request, password: str) -> Login:
         )
     login = await request.app[ACCOUNTS].welcome(request.match_info["code"], password)
     if login is None:
-        raise _too_late()
+        raise too_late()
     audit.record(login.person.name, "choose password", "ok", source=source(request))
     return login
 
 
-def _too_late() -> ConsoleError:
+def too_late() -> ConsoleError:
+    """Return the error for a link that is no longer valid."""
     return ConsoleError(
         "this link was used already, or is older than 7 days",
         status=Exit.NO_PERMISSION,
@@ -68,8 +54,4 @@ def _too_late() -> ConsoleError:
     )
 
 
-ROUTES = (
-    web.get("/welcome/{code}", form),
-    web.post("/welcome/{code}", submitted),
-    web.post("/v1/welcome/{code}", accepted),
-)
+ROUTES = (web.post("/v1/welcome/{code}", accepted),)

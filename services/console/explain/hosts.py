@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from services.console.explain import drained
 from services.console.phrases import short_duration
@@ -14,6 +14,34 @@ from services.console.platform.marathon import short_id
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
 _LATE = 120.0  # s without contact. Prometheus reads the metrics once a minute
+
+
+class Room(NamedTuple):
+    """A resource of several hosts. `most`: what is free on the emptiest one, as an instance needs one host."""
+
+    total: float
+    free: float
+    most: float
+
+
+class Capacity(NamedTuple):
+    """The hosts that take new instances, together."""
+
+    hosts: int
+    memory: Room  # MiB
+    cpu: Room
+
+
+def capacity(documents: Iterable[Mapping[str, Any]], drains: drained.Drains) -> Capacity:
+    """Return the sums over the hosts that take new instances. `documents`: of Mesos."""
+    usable = [each for each in documents if each.get("active") and each["hostname"] not in drains]
+
+    def room(name: str) -> Room:
+        totals = [each["resources"][name] for each in usable]
+        free = [total - each["used_resources"][name] for total, each in zip(totals, usable, strict=True)]
+        return Room(sum(totals), sum(free), max(free, default=0.0))
+
+    return Capacity(len(usable), room("mem"), room("cpus"))
 
 
 def rows(

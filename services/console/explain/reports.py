@@ -9,7 +9,7 @@ from typing import Any
 
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import changed_secrets, evidence, jobs, situation, status, trends, usage, why
-from services.console.explain.trends import Trend
+from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
 from services.console.logs.attribution import Attribution
 from services.console.phrases import short_duration
@@ -67,9 +67,9 @@ async def use(console: Console, name: str) -> dict[str, str] | None:
     return await usage.measure(console, *await _with_settings(console, name))
 
 
-async def day(console: Console, name: str) -> list[Trend]:
-    """Return memory and CPU of TEAM/NAME in the last 24 hours, as far as they are known. Raise ConsoleError."""
-    return await trends.of_day(console, *await _with_settings(console, name))
+async def past(console: Console, name: str, period: Period) -> Past:
+    """Return the metrics and the releases of TEAM/NAME in a period. Raise ConsoleError."""
+    return await trends.of_app(console, *await _with_settings(console, name), period)
 
 
 async def _with_settings(console: Console, name: str) -> tuple[App, Application]:

@@ -51,14 +51,15 @@ def one(app: App, deploying: bool, now: float, *, failed: bool = False, failing:
 
 
 def _row(app: App, serving: int, deploying: bool, now: float, failing: Requests | None) -> Json:
-    failures = str(failing) if failing and app.wanted else ""
+    wanted = app.wanted
+    failures = str(failing) if failing and wanted else ""
     team, name = app.id.strip("/").split("/")
     since = age(app.config_version, now)
     return {
         "team": team,
         "name": name,
-        "healthy": min(serving, app.wanted),  # an update has more
-        "instances": app.wanted,
+        "healthy": min(serving, wanted),  # an update has more
+        "instances": wanted,
         "release": whole(app.labels.get(RELEASE, "")),
         "by": app.labels.get("UTOPIA_BY", ""),
         "why": app.labels.get("UTOPIA_WHY", ""),

@@ -1,4 +1,4 @@
-"""One application: what is wrong, its instances, releases and last log lines."""
+"""One application: its graphs, what is wrong, its instances, releases and last log lines."""
 
 from __future__ import annotations
 
@@ -14,11 +14,14 @@ from services.console.api.requests import CONSOLE, app_of, shown
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
 from services.console.explain.situation import StartingError
+from services.console.explain.trends import HOUR, PERIODS, Period
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
+from services.console.pages import charts
 from services.console.pages.paging import cut
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
+from services.console.phrases import joined
 from services.console.platform.context import Console
 from services.console.records import history, recent
 from services.console.records.documents import Release
@@ -26,8 +29,7 @@ from services.console.rules import way_back
 
 APP = "/apps/{team}/{name}"
 LINES = 20
-DAY_EVERY = 30.0  # s
-OBSTACLES_EVERY = 30.0  # they need queries to registries
+OBSTACLES_EVERY = 30.0  # s. They need queries to registries
 
 
 async def application(request: web.Request) -> web.Response:
@@ -41,10 +43,11 @@ async def application(request: web.Request) -> web.Response:
 async def _application(request: web.Request) -> web.Response:
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
     all_releases = request.query.get("releases") == "all"
-    app, use, day, why, releases, lines, obstacles = await asyncio.gather(
+    period = _period(request)
+    app, use, graphs, why, releases, lines, obstacles = await asyncio.gather(
         sections.get(("app", name), lambda: reports.state(console, name)),
         sections.get(("use", name), lambda: reports.use(console, name)),
-        sections.get(("day", name), lambda: reports.day(console, name), every=DAY_EVERY),
+        sections.get(("graphs", name, period), lambda: _graphs(console, name, period), every=period.every),
         sections.get(("why", name), lambda: reports.explanation(console, name)),
         sections.get(("releases", name, all_releases), lambda: _releases(console, name, every=all_releases)),
         sections.get(("lines", name), lambda: _last_lines(console, name)),
@@ -62,7 +65,10 @@ async def _application(request: web.Request) -> web.Response:
         team=request.match_info["team"],
         app=app,
         use=use,
-        day=day,
+        graphs=graphs,
+        measured=console.metrics is not None,
+        period=period,
+        periods=PERIODS.values(),
         why=why,
         releases=releases,
         more_releases=not all_releases and len(releases.data or ()) == recent.NUMBER,
@@ -70,6 +76,21 @@ async def _application(request: web.Request) -> web.Response:
         obstacles=obstacles.data or {},
         instances=cut(request, (app.data or {}).get("instances_list", [])),
     )
+
+
+def _period(request: web.Request) -> Period:
+    """Return the period of the graphs that the address names."""
+    key = request.query.get("period", HOUR.key)
+    if key not in PERIODS:
+        choices = (f"choose {joined(PERIODS, 'or')}",)
+        raise ConsoleError(
+            f"there are no graphs for the period {key!r}", status=Exit.USAGE, http=400, next_steps=choices
+        )
+    return PERIODS[key]
+
+
+async def _graphs(console: Console, name: str, period: Period) -> charts.Graphs:
+    return charts.graphs(await reports.past(console, name, period))
 
 
 async def changes(request: web.Request) -> web.Response:

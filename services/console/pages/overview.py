@@ -1,21 +1,24 @@
-"""The first page: what needs attention, what is being deployed, and all applications."""
+"""The first page: health and capacity, what needs attention, what is being deployed, and all applications."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Sequence
+from operator import itemgetter
 from typing import NamedTuple
 
 from aiohttp import web
 
 from services.common.accounts.people import Person
-from services.console.api import about
 from services.console.api.requests import CONSOLE, PERSON
 from services.console.errors import ConsoleError
-from services.console.explain import reports, traffic
-from services.console.pages import paging, session
+from services.console.explain import hosts, reports, traffic, trends
+from services.console.pages import charts, paging, session, start
+from services.console.pages.platform import ALERTS_EVERY
 from services.console.pages.rendering import page
-from services.console.pages.sections import SECTIONS, Sections
+from services.console.pages.sections import SECONDS, SECTIONS, Sections
+from services.console.platform import drains, mesos
+from services.console.platform.alerts import alerts as read_alerts
 from services.console.platform.context import Console
 from services.console.records import running
 
@@ -23,6 +26,9 @@ PROBLEMS = 100  # that are listed
 EXPLAINED = 10  # of them with their reason
 APPS_EVERY = 2.0  # s
 REQUESTS_EVERY = 10.0
+CAPACITY_EVERY = 30.0
+GRAPHS_EVERY = 30.0
+HALF = SECONDS / 2  # the graphs wait for the list, so a Prometheus that hangs would delay the page twice
 OWN = "my teams"  # a choice next to the teams, whose names have no spaces
 
 
@@ -39,23 +45,31 @@ async def overview(request: web.Request) -> web.StreamResponse:
     if person is None:
         if "HX-Request" in request.headers:  # the session has ended while the page was open
             raise web.HTTPSeeOther("/login")
-        return await about.install(request)
+        return await start.install(request)
     request[PERSON] = person
     console, sections = request.app[CONSOLE], request.app[SECTIONS]
-    apps, requests, deployments = await asyncio.gather(
+    apps, requests, deployments, capacity, alerts = await asyncio.gather(
         sections.get("apps", lambda: reports.applications(console), every=APPS_EVERY),
         sections.get("requests", lambda: traffic.of_all(console), every=REQUESTS_EVERY),
         sections.get("deployments", lambda: running.deployments(console.store)),
+        sections.get("capacity", lambda: _capacity(console), every=CAPACITY_EVERY),
+        sections.get("alerts", lambda: read_alerts(console), every=ALERTS_EVERY, seconds=HALF),
     )
     rows = apps.data or []
     problems = [row for row in rows if row["problem"]]
     names = [f"{row['team']}/{row['name']}" for row in problems[:EXPLAINED]]
-    reasons = await asyncio.gather(*(_reason(console, sections, name) for name in names))
     teams = sorted({row["team"] for row in rows})
     own = [team for team in teams if team in person.teams]
     team, text = request.query.get("team", _first_choice(person, own)), request.query.get("find", "").strip()
     shown = {OWN: own, "": teams}.get(team, [team])
-    found = [row for row in rows if row["team"] in shown and text.lower() in f"{row['team']}/{row['name']}"]
+    wanted = text.lower()
+    found = [row for row in rows if row["team"] in shown and wanted in f"{row['team']}/{row['name']}"]
+    part = paging.cut(request, found)
+    listed = tuple(f"{row['team']}/{row['name']}" for row in part.rows)
+    reasons, graphs = await asyncio.gather(
+        asyncio.gather(*(_reason(console, sections, name) for name in names)),
+        sections.get(("sparks", listed), lambda: _sparks(console, listed), every=GRAPHS_EVERY, seconds=HALF),
+    )
     return page(
         request,
         "overview.html",
@@ -71,8 +85,22 @@ async def overview(request: web.Request) -> web.StreamResponse:
         teams=[OWN, *teams] if len(own) > 1 else teams,
         team=team,
         text=text,
-        found=paging.cut(request, found),
+        found=part,
+        graphs=graphs,
+        measured=console.metrics is not None,
+        capacity=capacity,
+        alerts=alerts,
+        instances=[sum(map(itemgetter(key), rows)) for key in ("healthy", "instances")],
     )
+
+
+async def _capacity(console: Console) -> hosts.Capacity:
+    return hosts.capacity(*await asyncio.gather(mesos.slaves(console), drains.known(console)))
+
+
+async def _sparks(console: Console, names: Sequence[str]) -> dict[str, charts.Spark]:
+    window, found = await trends.of_apps(console, names)
+    return {name: charts.spark(window, *each) for name, each in found.items()}
 
 
 def _first_choice(person: Person, own: Sequence[str]) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from datetime import UTC, datetime
 from pathlib import Path
@@ -13,7 +14,7 @@ from aiohttp import web
 from services.common.accounts.people import may
 from services.console import phrases
 from services.console.api.requests import CONSOLE, PERSON
-from services.console.pages import charts, session
+from services.console.pages import session
 from utopia.screen import layout
 
 TEMPLATES = Path(__file__).with_name("templates")
@@ -29,6 +30,7 @@ HEADERS = {
     "Referrer-Policy": "same-origin",
     "X-Content-Type-Options": "nosniff",
 }
+_DIGEST = re.compile(r"@sha256:([0-9a-f]{12})[0-9a-f]{52}")
 
 
 def clock(at: float) -> str:
@@ -46,6 +48,11 @@ def day(at: float) -> str:
     return datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%d %H:%M")
 
 
+def short(text: str) -> str:
+    """Return a text with the first 12 digits of each digest, as the command line shows them."""
+    return _DIGEST.sub(r"@\1", text)
+
+
 _environment = jinja2.Environment(
     loader=jinja2.FileSystemLoader(TEMPLATES),
     autoescape=True,
@@ -54,8 +61,8 @@ _environment = jinja2.Environment(
     lstrip_blocks=True,
     auto_reload=False,
 )
-_environment.filters.update(clock=clock, day=day, minute=minute, span=layout.clock)
-_environment.globals.update(charts=charts, count=phrases.count, now=time.time)
+_environment.filters.update(clock=clock, day=day, minute=minute, span=layout.clock, short=short)
+_environment.globals.update(count=phrases.count, now=time.time)
 
 
 def page(request: web.Request, template: str, *, refresh: int = 0, status: int = 200, **values: Any) -> web.Response:
@@ -71,4 +78,6 @@ def page(request: web.Request, template: str, *, refresh: int = 0, status: int =
         proof=session.proof(request) if person else "",
         refresh=refresh,
     )
-    return web.Response(status=status, text=text, content_type="text/html", headers=HEADERS)
+    # The address of an invitation is a secret. Browsers would send it with each request for a file of the page.
+    headers = {**HEADERS, "Referrer-Policy": "no-referrer"} if request.path.startswith("/welcome/") else HEADERS
+    return web.Response(status=status, text=text, content_type="text/html", headers=headers)

@@ -2,20 +2,14 @@
 
 from __future__ import annotations
 
-import time
-from typing import Any, NamedTuple
+from typing import Any
 
 from services.console.errors import AwayError
 from services.console.platform.context import Console
 
 SECONDS = 2.0
-
-
-class Point(NamedTuple):
-    """A value at a time, in seconds since 1970."""
-
-    at: float
-    value: float
+_NO_NUMBER = frozenset({"NaN", "+Inf", "-Inf"})  # results of a division by zero
+Point = tuple[float, float]  # seconds since 1970, and the value. A page reads thousands
 
 
 async def value(console: Console, query: str) -> float | None:
@@ -33,12 +27,14 @@ async def by_label(console: Console, query: str, label: str) -> dict[str, float]
     return {each["metric"][label]: float(each["value"][1]) for each in result if label in each["metric"]}
 
 
-async def series(console: Console, query: str, seconds: int, step: int) -> list[Point]:
-    """Return the known values of the last `seconds`, one per `step`. Raise AwayError."""
-    end = int(time.time()) // 60 * 60  # the same moments for all viewers
-    span = {"start": str(end - seconds + step), "end": str(end), "step": str(step)}
+async def series(console: Console, query: str, start: int, end: int, step: int) -> dict[str, list[Point]]:
+    """Return the known values from `start` to `end`, one per `step`, by their label `app`. Raise AwayError."""
+    span = {"start": str(start), "end": str(end), "step": str(step)}
     result = await _result(console, "/api/v1/query_range", {"query": query, **span})
-    return [Point(float(at), float(text)) for at, text in result[0]["values"]] if result else []
+    return {
+        each["metric"].get("app", ""): [(at, float(text)) for at, text in each["values"] if text not in _NO_NUMBER]
+        for each in result
+    }
 
 
 async def _result(console: Console, path: str, question: dict[str, str]) -> list[Any]:

@@ -153,6 +153,16 @@ def test_roll_back_after_a_confirmation(site: Site, visit: Callable[..., Page]) 
     page.get_by_role("status").get_by_text("is live after").wait_for()
 
 
+def test_a_period_stays_chosen_while_the_page_refreshes(visit: Callable[..., Page]) -> None:
+    page = visit(f"/apps/{APP}")
+    page.get_by_role("link", name="7 days").press("Enter")
+    page.get_by_role("heading", name="Last 7 days").wait_for()
+    shown = page.locator("#summary-part time").text_content()
+    page.wait_for_function("shown => document.querySelector('#summary-part time').textContent !== shown", arg=shown)
+    assert page.get_by_role("heading", name="Last 7 days").is_visible()
+    assert page.locator("#chart-requests path.line").bounding_box()["width"] > 0
+
+
 def test_people_of_other_teams_only_look(site: Site, visit: Callable[..., Page]) -> None:
     page = visit(f"/apps/{APP}", name="dev3", team="pay")
     page.get_by_role("heading", name=APP).wait_for()
@@ -182,13 +192,15 @@ def test_all_pages_are_accessible_and_fit_on_small_screens(site: Site, visit: Ca
     page = visit("/", name="root", operator=True, viewport={"width": 320, "height": 640})
     site.index.audit(time.time(), audit="deploy", who="dev1", app=APP, release=1, result="live")
     problems = []
-    for path in [*dashboard_pages.paths(APP, "agent-01"), "/apps/shop/none", "/login"]:
+    link = site.lab.client(name="root", operator=True).ask("POST", "/v1/people", {"name": "dev9", "teams": ["shop"]})
+    forms = ("/login", link["link"].removeprefix(site.url))
+    for path in [*dashboard_pages.paths(APP, "agent-01"), "/apps/shop/none", "/install", *forms]:
         page.goto(site.url + path)
         found = accessibility_problems(page, site.axe)
         page.emulate_media(color_scheme="dark")
         found += accessibility_problems(page, site.axe, "color-contrast")
         page.emulate_media(color_scheme="light", media="print")
-        found += ["buttons are printed"] if page.get_by_role("button").count() and path != "/login" else []
+        found += ["buttons are printed"] if page.get_by_role("button").count() and path not in forms else []
         page.emulate_media(media="screen")
         if page.evaluate("document.documentElement.scrollWidth > innerWidth"):
             found.append("wider than the screen")

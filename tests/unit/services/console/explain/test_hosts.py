@@ -62,3 +62,9 @@ def test_without_marathon_the_number_of_instances_is_unknown() -> None:
 def test_the_instances_of_a_host() -> None:
     assert hosts.instances(TASKS, "agent-3") == [{"app": "shop/cart", "id": "91ac", "state": "no contact"}]
     assert [row["id"] for row in hosts.instances(TASKS, "agent-1")] == ["5d3e", "b2f0"]
+
+
+def test_capacity_leaves_out_hosts_that_take_no_instances() -> None:
+    agents = [{**AGENT, "hostname": f"a{cpus}", "used_resources": {"cpus": cpus, "mem": 0}} for cpus in (1, 2, 5)]
+    assert hosts.capacity([*agents, GONE], {"a1": {}}) == (2, (32768, 32768, 16384), (16, 9, 6))
+    assert hosts.capacity([], {}) == (0, (0, 0, 0), (0, 0, 0))
