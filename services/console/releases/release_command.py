@@ -21,7 +21,7 @@ from services.console.records.spec import Spec
 from services.console.releases import ends
 from services.console.releases.recorder import NEW, Recorder
 from services.console.runs import excerpt, scheduler
-from services.console.runs.excerpt import Shown
+from services.console.runs.excerpt import MARK, Shown
 from services.console.runs.run import FAILED, LOST, RELEASE, RUNNING, STARTING, SUCCEEDED, TIMED_OUT, WAITING, Run
 from services.console.runs.sandbox import GoneError
 from utopia.definition import command
@@ -160,11 +160,12 @@ def _notes(job: Job, run: Run) -> list[str]:
 async def _output(console: Console, run: Run, before: Shown) -> tuple[list[str], Shown]:
     attempt = run.attempts[-1]
     found, shown = await excerpt.new_lines(console, attempt, before)
-    lines = [f"| {line}".rstrip() for line in found]
+    lines = [f"{MARK} {line}".rstrip() for line in found]
     if shown.cut and not before.cut:
         lines.append(f"its output is too long for this list; `utopia job logs {run.id}` shows all of it")
     if shown.cut and run.over:
-        lines += ["its last lines:", *(f"| {line}" for line in await excerpt.last_lines(console, attempt, shown))]
+        last = await excerpt.last_lines(console, attempt, shown)
+        lines += ["its last lines:", *(f"{MARK} {line}" for line in last)]
     return lines, shown
 
 
