@@ -34,9 +34,10 @@ def path(node: str) -> str:
 
 def of(document: object) -> Mark:
     """Return the mark of a JSON document. What is not understood counts as an unfinished restore."""
+    complete = isinstance(document, dict) and document.get("complete") is True
     match document:
         case {"id": str(load), "backup": str(backup), "taken": float() | int() as taken, "at": float() | int() as at}:
-            return Mark(load, backup, taken, at, document.get("complete") is True)
+            return Mark(load, backup, taken, at, complete)
     return Mark("", "", 0.0, 0.0, complete=False)
 
 

@@ -10,7 +10,8 @@
     - "3 instance: a known setting; did you mean `instances`?; ; instances: 2"
     - "4 memory: a whole number of MiB from 8 to 10000000; ; memory: 1024"
     - "5 update.patience: a time with its unit, up to 24h: 30s, 2m or 1h; ; patience: 30s"
-    - "6 routes: a host name without protocol or port, such as shop.example.com, shop.example.com/api or '*.shop.example.com'; ; routes: cart.example.com/x"
+    - "6 routes: a host name without protocol or port, such as shop.example.com, shop.example.com/api or
+      '*.shop.example.com'; ; routes: cart.example.com/x"
     - "7 port: a whole number from 1 to 65535; ; "
 - title: names of other tools
   file: |
