@@ -20,7 +20,7 @@ def serve(port):
 
 
 def call(port, ca):
-    """Print an answer and an error. Then send each line of the input in one stream, and print the answers."""
+    """Print an answer and an error. Stream the input up to an empty line, call again, and keep the channel open."""
     trust = grpc.ssl_channel_credentials(Path(ca).read_bytes())
     # The name is in no DNS. It is still what the client asks for, and what the certificate must have.
     options = [("grpc.ssl_target_name_override", "echo.example"), ("grpc.enable_http_proxy", 0)]
@@ -28,8 +28,11 @@ def call(port, ca):
         say(channel.unary_unary("/Echo/One")(b"one", timeout=60))
         error = channel.unary_unary("/Echo/Fail").future(b"", timeout=60).exception()
         say(f"{error.code().name} {error.details()}".encode())
-        for answer in channel.stream_stream("/Echo/Stream")((line.strip().encode() for line in sys.stdin), timeout=600):
+        lines = iter(lambda: sys.stdin.readline().strip().encode(), b"")
+        for answer in channel.stream_stream("/Echo/Stream")(lines, timeout=600):
             say(answer)
+        say(channel.unary_unary("/Echo/One")(b"again", timeout=60))
+        sys.stdin.read()
 
 
 def say(text):

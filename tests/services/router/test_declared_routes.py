@@ -182,6 +182,8 @@ def test_grpc_by_host_name_over_tls(edge, deploy, grpc_server, settings, tasks):
         deploy("pay/other", tasks.start("other"), routes=["other.example"], edge={"timeout": "5m"})
         assert edge.health()["reloads"] > reloads
         assert echo("after") == "AFTER"
+        assert echo("") == "AGAIN"
+        until(lambda: len(edge.workers()) == 1, "the open channel stays with the old process and its old routes")
     assert client.returncode == 0
 
 
