@@ -9,6 +9,7 @@ from typing import Any
 
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import changed_secrets, evidence, jobs, situation, status, trends, usage, why
+from services.console.explain.routing import summary
 from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
 from services.console.logs.attribution import Attribution
@@ -110,6 +111,7 @@ async def _state(console: Console, name: str) -> Json:
         ),
         "release_age": short_duration(max(0.0, now - live.at)) if live else "",  # a restart resets `age`
         "address": tcp_address(settings),
+        "routing": summary(settings),
         "url": address(console.settings, name, live.routes) if live else "",
         "version": found.version,
         "image": settings.image,

@@ -8,6 +8,7 @@ from planning_console import Planning, file, lines
 from services.console.errors import ConsoleError
 from services.console.explain import reports
 from utopia.definition.labels import ALLOW, ROUTES
+from utopia.screen.reports import one_app
 
 
 @pytest.fixture
@@ -80,3 +81,5 @@ def test_why_and_status(platform):
     found = asyncio.run(reports.explanation(platform.console, "shop/cart"))
     assert [(each["text"], each["lines"]) for each in found["problems"]] == [("The edge refuses 1 route.", [reason])]
     assert found["notes"][0]["text"].startswith("Only clients in 10.0.0.0/8 may connect")
+    shown = one_app("local", asyncio.run(reports.state(platform.console, "shop/cart")))
+    assert {"routes: a.example/a, a.example/b", "edge: only from 10.0.0.0/8"} <= set(shown)
