@@ -13,7 +13,10 @@ from bootstrap.topology.model import Cluster
 
 
 def through_edges(cluster: Cluster, role: str, path: str) -> dict[tuple[str, str], int]:
-    """Return the status for each edge and each host name of the role, over verified TLS."""
+    """Return the status for each edge and each host name of the role, over verified TLS.
+
+    An edge is verified by its address: for the host name, it may show a certificate of the company.
+    """
     port = cluster.port(sites.INGRESS, "https")
     context = ssl.create_default_context(cafile=str(paths.state_dir(cluster.env) / "ca" / "ca.crt"))
     return {
@@ -26,6 +29,6 @@ def through_edges(cluster: Cluster, role: str, path: str) -> dict[tuple[str, str
 def _status(context: ssl.SSLContext, address: str, port: int, host: str, path: str) -> int:
     plain = socket.create_connection((address, port), SECONDS)
     connection = http.client.HTTPConnection(host)
-    with plain, context.wrap_socket(plain, server_hostname=host) as connection.sock:
+    with plain, context.wrap_socket(plain, server_hostname=address) as connection.sock:
         connection.request("GET", path)
         return connection.getresponse().status

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 import socket
 import ssl
@@ -24,6 +25,7 @@ from bootstrap.smoke.edge import Edge
 from bootstrap.smoke.marathon import Marathon
 from bootstrap.smoke.proof import Proof
 from bootstrap.state.secrets import Secrets
+from bootstrap.topology import edge_certificates
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
 
@@ -77,16 +79,40 @@ def test_unknown_host(node: Node, ports: Mapping[str, int]) -> None:
     assert NOBODY not in answer.text, "repeats what the caller wrote"
 
 
-def test_certificate(node: Node, ports: Mapping[str, int], cluster: Cluster) -> None:
-    """TLS uses a certificate of this environment's CA for its own name and those of applications"""
+@settles
+def test_certificate(
+    node: Node, ports: Mapping[str, int], cluster: Cluster, login: Login | None, ca: Path | None
+) -> None:
+    """TLS uses the company's certificates for their names, and one of this environment's CA for the others"""
+    listed = get(str(node.address), ports["api"], "/api/certificates", login=login, ca=ca, seconds=SECONDS)
+    theirs = listed.json()["certificates"] if ca and listed.status == 200 else []  # Bamboo has no such list
+    served = [(name, each["sha256"]) for each in theirs for name in each["serves"]]
+    for name in edge_certificates.names(cluster):
+        assert any(each["name"] == f"{name}.pem" for each in theirs), f"the router lacks the certificate {name}"
+    for name in {name for each in theirs if each["source"] == "operator" for name in each["serves"]}:
+        shown = _shown(node, ports["https"], name.replace("*", "anything-else"))
+        assert (name, shown) in served, f"{name} gets another certificate than the company's"
     context = ssl.create_default_context(cafile=str(paths.state_dir(cluster.env) / "ca" / "ca.crt"))
     context.minimum_version = ssl.TLSVersion.TLSv1_2  # the default of Debian's Python accepts less
     for name in (f"{node.name}.{cluster.domain}", f"anything.{cluster.domain}", "hello.localhost"):
+        if any(covered in (name, f"*.{name.partition('.')[2]}") for covered, _ in served):
+            continue
         with (
             socket.create_connection((str(node.address), ports["https"]), SECONDS) as plain,
             context.wrap_socket(plain, server_hostname=name) as spoken,
         ):
             assert spoken.version() in ("TLSv1.2", "TLSv1.3"), name
+
+
+def _shown(node: Node, port: int, name: str) -> str:
+    """Return the SHA-256 of the certificate for a name. The caller compares it, so no CA is needed."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    with (
+        socket.create_connection((str(node.address), port), SECONDS) as plain,
+        context.wrap_socket(plain, server_hostname=name) as spoken,
+    ):
+        return hashlib.sha256(spoken.getpeercert(binary_form=True) or b"").hexdigest()
 
 
 def test_api(node: Node, ports: Mapping[str, int], login: Login | None, ca: Path | None) -> None:

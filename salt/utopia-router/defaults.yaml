@@ -1,5 +1,6 @@
 # The provider utopia-router of the role ingress. `settings: {utopia-router: {...}}` of an environment overrides these keys.
 open_files: 65536
+certificates: []  # of the company, by name. The secret given-certificate-NAME has certificate, chain and key
 # Settings of the router. The others come from the topology and from the component haproxy.
 config:
   api_plain_http: false  # write true for old clients of the API that do not speak TLS

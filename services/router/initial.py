@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from services.router.haproxy import certificates, layout, runtime
+from services.router.haproxy import layout, runtime
 from services.router.haproxy.model import Maps, Wanted
 from services.router.haproxy.reload import Loader, validate
 from services.router.haproxy.render import MANAGED, Renderer, map_texts
+from services.router.haproxy.served import Served
 from services.router.settings import Settings, secret
 from utopia import atomic
 
@@ -23,8 +24,11 @@ async def write(settings: Settings) -> bool:
     ours = config.exists() and config.read_text(encoding="utf-8", errors="replace").startswith(MANAGED)
     if ours and not await validate(settings.haproxy_binary, str(config)):
         return False
-    found = certificates.look(settings.certificates_dir, certificates.Certificates())
-    certificates.write_list(settings.maps_dir, found)
+    worker = runtime.Runtime(settings.runtime_socket)
+    found = Served(settings, worker)
+    await found.look()
+    found.choose()
+    found.write()
     first = layout.fresh(
         Wanted(),
         None,
@@ -33,7 +37,7 @@ async def write(settings: Settings) -> bool:
         certificates=found.fingerprint,
     )
     text = Renderer(settings, secret(settings.stats_credentials_file)).config(first)
-    loader = Loader(settings, runtime.Runtime(settings.runtime_socket))
+    loader = Loader(settings, worker)
     await loader.check(text)
     loader.install(text, map_texts(first.maps), durable=True)
     return True

@@ -27,6 +27,7 @@ from services.router.rules.store import RuleStore, StoreError
 from services.router.rules.verdicts import Verdicts
 from services.router.settings import Settings, secret
 from services.router.targets import Targets
+from services.router.tls.keeper import Keeper
 
 log = logging.getLogger(__name__)
 
@@ -78,6 +79,7 @@ class Router:
             known.layout,
             changed=self._save_wake.set,
         )
+        self.certificates = Keeper(settings, self.controller.certificates, self.controller.wake)
         sections = known.layout.sections.values() if known.layout else ()
         self.targets = Targets(
             self.changed, [slot.server for section in sections for slot in section.slots if slot.server]
@@ -109,7 +111,7 @@ class Router:
         try:
             async with self.client, asyncio.TaskGroup() as tasks:
                 parts = (self.watcher.run, self.store.run, self.controller.run, self._route, self._share, self._save)
-                for work in (*parts, self.old_processes.run, self.reporter.run):
+                for work in (*parts, self.old_processes.run, self.reporter.run, self.certificates.store.run):
                     tasks.create_task(_forever(work))
         finally:
             await self.targets.close()
@@ -134,9 +136,8 @@ class Router:
         found = list(self.routes.problems) if self.routes else []
         found += [Problem(app, "app", message) for app, message in self.watcher.problems.items()]
         found += [Problem(app, "haproxy", message) for app, message in self.controller.status.problems.items()]
-        certificates = self.controller.status.certificate_problems
-        found += [Problem("", "certificate", f"{name}: {message}") for name, message in certificates.items()]
         found += [Problem("", "haproxy", message) for message in self.old_processes.problems()]
+        found += [Problem("", "certificate", message) for message in self.certificates.problems()]
         found += [Problem("", "task", message) for message in self.targets.problems.values()]
         return sorted(found, key=lambda problem: (problem.app, problem.source, problem.message))
 
@@ -208,6 +209,7 @@ class Router:
             self._save_wake.set()
         self._share_wake.set()
         self._log_problems(self.routes.problems)
+        self.certificates.follow(self.routes)
         self.controller.want(self.routes.wanted)
 
     def _log_problems(self, problems: list[Problem]) -> None:

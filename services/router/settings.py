@@ -53,6 +53,7 @@ class Settings:
     http_port: int = 80
     https_port: int = 443
     certificates_dir: str | None = None
+    topology_certificates_dir: str | None = None  # like certificates_dir, but Salt removes what it does not know there
     haproxy_binary: str = "/usr/sbin/haproxy"
     haproxy_config: str = "/etc/haproxy/haproxy.cfg"
     haproxy_user: str | None = "haproxy"

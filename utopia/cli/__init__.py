@@ -24,7 +24,7 @@ from utopia.suggestions import suggest
 _ORDER = (  # in the help: from the first day to the rare cases
     *("login", "init", "validate", "run", "plan", "deploy", "status", "why", "logs"),
     *("releases", "rollback", "scale", "restart", "config", "secret", "job", "exec"),
-    *("remove", "data", "rules", "admin"),
+    *("remove", "certificate", "webhook", "data", "rules", "admin"),
 )
 
 
@@ -91,7 +91,7 @@ def _run(words: list[str], screen: Screen) -> int:
 
 def _overview() -> list[str]:
     lines = ["Deploy, watch and roll back applications.", ""]
-    lines += [f"  utopia {name:<10} {importlib.import_module(f'{__name__}.{name}').HELP}" for name in command_names()]
+    lines += [f"  utopia {name:<11} {importlib.import_module(f'{__name__}.{name}').HELP}" for name in command_names()]
     return [*lines, "", "`utopia COMMAND --help` shows the options. Start with: utopia login URL"]
 
 

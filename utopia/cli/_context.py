@@ -12,6 +12,7 @@ from utopia.console.client import Console
 from utopia.console.environments import Environment
 from utopia.definition import Application, DefinitionError, Finding
 from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.names import is_label
 from utopia.screen.output import Screen
 
 
@@ -33,6 +34,16 @@ def app(args: argparse.Namespace) -> str:
     if not (team and slash and name) or "/" in name:
         raise UsageError(f"-a {args.app}: expected TEAM/NAME", "utopia status --all    lists all applications")
     return str(args.app)
+
+
+def team(args: argparse.Namespace) -> str:
+    """Return the team from `--team`, or that of the application."""
+    if not (args.team or args.app or Path(args.file).exists()):
+        raise UsageError(f"there is no {args.file} that names the team", "add --team NAME")
+    name = str(args.team or app(args).partition("/")[0])
+    if not is_label(name):
+        raise UsageError(f"{name!r} is not the name of a team", "utopia status --all    lists all applications")
+    return name
 
 
 def text(args: argparse.Namespace) -> str:

@@ -35,7 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     add.add_argument("name", metavar="NAME", help="who deploys, in the list of releases; for example ci")
     add.add_argument("--team", required=True)
     add.add_argument("--days", type=int, default=365, help="until it expires (%(default)s)")
-    also = "also allow `config`, `secret`, `job`, `exec` or `backup`; can be repeated"
+    also = "also allow `config`, `secret`, `job`, `exec`, `backup` or `certificate`; can be repeated"
     add.add_argument("--also", action="append", default=[], metavar="ACTION", help=also)
     remove = _action(tokens, "remove", _remove_token, "make a token invalid")
     remove.add_argument("name", metavar="NAME")

@@ -121,7 +121,14 @@ class Console:
     def _connected(self, seconds: float = CONNECT_SECONDS) -> Connection:
         connection = Connection(self.environment.url, self.environment.ca, seconds)
         try:
-            connection.connect()
+            try:
+                connection.connect()
+            except ssl.SSLCertVerificationError:
+                if not self.environment.ca:
+                    raise
+                # Operators may have installed a public certificate since the login. Loading all CAs is slow.
+                connection = Connection(self.environment.url, "", seconds)
+                connection.connect()
         except ssl.SSLCertVerificationError as error:
             raise UntrustedError(self.environment.url, error.verify_message) from error
         except OSError as error:

@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 
 CHANGES = ("deploy", "rollback", "scale", "restart")  # of applications
 ACTIONS = (*CHANGES, "push")  # what a CI token can be limited to. `push`: images to the platform's registry
-ON_REQUEST = ("config", "secret", "job", "exec", "backup")  # a CI token has these only if its creator names them
+# A CI token has these only if its creator names them.
+ON_REQUEST = ("config", "secret", "job", "exec", "backup", "certificate")
 OPERATOR = "operator"  # the first operator of each environment; the password comes from the platform's secrets
 SHARED_IMAGES = "base"  # its images are for all teams
 

@@ -15,8 +15,9 @@ from dataclasses import replace
 from services.console.errors import AwayError, Exit
 from services.console.explain import evidence, traffic
 from services.console.explain.routing import OTHER_ROUTES
+from services.console.explain.certificates import in_deployment
 from services.console.phrases import exact_duration
-from services.console.platform import edge, marathon, router
+from services.console.platform import certificates, edge, marathon, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
 from services.console.records import documents, history, newer_secrets, progress, specs, workers
@@ -229,6 +230,8 @@ class Deployment:
             return
         if job.routes is not None:
             await self._route(job.routes)
+        if job.do == "deploy":
+            events += map(Event, in_deployment(await certificates.verdicts(console.router, job.app)))
         now = time.time()
         requests = await traffic.during_deployment(console, job.app, job.at) if job.instances_before else ""
         requests = "" if job.process else requests

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import time
+from collections.abc import Iterator
 
 from services.router.router import Router
 
@@ -37,7 +39,7 @@ def text(router: Router) -> str:
     for kind, name, text, value in rows:
         lines += [f"# HELP utopia_router_{name} {text}", f"# TYPE utopia_router_{name} {kind}"]
         lines.append(f"utopia_router_{name} {value}")
-    return "\n".join([*lines, *_spares(router), ""])
+    return "\n".join([*lines, *_spares(router), *_certificates(router), ""])
 
 
 def _spares(router: Router) -> list[str]:
@@ -46,3 +48,13 @@ def _spares(router: Router) -> list[str]:
     used = [one for one in layout.sections.values() if one.spare and one.wanted] if layout else []
     lines = [f"# HELP {name} 1 while a spare backend serves an application", f"# TYPE {name} gauge"]
     return lines + [f'{name}{{proxy="{one.name}",app="{one.app}"}} 1' for one in used]
+
+
+def _certificates(router: Router) -> Iterator[str]:
+    name = "utopia_router_certificate_ends_seconds"
+    yield f"# HELP {name} When a certificate that the edge serves ends, Unix time"
+    yield f"# TYPE {name} gauge"
+    ends = {(one.source, one.team, one.name): one.certificate.end for one in router.certificates.served.choice.served()}
+    for (source, team, called), end in ends.items():
+        quoted = json.dumps("".join(filter(str.isprintable, called)), ensure_ascii=False)
+        yield f'{name}{{source="{source}",team="{team}",name={quoted}}} {end}'

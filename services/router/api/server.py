@@ -10,14 +10,14 @@ from aiohttp import web
 from aiohttp.typedefs import Handler
 
 from services.common.rights import Denied
-from services.router.api import auth, documents, metrics
+from services.router.api import auth, certificates, documents, metrics
+from services.router.api.context import ROUTER
 from services.router.haproxy.runtime import RuntimeSocketError
 from services.router.router import Router
 from services.router.rules.acl import RuleError
 from services.router.rules.codec import Rule, app_id
 from services.router.rules.store import StoreError
 
-ROUTER: web.AppKey[Router] = web.AppKey("router", Router)
 NOT_JSON = "Unable to decode JSON request"
 EMPTY_ID = "can not use empty ID"
 
@@ -44,6 +44,7 @@ def application(router: Router) -> web.Application:
             web.get("/api/problems", problems),
             web.get("/api/routes", routes),
             web.get("/api/unreached", unreached),
+            *certificates.ROUTES,
             web.get("/healthz", healthz),
             web.get("/metrics", measured),
         ]

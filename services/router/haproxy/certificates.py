@@ -1,4 +1,4 @@
-"""Find the usable certificates of a folder. A broken one must not stop every reload."""
+"""Find the usable certificates of the operators' folders. A broken one must not stop every reload."""
 
 from __future__ import annotations
 
@@ -7,62 +7,49 @@ import ssl
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from utopia import atomic
+from services.common import certificates
+from services.router.tls.choice import Offer
 
 NAMES = (".pem", ".crt", ".cert")
+OWN = "edge.pem"  # of the environment's CA; Salt writes it
 
 
 @dataclass(frozen=True, slots=True)
 class Certificates:
-    """`fingerprint`: of the files that can be used, empty without any. `problems`: file name -> why it is not used.
+    """`default`: the file for names that no offer covers. `fingerprint`: of that file, empty without any.
 
-    `seen`: of all files, to know when to read them again.
+    `problems`: file name -> why it is not used. `seen`: of all files, to know when to read them again.
     """
 
     fingerprint: str = ""
-    files: tuple[str, ...] = ()
+    default: str = ""
+    offers: tuple[Offer, ...] = ()
     problems: dict[str, str] = field(default_factory=dict)
     seen: str = ""
 
 
-def look(folder: str | None, known: Certificates) -> Certificates:
-    """Return the certificates of the folder. Read the files only if one of them changed. Raises OSError."""
-    if folder is None or not Path(folder).is_dir():
-        return Certificates()
-    paths = sorted(path for path in Path(folder).iterdir() if path.suffix in NAMES and path.is_file())
-    states = {str(path): (path.stat().st_mtime_ns, path.stat().st_size) for path in paths}
-    seen = _digest(states)
+def look(known: Certificates, *folders: str | None) -> Certificates:
+    """Return the certificates of the folders. Read the files only if one of them changed. Raises OSError."""
+    paths = [path for folder in folders if folder for path in sorted(Path(folder).glob("*"))]
+    stats = {path: path.stat() for path in paths if path.suffix in NAMES and path.is_file()}
+    states = {path: (stat.st_mtime_ns, stat.st_ctime_ns, stat.st_size) for path, stat in stats.items()}
+    seen = digest(states) if states else ""
     if seen == known.seen:
         return known
-    files, problems = [], {}
-    for path in paths:
+    usable, problems = {}, {}
+    for path in states:
         try:
-            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path)
-            files.append(str(path))
-        except (OSError, ValueError) as error:
+            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path, password="")
+            usable[path] = certificates.read(path.read_text(errors="replace"))
+        except (OSError, ValueError, certificates.CertificateError) as error:
             problems[path.name] = f"not a certificate with its key: {error}"
-    usable = {file: states[file] for file in files}
-    return Certificates(_digest(usable) if usable else "", tuple(files), problems, seen)
+    default = min(usable, key=lambda path: path.name != OWN, default=None)
+    if default is None:
+        return Certificates(problems=problems, seen=seen)
+    offers = tuple(Offer("operator", path.name, found) for path, found in usable.items() if path.name != OWN)
+    return Certificates(digest((str(default), usable[default].pem)), str(default), offers, problems, seen)
 
 
-def write_list(maps_dir: str, certificates: Certificates) -> None:
-    """Write HAProxy's list of certificates, named after its content. An older process still uses the old list."""
-    if certificates.fingerprint:
-        path = Path(maps_dir) / list_name(certificates.fingerprint)
-        atomic.write(path, "".join(f"{file}\n" for file in certificates.files), mode=0o640)
-
-
-def remove_lists(maps_dir: str, used: str) -> None:
-    """Remove the lists of other fingerprints."""
-    for path in Path(maps_dir).glob("certificates-*.list"):
-        if path.name != list_name(used):
-            path.unlink(missing_ok=True)
-
-
-def _digest(states: dict[str, tuple[int, int]]) -> str:
-    return hashlib.sha256(repr(states).encode()).hexdigest()[:16]
-
-
-def list_name(fingerprint: str) -> str:
-    """Return the file name of a list."""
-    return f"certificates-{fingerprint}.list"
+def digest(value: object) -> str:
+    """Return a short hash of a value's text."""
+    return hashlib.sha256(repr(value).encode()).hexdigest()[:16]

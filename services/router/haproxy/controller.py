@@ -9,11 +9,12 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from services.router.haproxy import certificates, commands, layout, repair, runtime
+from services.router.haproxy import commands, layout, repair, runtime
 from services.router.haproxy.left_out import LeftOut
 from services.router.haproxy.model import Layout, Section, Server, Wanted
 from services.router.haproxy.reload import Loader, ReloadError, check_descriptors, taken_ports
 from services.router.haproxy.render import Renderer, map_texts
+from services.router.haproxy.served import Served
 from services.router.settings import Settings, SettingsError
 
 log = logging.getLogger(__name__)
@@ -38,7 +39,6 @@ class Status:
     failed_reloads: int = 0
     runtime_changes: int = 0
     repairs: int = 0
-    certificate_problems: dict[str, str] = field(default_factory=dict)  # file name -> why it is not used
     problems: dict[str, str] = field(default_factory=dict)  # application -> why it is left out of the configuration
 
 
@@ -65,7 +65,7 @@ class Controller:
         self._due = True  # something is wanted that was not compared with the layout
         self.changing = True  # HAProxy does not have all that is wanted yet
         self._unsure = False  # HAProxy may have taken steps that the layout does not know
-        self._certificates = certificates.Certificates()
+        self.certificates = Served(settings, self._worker)
         self._pid = 0
         self._looked = 0.0
         self._polled = 0.0
@@ -111,6 +111,10 @@ class Controller:
         self._due = self.changing = True
         self._wake.set()
 
+    def wake(self) -> None:
+        """Take the next step at once."""
+        self._wake.set()
+
     async def run(self) -> None:
         """Run until cancelled. Keep errors in `status` and try again."""
         while True:
@@ -143,23 +147,31 @@ class Controller:
             return
         if self._unsure or time.monotonic() - self._looked > LOOK_SECONDS:
             await self._look()
+        if not self._started:
+            self.certificates.choose()
         if self._due:
             self._due = False
             wanted = self._without_left_out(self._all)
             if not self._started and not await self._start(wanted):
                 self._due = True
                 return
-            todo = layout.change(self._told, wanted, self._certificates.fingerprint)
+            todo = layout.change(self._told, wanted, self.certificates.fingerprint)
             await self._take(todo, wanted)
             self.status.pending, self._compared = todo.reload, True
+        if self.certificates.choose():  # after the routes, which do not wait for it
+            self._due = True
         if self.status.pending and time.monotonic() - self._reloaded >= self._settings.reload_seconds:
             await self._reload(self._without_left_out(self._all))
         await self._drain()
         await self._write()
+        if self._told.certificates == self.certificates.fingerprint:
+            await self.certificates.apply()
+            if self.certificates.is_due:
+                self.wake()
         if not self.status.pending:
             self.status.applied = True
             self.status.last_error = None
-            self.changing = self._due
+            self.changing = self._due or self.certificates.is_due
 
     async def _start(self, wanted: Wanted) -> bool:
         """Take HAProxy over as it is when it runs what was known, else by a reload. Return whether it worked."""
@@ -177,11 +189,9 @@ class Controller:
     async def _look(self) -> None:
         """Check for new certificates, for applications that may come back, and for a restart of HAProxy."""
         self._looked = time.monotonic()
-        found = await asyncio.to_thread(certificates.look, self._settings.certificates_dir, self._certificates)
-        self.status.certificate_problems = found.problems
-        if found.fingerprint != self._certificates.fingerprint or self._left_out.is_over(self._looked):
+        await self.certificates.look()
+        if self._left_out.is_over(self._looked):
             self._due = True
-        self._certificates = found
         if not self._started:
             self._unsure = False
             return
@@ -191,6 +201,7 @@ class Controller:
             worker = await runtime.info(self._worker)
         if worker.pid == self._pid and not self._unsure:
             return
+        self.certificates.forget()
         log.warning("HAProxy gets its configuration again: process %d, was %d", worker.pid, self._pid)
         if worker.fingerprint == self._renderer.fingerprint(self._told):
             await self._repair()
@@ -232,7 +243,7 @@ class Controller:
             self.layout,
             spare_backends=self._settings.spare_backends,
             spare_slots=self._settings.spare_slots,
-            certificates=self._certificates.fingerprint,
+            certificates=self.certificates.fingerprint,
         )
         fingerprint = self._renderer.fingerprint(new)
         if self._refused and self._refused[0] == fingerprint and time.monotonic() < self._refused[1]:
@@ -242,7 +253,7 @@ class Controller:
         try:
             if self._pid:
                 check_descriptors(new, self._settings, self._pid)
-            await asyncio.to_thread(certificates.write_list, self._settings.maps_dir, self._certificates)
+            await asyncio.to_thread(self.certificates.write)
             config = await asyncio.to_thread(self._renderer.config, new)
             found = await self._loader.load(config, map_texts(new.maps), fingerprint)
         except ReloadError as error:
@@ -255,7 +266,7 @@ class Controller:
             raise
         self._pid, self.layout, self._refused, self._dirty = found.pid, new, None, None
         self._reloaded = time.monotonic()
-        await asyncio.to_thread(certificates.remove_lists, self._settings.maps_dir, new.certificates)
+        self.certificates.forget()
         await self._repair()
         self.status.reloads += 1
         self.status.last_reload = time.time()

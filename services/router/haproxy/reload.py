@@ -20,6 +20,8 @@ from utopia import atomic
 FAILED = re.compile(r"master\s+(\d+)\s+\[failed: (\d+)\]")
 FRONTEND = re.compile(r"(?:http|tcp)-([0-9]{1,5})")  # of one port; see Listener.name
 ERROR_LINE = re.compile(r"\[[^\]\[:]*:(\d+)\]")
+LIST = re.compile(r"(?<=/)certificates-[0-9a-f]{16}\.list")
+CHECKED_LIST = "default-certificate.list"  # the others are checked when they come, and loading them takes seconds
 CHATTER = ("[NOTICE]", "[WARNING]")
 CHECK_SECONDS = 60.0
 LOAD_SECONDS = 30.0
@@ -125,7 +127,7 @@ class Loader:
         """Validate the text beside the file that it will become. Raises ReloadError."""
         target = Path(self._settings.haproxy_config)
         with tempfile.NamedTemporaryFile("w", prefix=".candidate-", suffix=".cfg", dir=target.parent) as file:
-            file.write(config)
+            file.write(LIST.sub(CHECKED_LIST, config))
             file.flush()
             complaint = await validate(self._settings.haproxy_binary, file.name)
         if complaint:

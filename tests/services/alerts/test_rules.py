@@ -49,6 +49,17 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'utopia_certificate_ends_seconds{port="1"}': f"{20 * 86400}x120"},
         {'utopia_certificate_ends_seconds{port="1"}': f"{22 * 86400}x120"},
     ),
+    "EdgeCertificateEnds": (
+        {'utopia_router_certificate_ends_seconds{source="team",name="a"}': f"{20 * 86400}x120"},
+        {
+            'utopia_router_certificate_ends_seconds{source="team",name="a"}': f"{22 * 86400}x120",
+            'utopia_router_certificate_ends_seconds{source="acme",name="b"}': f"{5 * 86400}x120",
+        },
+    ),
+    "EdgeCertificateExpired": (
+        {'utopia_router_certificate_ends_seconds{source="acme",name="a"}': "1x120"},
+        {'utopia_router_certificate_ends_seconds{source="acme",name="a"}': "86400x120"},
+    ),
     "CertificateInvalid": (
         {'utopia_certificate_valid{port="1"}': "0x120"},
         {'utopia_certificate_valid{port="1"}': "1x120"},

@@ -1,0 +1,83 @@
+"""List the certificates of the edges, and add and remove those of a team."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import orjson
+from aiohttp import web
+
+from services.common.certificates import NAME
+from services.console import audit
+from services.console.api.requests import CONSOLE, PERSON, permit, source
+from services.console.errors import ConsoleError, Exit
+from services.console.platform import certificates
+
+ACTION = "certificate"
+
+
+async def listed(request: web.Request) -> web.Response:
+    """Return all certificates. Everyone may see them, as every client of the edges does."""
+    return _answer(request, {"certificates": await certificates.listed(request.app[CONSOLE].router)})
+
+
+async def add(request: web.Request) -> web.Response:
+    """Store a certificate with its chain and key."""
+    team, pem = request.match_info["team"], _pem(await request.read())
+    with _audited(request, "add certificate") as facts:
+        person = permit(request, ACTION, team)
+        added = await certificates.add(request.app[CONSOLE].router, team, pem, person.name)
+        facts["name"] = added["name"]
+    return _answer(request, {**added, "team": team})
+
+
+async def remove(request: web.Request) -> web.Response:
+    """Remove a certificate by its name."""
+    team, name = request.match_info["team"], request.match_info["host"]
+    if not NAME.fullmatch(name):
+        raise ConsoleError(f"{name!r} is not a host name", status=Exit.USAGE, http=404)
+    with _audited(request, "remove certificate") as facts:
+        facts["name"] = name
+        permit(request, ACTION, team)
+        await certificates.remove(request.app[CONSOLE].router, team, name)
+    return _answer(request, {"name": name, "team": team})
+
+
+@contextmanager
+def _audited(request: web.Request, what: str) -> Iterator[dict[str, Any]]:
+    result, facts = "interrupted; the change may be stored", dict[str, Any](team=request.match_info["team"])
+    try:
+        yield facts
+        result = "ok"
+    except ConsoleError as error:
+        result = error.what
+        raise
+    finally:
+        audit.record(request[PERSON].name, what, result, source=source(request), **facts)
+
+
+def _answer(request: web.Request, document: dict[str, Any]) -> web.Response:
+    settings = request.app[CONSOLE].settings
+    return web.json_response({**document, "environment": settings.environment, "production": settings.production})
+
+
+def _pem(data: bytes) -> str:
+    """Return the text of the request. The usual reader of requests would quote what is wrong."""
+    try:
+        document = orjson.loads(data)
+    except ValueError:
+        document = None
+    match document:
+        case {"pem": str(pem)}:
+            return pem
+    expected = 'expected {"pem": TEXT} with the certificate, its chain and its key'
+    raise ConsoleError("the request is invalid; nothing was changed", status=Exit.USAGE, http=400, lines=[expected])
+
+
+ROUTES = (
+    web.get("/v1/certificates", listed),
+    web.post("/v1/certificates/{team}", add),
+    web.delete("/v1/certificates/{team}/{host}", remove),
+)

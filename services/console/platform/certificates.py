@@ -1,0 +1,52 @@
+"""Ask the router about the edges' certificates. Keys pass through, and are in no answer, error or log line."""
+
+from __future__ import annotations
+
+from typing import Any
+from urllib.parse import quote
+
+from services.console.errors import AwayError, ConsoleError, Exit
+from services.console.platform.service import Answer, Service
+
+Json = dict[str, Any]
+_SECONDS = 1.0  # for verdicts, which only add to other answers
+
+
+async def listed(router: Service) -> list[Json]:
+    """Return all certificates. Raise ConsoleError."""
+    return list(_document(router, await router.request("GET", "/api/certificates"))["certificates"])
+
+
+async def add(router: Service, team: str, pem: str, by: str) -> Json:
+    """Store a team's certificate. Raise ConsoleError with the causes against it."""
+    answer = await router.request("POST", f"/api/certificates/{team}", {"pem": pem, "by": by})
+    if answer.status == 422:
+        what = "the certificate is refused; nothing was changed"
+        raise ConsoleError(what, status=Exit.INVALID, http=422, lines=answer.document["causes"])
+    return _document(router, answer)
+
+
+async def remove(router: Service, team: str, name: str) -> None:
+    """Remove a team's certificate. Raise ConsoleError."""
+    answer = await router.request("DELETE", f"/api/certificates/{team}/{quote(name, safe='')}")
+    if not _document(router, answer)["removed"]:
+        what = f"team {team} has no certificate {name}; nothing was changed"
+        raise ConsoleError(what, status=Exit.INVALID, http=404, next_steps=("utopia certificate list",))
+
+
+async def verdicts(router: Service, app: str) -> dict[str, Json]:
+    """Return what browsers get for each host name of TEAM/NAME. Return nothing if the router does not say."""
+    try:
+        answer = await router.request("GET", "/api/tls", query={"app": f"/{app}"}, seconds=_SECONDS)
+    except AwayError:
+        return {}
+    return answer.document if answer.status == 200 and isinstance(answer.document, dict) else {}
+
+
+def _document(router: Service, answer: Answer) -> Json:
+    if answer.status in (404, 405):
+        cause = "they run Bamboo, or a router of an earlier release"
+        raise ConsoleError("the edges do not manage certificates", status=Exit.INVALID, http=409, cause=cause)
+    if answer.status != 200 or not isinstance(answer.document, dict):
+        raise AwayError(router.name, f"HTTP {answer.status}: {str(answer.document)[:200]}")
+    return answer.document

@@ -1,0 +1,66 @@
+"""List, add and remove certificates. No answer has a key."""
+
+from __future__ import annotations
+
+import orjson
+from aiohttp import web
+
+from services.common.certificates import CertificateError
+from services.router.api import auth
+from services.router.api.context import ROUTER
+from utopia.names import is_label
+
+
+async def listed(request: web.Request) -> web.Response:
+    """Return the certificates of operators and teams."""
+    return web.json_response({"certificates": request.app[ROUTER].certificates.listed()})
+
+
+async def add(request: web.Request) -> web.Response:
+    """Store a certificate of a team. Answer 422 with all causes against it."""
+    keeper, team = request.app[ROUTER].certificates, _team(request)
+    try:
+        document = orjson.loads(await request.read())
+    except ValueError:
+        document = None
+    match document:
+        case {"pem": str(pem)}:
+            by = str(document.get("by") or auth.login(request).name)[:100]
+        case _:
+            raise web.HTTPBadRequest(text='expected {"pem": TEXT} with certificate, chain and key')
+    try:
+        offer = await keeper.add(team, pem, by)
+    except CertificateError as error:
+        return web.json_response({"causes": error.causes}, status=422)
+    found, hosts = offer.certificate, keeper.served.teams
+    routes = sorted(host for host, owner in hosts.items() if owner == team and found.covers(host))
+    return web.json_response({"name": offer.name, "hosts": found.names, "routes": routes, "ends": found.end})
+
+
+async def remove(request: web.Request) -> web.Response:
+    """Remove a certificate of a team."""
+    return web.json_response(
+        {"removed": await request.app[ROUTER].certificates.remove(_team(request), request.match_info["name"])}
+    )
+
+
+async def verdicts(request: web.Request) -> web.Response:
+    """Return what browsers get for each host name of `app`."""
+    return web.json_response(request.app[ROUTER].certificates.verdicts(request.query.get("app", "")))
+
+
+def _team(request: web.Request) -> str:
+    """Return the team of the path. Raise Denied unless the login may change all its applications."""
+    team = request.match_info["team"]
+    if not is_label(team):
+        raise web.HTTPBadRequest(text=f"{team!r} is not the name of a team")
+    auth.login(request).require([f"/{team}"])
+    return team
+
+
+ROUTES = (
+    web.get("/api/certificates", listed),
+    web.post("/api/certificates/{team}", add),
+    web.delete("/api/certificates/{team}/{name}", remove),
+    web.get("/api/tls", verdicts),
+)

@@ -1,0 +1,188 @@
+"""Share documents between the edges: in ZooKeeper, readable only by the router, and in a copy on each edge.
+
+A node is called KEY@STAMP and never changes. The highest stamp of a key counts, and a removal is an empty document.
+So an edge can write back whatever ZooKeeper has lost, or a restore has taken back, and nothing removed returns.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+import threading
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, NamedTuple, TypeVar
+from urllib.parse import quote, unquote
+
+import orjson
+from kazoo.exceptions import KazooException, NodeExistsError, NoNodeError
+from kazoo.handlers.threading import KazooTimeoutError
+from kazoo.retry import KazooRetry
+from kazoo.security import CREATOR_ALL_ACL
+
+from services.common.zookeeper import client, restore_mark
+from services.router.rules.store import CALL_SECONDS, RETRY_SECONDS, SESSION_SECONDS, STOP_SECONDS, StoreError
+from services.router.settings import Settings, secret
+from utopia import atomic
+
+log = logging.getLogger(__name__)
+
+REMOVED_DAYS = 90  # that a removal is remembered. An edge that was off for longer brings the document back
+T = TypeVar("T")
+
+
+class _Version(NamedTuple):
+    stamp: int  # Unix milliseconds, unless an earlier version has a later time
+    document: dict[str, Any]
+
+
+class Store:
+    """`documents` is replaced at each change, and `changed` is called in the loop then."""
+
+    def __init__(self, settings: Settings, changed: Callable[[], None]) -> None:
+        self._file = Path(settings.state_file).with_name("certificates.json")
+        self._path = f"{settings.zookeeper_path.rstrip('/')}-certificates"
+        self._changed = changed
+        self._loop = asyncio.get_running_loop()
+        self._wake = asyncio.Event()
+        self._busy = asyncio.Lock()
+        self._versions = self._saved = self._load()
+        self.documents = _present(self._versions)
+        self._client: Any = None
+        if settings.zookeeper_hosts and settings.certificates_dir:
+            login = secret(settings.zookeeper_credentials_file)
+            self._client = client.create(
+                ",".join(settings.zookeeper_hosts),
+                settings.zookeeper_ca_file,
+                timeout=SESSION_SECONDS,
+                connection_retry=KazooRetry(max_tries=-1, delay=0.2, max_delay=5),
+                command_retry=KazooRetry(max_tries=0),
+                auth_data=[("digest", line) for line in login.splitlines()] if login else None,
+                default_acl=CREATOR_ALL_ACL if login else None,
+            )
+            self._client.add_listener(self._notify)
+
+    async def run(self) -> None:
+        """Follow ZooKeeper until cancelled."""
+        if self._client is None:
+            return
+        self._client.start_async()
+        try:
+            problem = ""
+            while True:
+                with contextlib.suppress(TimeoutError):
+                    async with asyncio.timeout(RETRY_SECONDS if problem else None):
+                        await self._wake.wait()
+                self._wake.clear()
+                try:
+                    await self.refresh()
+                    problem = ""
+                except StoreError as error:
+                    if problem != str(error):
+                        log.warning("certificates: %s", error)
+                    problem = str(error)
+        finally:
+            ending = threading.Thread(target=self._client.stop, daemon=True)  # it waits for servers that may be down
+            ending.start()
+            await asyncio.to_thread(ending.join, STOP_SECONDS)
+
+    async def refresh(self) -> None:
+        """Read what is new, and write back what is missing. Raise StoreError."""
+        async with self._busy:
+            await self._take(await self._call(self._merge))
+
+    async def put(self, key: str, document: dict[str, Any]) -> None:
+        """Replace a document for all edges. An empty one removes it. Raise StoreError."""
+        async with self._busy:
+            await self._call(lambda: self._put(key, document))
+            await self._take(await self._call(self._merge))
+
+    async def _call(self, work: Callable[[], T]) -> T:
+        if self._client is None:
+            raise StoreError("zk: this edge has no ZooKeeper or no TLS")
+        if not self._client.connected:
+            raise StoreError("zk: could not connect to a server")
+        try:
+            return await asyncio.to_thread(work)
+        except (KazooException, KazooTimeoutError) as error:
+            raise StoreError(f"zk: {str(error) or type(error).__name__}") from error
+
+    async def _take(self, versions: dict[str, _Version]) -> None:
+        if versions != self._versions:
+            self._versions, self.documents = versions, _present(versions)
+            self._changed()
+        if self._saved is not self._versions:
+            data = orjson.dumps({key: list(version) for key, version in versions.items()})
+            try:
+                await asyncio.to_thread(atomic.write, self._file, data)
+                self._saved = self._versions
+            except OSError as error:
+                log.warning("%s: %s", self._file, error)
+
+    def _load(self) -> dict[str, _Version]:
+        try:
+            found = orjson.loads(self._file.read_bytes())
+            return {key: _Version(int(stamp), dict(document)) for key, (stamp, document) in found.items()}
+        except FileNotFoundError:
+            return {}
+        except (OSError, ValueError, TypeError, AttributeError) as error:
+            log.warning("%s cannot be used (%s); starting without it", self._file, type(error).__name__)
+            return {}
+
+    def _notify(self, _event: object) -> None:
+        self._loop.call_soon_threadsafe(self._wake.set)
+
+    # In threads of their own from here on: kazoo waits.
+
+    def _put(self, key: str, document: dict[str, Any]) -> None:
+        known = self._merge().get(key)
+        stamp = max(round(time.time() * 1000), known.stamp + 1 if known else 0)
+        _get(self._client.create_async(self._node(key, stamp), orjson.dumps(document), makepath=True))
+
+    def _merge(self) -> dict[str, _Version]:
+        """Return the newest version of each key, and leave exactly these in ZooKeeper."""
+        nodes, versions = self._nodes(), dict(self._versions)
+        newer = [(key, stamp) for key, stamp in sorted(nodes) if key not in versions or stamp > versions[key].stamp]
+        for (key, stamp), answer in [(one, self._client.get_async(self._node(*one))) for one in newer]:
+            try:
+                versions[key] = _Version(stamp, dict(orjson.loads(_get(answer)[0])))
+            except NoNodeError:
+                continue  # replaced meanwhile: the watch brings its successor
+            except (ValueError, TypeError):
+                log.warning("%s is not a JSON object; it is ignored", self._node(key, stamp))
+                nodes.discard((key, stamp))
+        forgotten = (time.time() - REMOVED_DAYS * 86400) * 1000
+        versions = {key: one for key, one in versions.items() if one.document or one.stamp > forgotten}
+        wanted = {(key, one.stamp) for key, one in versions.items()}
+        for key, stamp in wanted - nodes:
+            with contextlib.suppress(NodeExistsError):  # another edge was first
+                data = orjson.dumps(versions[key].document)
+                _get(self._client.create_async(self._node(key, stamp), data, makepath=True))
+        for key, stamp in sorted(nodes - wanted):
+            with contextlib.suppress(NoNodeError):
+                _get(self._client.delete_async(self._node(key, stamp)))
+        return versions
+
+    def _nodes(self) -> set[tuple[str, int]]:
+        _get(self._client.sync_async("/"))  # this server may lag behind the one of another edge
+        with contextlib.suppress(NoNodeError):
+            mark = restore_mark.decode(_get(self._client.get_async(restore_mark.path(self._path)))[0])
+            if mark and not mark.complete:
+                raise StoreError("zk: a restore is not complete; try again after it")
+        if not _get(self._client.exists_async(self._path, watch=self._notify)):
+            return set()
+        names = (name.rpartition("@") for name in _get(self._client.get_children_async(self._path, watch=self._notify)))
+        return {(unquote(key), int(stamp)) for key, _, stamp in names if key and stamp.isdecimal()}
+
+    def _node(self, key: str, stamp: int) -> str:
+        return f"{self._path}/{quote(key, safe='')}@{stamp}"
+
+
+def _present(versions: dict[str, _Version]) -> dict[str, dict[str, Any]]:
+    return {key: version.document for key, version in versions.items() if version.document}
+
+
+def _get(result: Any) -> Any:
+    return result.get(timeout=CALL_SECONDS)

@@ -1,0 +1,110 @@
+"""Add, list and remove the certificates for a team's host names. No message has a part of a key."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+
+from utopia.cli._parser import common
+from utopia.errors import Exit, UsageError
+from utopia.screen.output import Screen
+
+HELP = "Add, list or remove certificates for your host names"
+
+_MOST_BYTES = 64 * 1024
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the actions: `add`, `list` and `remove`."""
+    actions = parser.add_subparsers(required=True, metavar="add|list|remove")
+    adding = actions.add_parser("add", help="serve a certificate; it replaces one with the same first name")
+    adding.add_argument("files", nargs="+", metavar="FILE", help="the certificate and its chain, in PEM format")
+    adding.add_argument("--key", metavar="FILE", help="the private key, if those files lack it; - for standard input")
+    listing = actions.add_parser("list", help="show the certificates of the edges, and when they end")
+    removing = actions.add_parser("remove", help="stop serving a certificate, and delete its key")
+    removing.add_argument("name", metavar="NAME", help="as `list` shows it")
+    removing.add_argument("--yes", action="store_true", help="do not ask in production")
+    for each, action in ((adding, _add), (listing, _list), (removing, _remove)):
+        common(each, below=True)
+        default = "all" if each is listing else "that of the application"
+        each.add_argument("--team", default="", metavar="NAME", help=f"default: {default}")
+        each.set_defaults(action=action)
+
+
+def run(args: argparse.Namespace, screen: Screen) -> int:
+    """Do one action."""
+    return int(args.action(args, screen))
+
+
+def _add(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+
+    team, files = _context.team(args), dict.fromkeys([*args.files, *([args.key] if args.key else [])])
+    added = _context.console(args).post(f"/v1/certificates/{team}", {"pem": "\n".join(map(_read, files))})
+    screen.json(added)
+    screen.line(f"Added the certificate {added['name']} on {added['environment']}. It ends on {_day(added['ends'])}.")
+    screen.line(f"It is for these routes of team {team}: {', '.join(added['routes'])}")
+    return Exit.OK
+
+
+def _list(args: argparse.Namespace, screen: Screen) -> int:
+    import time
+
+    from utopia.cli import _context
+    from utopia.screen import layout
+
+    document = _context.console(args).get("/v1/certificates")
+    found = [each for each in document["certificates"] if not args.team or each["team"] in (args.team, "")]
+    screen.json({**document, "certificates": found})
+    rows = [
+        (
+            each["name"],
+            f"team {each['team']}" if each["source"] == "team" else each["source"],
+            _day(each["ends"]) + (" (expired)" if each["ends"] <= time.time() else ""),
+            each["issuer"],
+            ", ".join(each["serves"]) or "nothing",
+        )
+        for each in found
+    ]
+    none = [f"{document['environment']} has only its own certificate.", "next: utopia certificate add FILE --key FILE"]
+    screen.lines(layout.table([("name", "from", "ends", "issuer", "serves"), *rows]) if rows else none)
+    return Exit.OK
+
+
+def _remove(args: argparse.Namespace, screen: Screen) -> int:
+    from urllib.parse import quote
+
+    from utopia.cli import _context
+
+    team, console = _context.team(args), _context.console(args)
+    if screen.asks and not args.yes and (before := console.get("/v1/certificates"))["production"]:
+        question = f"Remove the certificate {args.name} and its key on {before['environment']}?"
+        if not screen.confirm(question):
+            screen.line("Nothing was changed.")
+            return Exit.OK
+    removed = console.delete(f"/v1/certificates/{team}/{quote(args.name, safe='')}")
+    screen.json(removed)
+    screen.line(f"Removed the certificate {removed['name']} of team {team} on {removed['environment']}.")
+    return Exit.OK
+
+
+def _read(name: str) -> str:
+    import sys
+
+    if "-----" in name:
+        raise UsageError("expected the name of a file, not its content; nothing was changed", "use --key - < FILE")
+    try:
+        with sys.stdin.buffer if name == "-" else Path(name).open("rb") as file:
+            data = file.read(_MOST_BYTES + 1)
+    except OSError as error:
+        raise UsageError(f"cannot read {name}: {error.strerror}; nothing was changed") from None
+    if len(data) > _MOST_BYTES or b"-----BEGIN " not in data:
+        what = f"{name} is not a PEM file of at most {_MOST_BYTES // 1024} KB; nothing was changed"
+        raise UsageError(what, "convert a .pfx or .p12 file: openssl pkcs12 -in FILE -noenc -out all.pem")
+    return data.decode("ascii", errors="replace")
+
+
+def _day(moment: float) -> str:
+    import time
+
+    return time.strftime("%Y-%m-%d", time.gmtime(moment))
