@@ -50,7 +50,7 @@ def packages(plan: Plan, codename: str) -> tuple[str, ...]:
         if "package" in values and component not in plan.artifacts:
             found = [*found, values["package"]]
         wanted |= dict.fromkeys(str(name) for name in found)
-    return tuple(wanted)
+    return tuple(wanted | dict.fromkeys(plan.pillar["ingress"]["acme_packages"]))
 
 
 def make(plan: Plan, target: Path, progress: Progress) -> dict[str, Any]:

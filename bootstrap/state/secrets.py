@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 import secrets as random
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import secrets_key
-from bootstrap.topology import backup
+from bootstrap.topology import backup, edge_certificates
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
 from services.backup.repository.errors import InvalidError
@@ -149,7 +150,9 @@ def _look_at(path: Path) -> FileFinding | None:
 
 
 def _misshapen(name: str, text: str) -> str:
-    """Return why the backup service could not use a secret, or ""."""
+    """Return why a service could not use a secret, or ""."""
+    if name.startswith(edge_certificates.SECRET):
+        return _against_certificate(text)
     if name == backup.PASSWORD and (len(text) < _SHORTEST or not text.isprintable() or "\ufffd" in text):
         return f"must be one line of at least {_SHORTEST} characters"
     if name == backup.SSH_KEY and not _is_open_key(text):
@@ -159,6 +162,16 @@ def _misshapen(name: str, text: str) -> str:
             s3_keys(text)
     except InvalidError:
         return "must be one line, ACCESS_KEY:SECRET_KEY"
+    return ""
+
+
+def _against_certificate(text: str) -> str:
+    from services.common import certificates
+
+    try:
+        certificates.check(text, time.time())
+    except certificates.CertificateError as error:
+        return f"is refused: {error}"
     return ""
 
 

@@ -15,6 +15,7 @@ from bootstrap.topology import (
     backup,
     component_settings,
     console,
+    edge_certificates,
     firewall,
     logins,
     parts,
@@ -108,7 +109,9 @@ def make(cluster: Cluster) -> Plan:
         unused[registry.ROLE] = {registry.BACKUP["secret"]}
     if _logs(cluster)["aggregators"]:  # nodes that send to aggregators do not log in to the index
         unused[_LOGS] = {_SHIPPER_LOGIN}
-    in_use = (backup.with_secrets(cluster, role) for role in _roles_in_use(cluster))
+    in_use = (
+        edge_certificates.with_secrets(cluster, backup.with_secrets(cluster, role)) for role in _roles_in_use(cluster)
+    )
     roles = (_without(role, unused.get(role.name, set())) for role in in_use)
     used = tuple(trees.with_secrets(cluster, logins.with_secrets(cluster, role)) for role in roles)
     kinds: dict[tuple[str, ...], tuple[list[str], tuple[str, ...]]] = {}
@@ -260,6 +263,7 @@ def _ingress(cluster: Cluster) -> dict[str, Any]:
         "edges": [str(node.address) for node in cluster.with_role(sites.INGRESS)],
         "fixed_routes": sites.routes(cluster),
         **logins.of_router(cluster),
+        **edge_certificates.of(cluster),
     }
 
 

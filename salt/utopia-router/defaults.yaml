@@ -1,6 +1,11 @@
 # The provider utopia-router of the role ingress. `settings: {utopia-router: {...}}` of an environment overrides these keys.
 open_files: 65536
 certificates: []  # of the company, by name. The secret given-certificate-NAME has certificate, chain and key
+acme:  # routes get and renew their certificates by themselves
+  server: ''  # the URL of an ACME directory. With it, you accept the CA's terms
+  email: ''  # for the CA's notices; default: hostmaster@DOMAIN
+  ca: null  # the PEM text that verifies the server, if no public CA does
+  key_id: ''  # if the CA binds accounts to its customers. The secret given-acme-hmac has the key
 # Settings of the router. The others come from the topology and from the component haproxy.
 config:
   api_plain_http: false  # write true for old clients of the API that do not speak TLS

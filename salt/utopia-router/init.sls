@@ -1,3 +1,5 @@
 include:
   - utopia-router.config
+  - utopia-router.certificates
+  - utopia-router.acme
   - utopia-router.service

@@ -42,6 +42,8 @@ async def check(settings: Settings) -> None:
     Renderer(settings, secret(settings.stats_credentials_file)).config(Layout())
     if not shutil.which(settings.haproxy_binary):
         raise SettingsError(settings.haproxy_binary, ["haproxy_binary: no such program"])
+    if settings.acme and not shutil.which(settings.acme.program):
+        raise SettingsError(settings.acme.program, ["acme.program: no such program"])
 
 
 async def render_initial(settings: Settings) -> None:

@@ -111,7 +111,13 @@ class Router:
         try:
             async with self.client, asyncio.TaskGroup() as tasks:
                 parts = (self.watcher.run, self.store.run, self.controller.run, self._route, self._share, self._save)
-                for work in (*parts, self.old_processes.run, self.reporter.run, self.certificates.store.run):
+                for work in (
+                    *parts,
+                    self.old_processes.run,
+                    self.reporter.run,
+                    self.certificates.store.run,
+                    self.certificates.renewal.run,
+                ):
                     tasks.create_task(_forever(work))
         finally:
             await self.targets.close()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -33,6 +34,35 @@ class FixedRoute:
 
 
 @dataclass(frozen=True)
+class Acme:
+    """`server`: the URL of its directory. `ca_file` verifies it, instead of the system's CAs.
+
+    `key_id` and `hmac_file`: for a CA that binds accounts to its customers. `retry_seconds`: after the first failure.
+    """
+
+    server: str
+    email: str
+    ca_file: str | None = None
+    key_id: str = ""
+    hmac_file: str | None = None
+    retry_seconds: float = 120  # so that five failures take an hour, the limit of Let's Encrypt
+    program: str = "lego"
+
+    def problems(self) -> dict[str, str]:
+        """Return what is wrong, by key."""
+        found = {}
+        if not re.fullmatch(r"https://[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?(/[!-~]*)?", self.server):
+            found["server"] = "must be the https:// URL of an ACME directory"
+        if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._+-]*@[A-Za-z0-9.-]+", self.email):
+            found["email"] = "must be an e-mail address"
+        if bool(self.key_id) != bool(self.hmac_file):
+            found["key_id"] = "needs hmac_file, and hmac_file needs it"
+        if self.retry_seconds < 1:
+            found["retry_seconds"] = "must be at least 1"
+        return found
+
+
+@dataclass(frozen=True)
 class Settings:
     """Names are those of the JSON file. Times in seconds unless the name says otherwise; `None`: not used."""
 
@@ -54,6 +84,7 @@ class Settings:
     https_port: int = 443
     certificates_dir: str | None = None
     topology_certificates_dir: str | None = None  # like certificates_dir, but Salt removes what it does not know there
+    acme: Acme | None = None
     haproxy_binary: str = "/usr/sbin/haproxy"
     haproxy_config: str = "/etc/haproxy/haproxy.cfg"
     haproxy_user: str | None = "haproxy"
@@ -135,6 +166,13 @@ def _listed(value: Any) -> Any:
     return [item.strip() for item in value.split(",")] if isinstance(value, str) else value
 
 
+def _acme_rules(made: Settings) -> list[str]:
+    errors = [f"acme.{key}: {problem}" for key, problem in made.acme.problems().items()] if made.acme else []
+    if made.acme and not (made.zookeeper_hosts and made.certificates_dir):
+        errors.append("acme: needs zookeeper_hosts and certificates_dir")
+    return errors
+
+
 def _rules(made: Settings) -> list[str]:
     errors = list(rights.problems(made.logins))
     if not made.marathon_endpoints or not all(
@@ -164,6 +202,7 @@ def _rules(made: Settings) -> list[str]:
             errors.append(f"domains: {domain!r} must be a name like shop.example, in lower case and without *")
         if not group.startswith("/"):
             errors.append(f"domains.{domain}: must be a group of applications like /shop, found {group!r}")
+    errors += _acme_rules(made)
     if made.spare_slots < 1:
         errors.append("spare_slots: at least 1")
     return errors

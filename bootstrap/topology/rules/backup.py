@@ -38,7 +38,7 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
     for key, problem in wrong.items():  # no value is shown: a destination may contain a password
         yield draft.finding((*_KEYS, key), None, problem, f"correct it; {paths.doc('backup.md')} has examples")
     yield from _keep(draft, given.get("keep"))
-    if given.get("ca") is not None and not _is_certificate(given["ca"]):
+    if given.get("ca") is not None and not is_certificate(given["ca"]):
         fix = "write `ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*_KEYS, "ca"), None, "must be the text of a CA's certificate", fix)
     if given.get("log_index") is True and draft.complete and not any(draft.with_role("elasticsearch")):
@@ -77,7 +77,8 @@ def _place(draft: Draft, place: destination.Destination, given: Mapping[str, Any
         yield draft.finding((*_KEYS, "destination"), place.path, message, fix)
 
 
-def _is_certificate(text: Any) -> bool:
+def is_certificate(text: Any) -> bool:
+    """Return whether a value is the PEM text of certificates, without a key."""
     if not isinstance(text, str) or not text.isascii() or "PRIVATE KEY" in text:
         return False
     try:

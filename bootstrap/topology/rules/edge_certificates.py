@@ -1,13 +1,17 @@
-"""Check the names of the company's certificates. Preflight checks their content, which is in the state folder."""
+"""Check ACME and the names of the company's certificates. Preflight checks their content in the state folder."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
 
+from bootstrap.base import paths
+from bootstrap.topology import edge_certificates
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.edge_certificates import COMPONENT, SECRET
-from bootstrap.topology.finding import FileFinding
+from bootstrap.topology.finding import FileFinding, unknown
+from bootstrap.topology.rules.backup import is_certificate
+from services.router.settings import Acme
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")
 
@@ -25,3 +29,22 @@ def certificates(draft: Draft) -> Iterator[FileFinding]:
             yield draft.finding(keys, None, "must be a name of small letters, digits and hyphens", fix)
         elif name in names[:index]:
             yield draft.finding(keys, name, "is in the list already", "remove it")
+
+
+def acme(draft: Draft) -> Iterator[FileFinding]:
+    """Report what the router would reject. The rule `settings` reports wrong types."""
+    given = draft.settings.get(COMPONENT)
+    given, keys = given.get("acme") if isinstance(given, Mapping) else None, ("settings", COMPONENT, "acme")
+    if not isinstance(given, Mapping):
+        return
+    known = (draft.defaults(COMPONENT) or {})["acme"]
+    for key in sorted(map(str, given.keys() - known.keys())):
+        yield unknown(draft.file, (*keys, key), key, known, kind="setting", of="acme")
+    if given.get("ca") is not None and not is_certificate(given["ca"]):
+        fix = "write `ca: |`, and below it the lines of the certificate's PEM file"
+        yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
+    derived = edge_certificates.acme({key: text for key, text in given.items() if isinstance(text, str)}, "example")
+    for key, problem in Acme(**derived).problems().items() if derived else ():
+        yield draft.finding((*keys, key), None, problem, f"correct it; {paths.doc('certificates.md')} has examples")
+    if not given.get("server") and any(given.values()):
+        yield draft.finding(keys, None, "without effect: there is no server", "add server: URL", severity="warning")

@@ -8,13 +8,24 @@ from collections.abc import Awaitable, Callable, Collection, Sequence
 from typing import Any
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import changed_secrets, evidence, jobs, situation, status, trends, usage, why
+from services.console.explain import (
+    certificates,
+    changed_secrets,
+    evidence,
+    jobs,
+    situation,
+    status,
+    trends,
+    usage,
+    why,
+)
 from services.console.explain.routing import summary
 from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
 from services.console.logs.attribution import Attribution
 from services.console.phrases import short_duration
 from services.console.platform import marathon_lists
+from services.console.platform.certificates import verdicts
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import changes, history, recent, running, specs, workers
@@ -130,7 +141,7 @@ async def explanation(console: Console, name: str) -> Json:
     document = jobs.in_explanation(in_explanation(*found), failed)
     if document["problems"]:
         document["notes"] = [*document["notes"], *await changed_secrets.notes(console, name)]
-    return document
+    return certificates.in_explanation(document, await verdicts(console.router, name), time.time())
 
 
 async def _explanation(console: Console, name: str) -> Json:

@@ -14,8 +14,8 @@ from dataclasses import replace
 
 from services.console.errors import AwayError, Exit
 from services.console.explain import evidence, traffic
-from services.console.explain.routing import OTHER_ROUTES
 from services.console.explain.certificates import in_deployment
+from services.console.explain.routing import OTHER_ROUTES
 from services.console.phrases import exact_duration
 from services.console.platform import certificates, edge, marathon, router
 from services.console.platform.context import Console

@@ -58,3 +58,7 @@ def _certificates(router: Router) -> Iterator[str]:
     for (source, team, called), end in ends.items():
         quoted = json.dumps("".join(filter(str.isprintable, called)), ensure_ascii=False)
         yield f'{name}{{source="{source}",team="{team}",name={quoted}}} {end}'
+    yield "# HELP utopia_router_acme_failures Orders of a certificate that have failed in a row"
+    yield "# TYPE utopia_router_acme_failures gauge"
+    for host, failure in router.certificates.failures().items():
+        yield f'utopia_router_acme_failures{{name="{host}"}} {failure["failures"]}'

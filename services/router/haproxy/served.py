@@ -37,9 +37,11 @@ class Served:
         self._expiry = math.inf  # when the next certificate ends, and another one may win
         self._loaded: set[str] | None = None  # the paths in HAProxy's list, if known
         self._written = False
+        self._chosen = self._running = ""  # the thumbprint of the fingerprint, and that of HAProxy
         self.found = certificates.Certificates()
         self.offers: tuple[Offer, ...] = ()
         self.teams: Mapping[str, str] = {}
+        self.thumbprint = ""  # of the ACME account
         self.choice = Choice()
         self.fingerprint = ""
         self.refused: dict[str, str] = {}
@@ -47,8 +49,17 @@ class Served:
     @property
     def is_due(self) -> bool:
         """Return whether HAProxy or its files lack something that was offered."""
-        is_chosen = self._inputs == (self.found, self.offers, self.teams)
+        is_chosen = self._inputs == self._offered
         return bool(self.fingerprint) and not (is_chosen and self._written and self._loaded == self._entries.keys())
+
+    @property
+    def answers_challenges(self) -> bool:
+        """Return whether HAProxy has the ACME account."""
+        return bool(self.thumbprint) and self._running == self.thumbprint
+
+    @property
+    def _offered(self) -> object:
+        return self.found, self.offers, self.teams, self.thumbprint
 
     async def look(self) -> None:
         """Read the operators' folders. Raises OSError."""
@@ -61,7 +72,7 @@ class Served:
 
     def choose(self) -> bool:
         """Choose again if something has changed. Return whether the fingerprint has."""
-        inputs, now = (self.found, self.offers, self.teams), time.time()
+        inputs, now = self._offered, time.time()
         if inputs == self._inputs and now < self._expiry:
             return False
         offers = (*self.found.offers, *self.offers)
@@ -71,14 +82,16 @@ class Served:
         self.refused = {path: why for path, why in self.refused.items() if path in entries}
         entries = {path: entry for path, entry in entries.items() if path not in self.refused}
         large = sorted(path for path, entry in entries.items() if _is_large(entry))
-        before = self.fingerprint
-        self.fingerprint = self.found.fingerprint and certificates.digest((self.found.fingerprint, large))
+        before, self._chosen = self.fingerprint, self.thumbprint
+        self.fingerprint = self.found.fingerprint and certificates.digest((self.found.fingerprint, large, self._chosen))
         self._written = self._written and before == self.fingerprint and entries.keys() == self._entries.keys()
         self._entries = entries
         return before != self.fingerprint
 
     def write(self) -> None:
         """Write the certificates and their list. An older process still uses the list of its fingerprint."""
+        if self._settings.acme:
+            atomic.write(self._maps / "acme.map", self._chosen and f"account {self._chosen}\n", mode=0o644)
         if not self.fingerprint:
             return
         self._folder.mkdir(mode=0o700, exist_ok=True)
@@ -94,6 +107,7 @@ class Served:
 
         Old certificates go after the new ones have come, so no name is ever without one.
         """
+        self._running = self._chosen
         if not self.is_due:
             return
         if self._loaded is None:

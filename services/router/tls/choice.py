@@ -81,7 +81,7 @@ def choose(offers: Iterable[Offer], teams: Mapping[str, str], now: float) -> Cho
             owned.setdefault((team, name), []).append(host)
     candidates: dict[str, list[Offer]] = {}
     for offer in offers:
-        for name in dict.fromkeys(_names(offer, owned)):
+        for name in dict.fromkeys(_names(offer, teams, owned)):
             candidates.setdefault(name, []).append(offer)
 
     def rank(offer: Offer, name: str) -> tuple[bool, bool, bool, bool, float, str]:
@@ -98,7 +98,10 @@ def choose(offers: Iterable[Offer], teams: Mapping[str, str], now: float) -> Cho
     return Choice(winners)
 
 
-def _names(offer: Offer, owned: Mapping[tuple[str, str], list[str]]) -> Iterator[str]:
-    """Yield the names that a certificate may serve. That of a team only serves the routes which the team has now."""
+def _names(offer: Offer, teams: Mapping[str, str], owned: Mapping[tuple[str, str], list[str]]) -> Iterator[str]:
+    """Yield the names that a certificate may serve. Those of teams and of ACME only serve present routes."""
     for name in offer.certificate.names:
-        yield from owned.get((offer.team, name), ()) if offer.source == "team" else (name,)
+        if offer.source == "team":
+            yield from owned.get((offer.team, name), ())
+        elif offer.source == "operator" or name in teams:
+            yield name

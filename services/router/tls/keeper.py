@@ -12,7 +12,9 @@ from services.common.certificates import Certificate, CertificateError
 from services.router.haproxy.served import Served
 from services.router.rules.routes import Routes
 from services.router.settings import Settings
+from services.router.tls import account
 from services.router.tls.choice import Offer
+from services.router.tls.renewal import Renewal, can_order
 from services.router.tls.store import Store
 from utopia.definition import internal_name
 
@@ -31,12 +33,14 @@ class Keeper:
         self._routes: Mapping[str, list[str]] = {}
         self.served = served
         self.store = Store(settings, self._offer)
+        self.renewal = Renewal(settings.acme, self.store, served)
         self._offer()
 
     def follow(self, routes: Routes) -> None:
         """Take the host names of the routes, each with its team."""
         self._routes = routes.names
-        self.served.teams = {
+        platform = {host: "" for route in self._settings.fixed_routes.values() for host in route.hosts}
+        self.served.teams = platform | {
             host: app.split("/")[1] if app.count("/") > 1 else "" for app in self._routes for host in self.hosts(app)
         }
 
@@ -95,6 +99,7 @@ class Keeper:
     def verdicts(self, app: str) -> dict[str, dict[str, Any]]:
         """Return what browsers get for the host names of an application. `problem`: why they reject it, or "".
 
+        `acme`: the edges order its certificate. `failure`: of the last order.
         No CA certifies names below localhost, so they are left out.
         """
         hosts = self.hosts(app) if self._settings.certificates_dir else []
@@ -108,13 +113,26 @@ class Keeper:
             problem = f"the present one expired on {certificates.day(offer.certificate.end)}"
         elif offer.certificate.is_self_signed:
             problem = "the present one is self-signed"
-        return {"problem": problem, "source": offer.source if offer else "", "ends": offer and offer.certificate.end}
+        if problem and self._settings.acme and not can_order(host):
+            problem += ", and ACME cannot prove such a name"
+        return {
+            "problem": problem,
+            "ends": offer and offer.certificate.end,
+            "acme": self.renewal.is_wanted(host),
+            "failure": self.renewal.failure(host),
+        }
+
+    def failures(self) -> dict[str, dict[str, Any]]:
+        """Return the host names for which ACME fails."""
+        hosts = (key.removeprefix("acme/") for key, one in self.store.documents.items() if "error" in one)
+        return {host: failure for host in hosts if (failure := self.renewal.failure(host))}
 
     def problems(self) -> Iterator[str]:
         """Yield why certificates are not used."""
         yield from (f"{name}: {message}" for name, message in self.served.found.problems.items())
         yield from self.served.refused.values()
         yield from self._damaged
+        yield from (f"{host}: ACME fails: {failure['error']}" for host, failure in self.failures().items())
 
     def _offer(self) -> None:
         offers, read, self._damaged = [], {}, []
@@ -129,5 +147,9 @@ class Keeper:
             match key.split("/"):
                 case ["team", team, name]:
                     offers.append(Offer("team", name, found, team))
+                case ["acme", name]:
+                    offers.append(Offer("acme", name, found))
+        if self._settings.acme and "account" in self.store.documents:
+            self.served.thumbprint = account.thumbprint(self.store.documents["account"]["key"])
         self._read, self.served.offers = read, tuple(offers)
         self._wake()

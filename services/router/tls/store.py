@@ -11,7 +11,7 @@ import contextlib
 import logging
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from urllib.parse import quote, unquote
@@ -50,6 +50,7 @@ class Store:
         self._busy = asyncio.Lock()
         self._versions = self._saved = self._load()
         self.documents = _present(self._versions)
+        self._left: set[str] = set()  # locks to give up
         self._client: Any = None
         if settings.zookeeper_hosts and settings.certificates_dir:
             login = secret(settings.zookeeper_credentials_file)
@@ -78,6 +79,7 @@ class Store:
                 self._wake.clear()
                 try:
                     await self.refresh()
+                    await self._call(self._unlock)
                     problem = ""
                 except StoreError as error:
                     if problem != str(error):
@@ -98,6 +100,28 @@ class Store:
         async with self._busy:
             await self._call(lambda: self._put(key, document))
             await self._take(await self._call(self._merge))
+
+    async def put_anyway(self, key: str, document: dict[str, Any]) -> None:
+        """Replace a document that must not be lost. If ZooKeeper is away, the other edges get it later."""
+        async with self._busy:
+            await self._take({**self._versions, key: _Version(_after(self._versions.get(key)), document)})
+        self._wake.set()
+        await self.refresh()
+
+    @contextlib.asynccontextmanager
+    async def alone(self, name: str) -> AsyncIterator[bool]:
+        """Yield whether this edge has got a lock. The documents are up to date then. Raise StoreError."""
+        path = f"{self._path}-lock-{quote(name, safe='')}"
+        if not await self._call(lambda: self._lock(path)):
+            yield False
+            return
+        try:
+            await self.refresh()
+            yield True
+        finally:
+            self._left.add(path)
+            self._wake.set()  # if this fails, the next round unlocks
+            await self._call(self._unlock)
 
     async def _call(self, work: Callable[[], T]) -> T:
         if self._client is None:
@@ -137,9 +161,25 @@ class Store:
     # In threads of their own from here on: kazoo waits.
 
     def _put(self, key: str, document: dict[str, Any]) -> None:
-        known = self._merge().get(key)
-        stamp = max(round(time.time() * 1000), known.stamp + 1 if known else 0)
+        stamp = _after(self._merge().get(key))
         _get(self._client.create_async(self._node(key, stamp), orjson.dumps(document), makepath=True))
+
+    def _lock(self, path: str) -> bool:
+        self._left.discard(path)
+        with contextlib.suppress(NodeExistsError):
+            _get(self._client.create_async(path, ephemeral=True, makepath=True))
+        return self._holds(path)
+
+    def _unlock(self) -> None:
+        for path in list(self._left):
+            if self._holds(path):
+                with contextlib.suppress(NoNodeError):
+                    _get(self._client.delete_async(path))
+            self._left.discard(path)
+
+    def _holds(self, path: str) -> bool:
+        stat, session = _get(self._client.exists_async(path)), self._client.client_id
+        return bool(stat and session and stat.ephemeralOwner == session[0])
 
     def _merge(self) -> dict[str, _Version]:
         """Return the newest version of each key, and leave exactly these in ZooKeeper."""
@@ -178,6 +218,10 @@ class Store:
 
     def _node(self, key: str, stamp: int) -> str:
         return f"{self._path}/{quote(key, safe='')}@{stamp}"
+
+
+def _after(known: _Version | None) -> int:
+    return max(round(time.time() * 1000), known.stamp + 1 if known else 0)
 
 
 def _present(versions: dict[str, _Version]) -> dict[str, dict[str, Any]]:

@@ -60,6 +60,10 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'utopia_router_certificate_ends_seconds{source="acme",name="a"}': "1x120"},
         {'utopia_router_certificate_ends_seconds{source="acme",name="a"}': "86400x120"},
     ),
+    "AcmeFails": (
+        {'utopia_router_acme_failures{name="a"}': "3x120"},
+        {'utopia_router_acme_failures{name="a"}': "3x5"},
+    ),
     "CertificateInvalid": (
         {'utopia_certificate_valid{port="1"}': "0x120"},
         {'utopia_certificate_valid{port="1"}': "1x120"},

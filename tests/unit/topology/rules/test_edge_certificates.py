@@ -6,6 +6,7 @@ import backup_lab
 import pytest
 from company_ca import CA, issue
 
+from bootstrap.artifacts import mirror
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config, plan
 from utopia import atomic
@@ -43,3 +44,17 @@ def test_the_content_is_checked():
     assert "the chain is incomplete" in finding.message
     atomic.write(secrets.path(SECRET), issued.pem)
     assert secrets.value(SECRET) == issued.pem.strip()
+
+
+def test_acme_needs_only_a_server_and_costs_others_nothing(checked):
+    made = plan.make(checked(acme={"server": "https://ca.example/directory"}).cluster)
+    assert made.pillar["ingress"]["acme"]["email"] == "hostmaster@slim.utopia"
+    assert "lego" in mirror.packages(made, "bookworm")
+    assert "lego" not in mirror.packages(plan.make(checked().cluster), "bookworm")
+    bound = plan.make(checked(acme={"server": "https://ca.example/directory", "key_id": "k"}).cluster)
+    assert "given-acme-hmac" in bound.secrets["agent-1"]
+
+
+def test_all_errors_of_acme(checked):
+    found = checked(acme={"server": "http://ca.example", "email": "../x", "ca": "text", "hmac": "secret"})
+    assert sorted(finding.keys[-1] for finding in found.findings) == ["ca", "email", "hmac", "server"]

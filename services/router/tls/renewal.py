@@ -1,0 +1,141 @@
+"""Order and renew the certificates of routes by ACME. Every edge tries; a lock lets one of them order each name.
+
+The store has `account` with the key, and `acme/HOST` with `pem` and its `server`. After a failure, that document
+also has `error`, `failures`, the time to try `again`, and the server that was `tried`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import re
+import time
+from typing import Any
+
+from services.common.certificates import Certificate, day
+from services.router.haproxy.served import Served
+from services.router.rules.store import StoreError
+from services.router.settings import Acme
+from services.router.tls import account, lego
+from services.router.tls.store import Store
+
+log = logging.getLogger(__name__)
+
+LOOK_SECONDS = 1.0
+SETTLE_SECONDS = 5.0  # that the other edges get to load a new account
+MOST_PAUSE = 2 * 3600.0
+TAKE_OVER_SECONDS = 7 * 86400.0  # before the end of a certificate that people gave
+FORGET_SECONDS = 86400.0
+_ORDERABLE = re.compile(r"([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(?!localhost$)[a-z][a-z0-9-]*")
+
+
+def can_order(host: str) -> bool:
+    """Return whether an HTTP challenge can prove a name. It cannot for wildcards and addresses."""
+    return _ORDERABLE.fullmatch(host) is not None
+
+
+def renew_at(certificate: Certificate) -> float:
+    """Return when a third of its life is left."""
+    return certificate.end - (certificate.end - certificate.start) / 3
+
+
+def after_failure(acme: Acme, document: dict[str, Any], error: str, now: float) -> dict[str, Any]:
+    """Return the document with the failure. The old certificate stays, and each pause is twice the last one."""
+    failures = document.get("failures", 0) + 1 if document.get("tried") == acme.server else 1
+    pause = min(acme.retry_seconds * 2 ** min(failures - 1, 20), MOST_PAUSE)
+    return {**document, "error": error, "failures": failures, "again": now + pause, "tried": acme.server}
+
+
+def _require_time(new: Certificate) -> None:
+    """Raise AcmeError for a certificate that would be ordered again at once."""
+    if renew_at(new) <= time.time():
+        raise account.AcmeError(f"the new certificate ends on {day(new.end)}; check the clock of the edge")
+
+
+class Renewal:
+    """Without `acme`, it only removes what has expired."""
+
+    def __init__(self, acme: Acme | None, store: Store, served: Served) -> None:
+        self._acme, self._store, self._served = acme, store, served
+        self._since = time.monotonic()  # when HAProxy last lacked the account
+        self._problem = ""
+
+    def failure(self, host: str) -> dict[str, Any] | None:
+        """Return why the last order failed, while the name still needs one."""
+        document = self._store.documents.get(f"acme/{host}", {})
+        if self._acme and document.get("tried") == self._acme.server and self.is_wanted(host):
+            return {key: document[key] for key in ("error", "failures", "again")}
+        return None
+
+    def is_wanted(self, host: str) -> bool:
+        """Return whether a name is a route that needs ACME."""
+        if self._acme is None or host not in self._served.teams or not can_order(host):
+            return False
+        offer = self._served.choice.of(host)
+        return offer is None or offer.source == "acme" or offer.certificate.end < time.time() + TAKE_OVER_SECONDS
+
+    async def run(self) -> None:
+        """Run until cancelled."""
+        while True:
+            await asyncio.sleep(LOOK_SECONDS)
+            try:
+                await self._forget()
+                if self._acme and await self._has_account():
+                    await self._order_next(self._acme)
+                self._problem = ""
+            except StoreError as error:
+                if str(error) != self._problem:
+                    log.warning("ACME waits: %s", error)
+                self._problem = str(error)
+
+    async def _has_account(self) -> bool:
+        if "account" not in self._store.documents:
+            async with self._store.alone("account") as is_ours:
+                if is_ours and "account" not in self._store.documents:
+                    await self._store.put("account", {"key": account.new_key()})
+        if not self._served.answers_challenges:
+            self._since = time.monotonic()
+        return time.monotonic() - self._since > SETTLE_SECONDS
+
+    def _ours(self) -> dict[str, Certificate]:
+        return {offer.name: offer.certificate for offer in self._served.offers if offer.source == "acme"}
+
+    def _due(self, acme: Acme) -> list[str]:
+        """Return the names to order now. Those that have failed most often come last."""
+        now, ours, due = time.time(), self._ours(), []
+        for host in self._served.teams:
+            document = self._store.documents.get(f"acme/{host}", {})
+            is_fresh = host in ours and document.get("server") == acme.server and now < renew_at(ours[host])
+            pauses = document.get("tried") == acme.server and now < document["again"]
+            if not is_fresh and not pauses and self.is_wanted(host):
+                due.append((document.get("failures", 0), host))
+        return [host for _, host in sorted(due)]
+
+    async def _order_next(self, acme: Acme) -> None:
+        for host in self._due(acme):
+            async with self._store.alone(host) as is_ours:
+                if is_ours and host in self._due(acme):  # another edge may just have finished
+                    await self._order(acme, host)
+                    return
+
+    async def _order(self, acme: Acme, host: str) -> None:
+        key = f"acme/{host}"
+        try:
+            found = await lego.order(acme, self._store.documents["account"]["key"], host)
+            _require_time(found)
+        except account.AcmeError as error:
+            log.warning("ACME: no certificate for %s: %s", host, error)
+            document = after_failure(acme, self._store.documents.get(key, {}), str(error), time.time())
+        else:
+            log.info("ACME: a new certificate for %s, until %s", host, day(found.end))
+            document = {"pem": found.pem, "server": acme.server}
+        await self._store.put_anyway(key, document)
+
+    async def _forget(self) -> None:
+        """Remove expired certificates and old failures that no edge looks after. A removed route may come back."""
+        ours, now = self._ours(), time.time()
+        for key, document in self._store.documents.items():
+            kind, _, host = key.partition("/")
+            last = max(ours[host].end if host in ours else 0.0, document.get("again", 0.0)) + FORGET_SECONDS
+            if kind == "acme" and now > last and not self.is_wanted(host):
+                await self._store.put(key, {})

@@ -1,0 +1,59 @@
+"""The company's certificate and ACME on machines: Salt, the router's sandbox, and `verify`."""
+
+from __future__ import annotations
+
+import base64
+import json
+
+import backup_lab
+import pytest
+from company_ca import CA, issue, shown
+from self_signed import certificate
+from waiting import eventually
+
+from bootstrap.state.secrets import Secrets
+from utopia import atomic
+
+pytestmark = pytest.mark.release
+NAME, SUBNET, EDGE = "certs", 81, "agent-1"
+PORT = 12000 + SUBNET
+CONSOLE = f"utopia.{NAME}.utopia"
+
+
+def router(**settings):
+    def change(document):
+        document["settings"] |= {"utopia-backup": {"destination": ""}, "utopia-router": settings}
+
+    return change
+
+
+def start_pebble(made, tls):
+    """Run it on the edge's loopback. It asks port 80 for every name."""
+    config = {"listenAddress": "127.0.0.1:14000", "certificate": "/root/tls", "privateKey": "/root/tls", "httpPort": 80}
+    for name, data in {"tls": tls, "pebble.json": json.dumps({"pebble": config}).encode()}.items():
+        made.on(EDGE, f"echo {base64.b64encode(data).decode()} | base64 -d >/root/{name}")
+    made.on(EDGE, "apt-get update -q && apt-get install -qy --no-install-recommends pebble", timeout=300)
+    unused = "-http01= -https01= -tlsalpn01= -defaultIPv6="
+    made.on(EDGE, f"systemd-run pebble-challtestsrv -dns01=127.0.0.1:8053 -management=127.0.0.1:8055 {unused}")
+    made.on(EDGE, "systemd-run -E PEBBLE_VA_NOSLEEP=1 pebble -config=/root/pebble.json -dnsserver=127.0.0.1:8053")
+
+
+def test_the_companys_wildcard_and_then_acme(tmp_path):
+    made = backup_lab.write(tmp_path, NAME, SUBNET, change=router(certificates=["company"]))
+    company, secret = issue(CA, f"*.{NAME}.utopia", bits=2048), Secrets(NAME).path("given-certificate-company")
+    try:
+        atomic.write(secret, company.pem)
+        made.run("cluster").expect()  # it ends with `verify`
+        assert shown(PORT, CONSOLE) == company.sha256
+        own = shown(PORT, None)
+
+        tls = certificate("pebble")
+        start_pebble(made, tls)
+        acme = {"server": "https://127.0.0.1:14000/dir", "ca": tls.decode().partition("-----BEGIN PRIVATE")[0]}
+        made.change(router(acme=acme))
+        made.run("cluster").expect()
+        assert made.on(EDGE, "ls /etc/utopia-router/certificates").strip() == ""
+        eventually(lambda: shown(PORT, CONSOLE) not in (own, company.sha256), 180, "no certificate by ACME")
+        made.run("verify").expect()
+    finally:
+        made.run("destroy", "--state").expect()

@@ -1,0 +1,120 @@
+"""ACME with real programs: pebble, lego, HAProxy and ZooKeeper."""
+
+from __future__ import annotations
+
+import ssl
+import time
+
+import pytest
+from acme_lab import Pebble
+from company_ca import CA, issue, shown
+from free_ports import free_port
+from router_lab import task, until, vhost
+from tls_lab import OWN, browsers, port, shows, verified, with_tls
+
+from services.console.explain import certificates
+
+pytestmark = [pytest.mark.services, pytest.mark.release]
+CART = "cart.corp.example"
+LIFE = 150  # seconds of a certificate. The last 50 are for its renewal, also on a busy machine
+
+
+@pytest.fixture
+def pebble(tmp_path):
+    made = []
+
+    def start(*words, **more):
+        made.append(Pebble(tmp_path, *words, **more))
+        made[-1].start()
+        return made[-1]
+
+    yield start
+    for each in made:
+        each.stop()
+
+
+@pytest.fixture
+def edges(make_edge, zookeeper, tmp_path):
+    def start(name, acme, http=0):
+        store = {"zookeeper_hosts": [zookeeper.address], "zookeeper_path": f"/{tmp_path.name}/state"}
+        edge = make_edge(**with_tls(tmp_path / name), **store, acme=acme)
+        edge.http = http or edge.http
+        return edge.start()
+
+    return start
+
+
+def another(edge, sha256):
+    """Wait until the edge shows another certificate for CART, and return its SHA-256."""
+    until(lambda: shown(port(edge), CART) != sha256, lambda: edge.log[-3000:], 2 * LIFE)
+    return shown(port(edge), CART)
+
+
+def why(edge):
+    verdicts = edge.ask("/api/tls?app=/shop/cart").json()
+    return certificates.in_explanation({"problems": [], "risks": []}, verdicts, time.time())
+
+
+def test_two_edges_get_and_renew_under_load(pebble, edges, marathon, tasks, tmp_path):
+    http = free_port()
+    server = pebble(http, LIFE)
+    one, two = both = [edges("1", server.setting, http), edges("2", server.setting)]
+    for name in "12":
+        (tmp_path / name / "topology" / "company.pem").write_text(issue(CA, "*.given.example").pem)
+    until(lambda: all(edge.ask("/api/certificates").json()["certificates"] for edge in both), "no wildcard")
+    hosts = f"{CART},a.given.example,cart.localhost,cart.shop"  # only the first needs ACME
+    marathon.put(vhost("/shop/cart", hosts, [task("t", tasks.start("t"))], HAPROXY_0_REDIRECT_TO_HTTPS="true"))
+    first = another(one, OWN.sha256)
+    shows(both, CART, first)
+    reloads = [edge.settled()["reloads"] for edge in both]
+
+    with browsers(both, CART, server.root()) as load:
+        second = another(one, first)
+        shows(both, CART, second)
+        assert [edge.settled()["reloads"] for edge in both] == reloads
+        assert (load.failures, server.log.count("Issued certificate")) == ([], 2)
+
+        server.stop()
+        risk = until(lambda: why(one)["risks"], lambda: one.log[-3000:], 2 * LIFE)[0]
+        assert f"ACME cannot renew the certificate of {CART}" in risk["text"]
+        assert "connection refused" in risk["facts"][0]["text"]
+        shows(both, CART, second)
+    assert (load.failures, load.requests > 100) == ([], True)
+    assert "PRIVATE KEY" not in one.log + two.log
+
+
+def test_a_failed_challenge_backs_off_and_is_explained(pebble, edges, marathon, tasks):
+    http = free_port()  # no edge is there yet
+    server = pebble(http, 3600)
+    one = edges("1", server.setting)
+    marathon.put(vhost("/shop/cart", CART, [task("t", tasks.start("t"))]))
+
+    def failure(number):
+        found = one.ask("/api/tls?app=/shop/cart").json().get(CART, {}).get("failure")
+        return found if found and found["failures"] >= number else None
+
+    first, second = (until(lambda n=n: failure(n), lambda: one.log[-3000:]) for n in (1, 2))
+    assert second["again"] - first["again"] >= 4
+    (problem,) = why(one)["problems"]
+    assert problem["text"] == f"{CART} has no trusted certificate: ACME fails."
+    assert f"{CART}:{http}/.well-known/acme-challenge/" in problem["facts"][0]["text"]
+    assert f'utopia_router_acme_failures{{name="{CART}"}}' in one.ask("/metrics").text
+
+    two = edges("2", server.setting, http)
+    until(lambda: len(two.get(CART, "/.well-known/acme-challenge/t").text) == len("t.") + 43, "no thumbprint")
+    two.stop_router()  # one edge orders, and the other one answers the challenge
+    another(one, OWN.sha256)
+    assert (why(one), one.problems()) == ({"problems": [], "risks": []}, [])
+
+
+def test_a_server_that_binds_accounts(pebble, edges, marathon, tasks, tmp_path):
+    http, hmac = free_port(), tmp_path / "hmac"
+    server = pebble(http, 3600, binds=True)
+    hmac.write_text(server.hmac[::-1])
+    edge = edges("1", {**server.setting, "key_id": "customer", "hmac_file": str(hmac)}, http)
+    marathon.put(vhost("/shop/cart", CART, [task("t", tasks.start("t"))]))
+    assert "refuses the key id customer" in str(until(edge.problems, lambda: edge.log[-3000:]))
+    hmac.write_text(server.hmac)
+    another(edge, OWN.sha256)
+    assert verified(edge, CART, ssl.create_default_context(cadata=server.root())) == b"HTTP/1.1 200 OK"
+    assert server.hmac not in edge.log
