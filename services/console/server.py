@@ -11,6 +11,7 @@ from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
 from services.console.api import about, data, deployments, limits, paths, people, reading, robots, streams, welcome
 from services.console.api import backups as backups_api
+from services.console.api import certificates as certificates_api
 from services.console.api import config as config_api
 from services.console.api import exec as exec_api
 from services.console.api import rules as rules_api
@@ -64,7 +65,7 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
-    for module in (*MODULES, *PAGES):
+    for module in (*MODULES, certificates_api, *PAGES):
         app.add_routes(module.ROUTES)
     return app
 

@@ -11,7 +11,7 @@ from services.common import certificates
 from services.router.tls.choice import Offer
 
 NAMES = (".pem", ".crt", ".cert")
-OWN = "edge.pem"  # of the environment's CA; Salt writes it
+OWN = "edge.pem"  # of the environment's CA; Salt writes it into the first folder
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,10 +43,11 @@ def look(known: Certificates, *folders: str | None) -> Certificates:
             usable[path] = certificates.read(path.read_text(errors="replace"))
         except (OSError, ValueError, certificates.CertificateError) as error:
             problems[path.name] = f"not a certificate with its key: {error}"
-    default = min(usable, key=lambda path: path.name != OWN, default=None)
+    own = Path(folders[0] or "", OWN)
+    default = min(usable, key=lambda path: path != own, default=None)
     if default is None:
         return Certificates(problems=problems, seen=seen)
-    offers = tuple(Offer("operator", path.name, found) for path, found in usable.items() if path.name != OWN)
+    offers = tuple(Offer("operator", path.name, found) for path, found in usable.items() if path != own)
     return Certificates(digest((str(default), usable[default].pem)), str(default), offers, problems, seen)
 
 

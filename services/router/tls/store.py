@@ -120,8 +120,8 @@ class Store:
             yield True
         finally:
             self._left.add(path)
-            self._wake.set()  # if this fails, the next round unlocks
-            await self._call(self._unlock)
+            self._wake.set()  # after an error, `run` unlocks. Another error here would replace a cancellation
+        await self._call(self._unlock)
 
     async def _call(self, work: Callable[[], T]) -> T:
         if self._client is None:

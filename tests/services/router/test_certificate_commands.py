@@ -20,7 +20,7 @@ from utopia.console.environments import Environment
 from utopia.errors import Exit
 
 pytestmark = pytest.mark.services
-CART = "cart.corp.example"
+CART, BLOG = "cart.corp.example", "blog.corp.example"
 
 
 class WithTls(ConsoleLab):
@@ -72,7 +72,7 @@ def utopia(lab, tmp_path, monkeypatch, capsys):
 
 
 def test_a_team_adds_lists_and_removes(lab, utopia):
-    issued = issue(CA, CART)
+    issued = issue(CA, CART, BLOG)
     for name, text in {"leaf": issued.leaf, "chain": issued.chain, "key": issued.key, "other": CA.key}.items():
         Path(name).write_text(text)
     Path("der").write_bytes(b"\x30\x82\xff")
@@ -89,8 +89,9 @@ def test_a_team_adds_lists_and_removes(lab, utopia):
     shows([lab.edge], CART, issued.sha256)
     assert utopia("certificate list").splitlines()[1].split()[:3] == [CART, "team", "shop"]
     assert json.loads(utopia("certificate list --json"))["certificates"][0]["by"] == "dev1"
-    Path("utopia.yaml").write_text(utopia_yaml("shop/cart", 2, instances=1, routes=f"[{CART}]"))
+    Path("utopia.yaml").write_text(utopia_yaml("shop/blog", instances=1, routes=f"[{BLOG}]"))
     assert "certificate" not in utopia("deploy")
+    shows([lab.edge], BLOG, issued.sha256)
 
     assert "not a member of team bank" in utopia(f"certificate remove {CART} --team bank", Exit.NO_PERMISSION)
     assert "Removed" in utopia(f"certificate remove {CART}")
