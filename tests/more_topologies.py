@@ -49,6 +49,11 @@ def with_backup(folder: Path, settings: Mapping[str, Any] | None = None) -> str:
     return _write(folder, "backed", _production() | {"settings": {"utopia-backup": dict(own)}})
 
 
+def with_settings(folder: Path, settings: Mapping[str, Any]) -> str:
+    """Write production with these settings: environment `changed`."""
+    return _write(folder, "changed", _production() | {"settings": dict(settings)})
+
+
 def _production() -> dict[str, Any]:
     return dict(yaml.safe_load((paths.PILLAR / "env/prod/cluster.yaml").read_text()))
 

@@ -16,7 +16,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import secrets_key
-from bootstrap.topology import backup, edge_certificates
+from bootstrap.topology import backup, edge_certificates, other_registries
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
 from services.backup.repository.errors import InvalidError
@@ -153,6 +153,8 @@ def _misshapen(name: str, text: str) -> str:
     """Return why a service could not use a secret, or ""."""
     if name.startswith(edge_certificates.SECRET):
         return _against_certificate(text)
+    if name.startswith(other_registries.PREFIX) and "\ufffd" in text:
+        return "must be text in UTF-8"
     if name == backup.PASSWORD and (len(text) < _SHORTEST or not text.isprintable() or "\ufffd" in text):
         return f"must be one line of at least {_SHORTEST} characters"
     if name == backup.SSH_KEY and not _is_open_key(text):

@@ -18,6 +18,7 @@ from bootstrap.topology import (
     edge_certificates,
     firewall,
     logins,
+    other_registries,
     parts,
     registry,
     scraping,
@@ -112,7 +113,7 @@ def make(cluster: Cluster) -> Plan:
     in_use = (
         edge_certificates.with_secrets(cluster, backup.with_secrets(cluster, role)) for role in _roles_in_use(cluster)
     )
-    roles = (_without(role, unused.get(role.name, set())) for role in in_use)
+    roles = (_without(other_registries.with_secrets(cluster, role), unused.get(role.name, set())) for role in in_use)
     used = tuple(trees.with_secrets(cluster, logins.with_secrets(cluster, role)) for role in roles)
     kinds: dict[tuple[str, ...], tuple[list[str], tuple[str, ...]]] = {}
     for node in cluster.nodes:

@@ -15,3 +15,22 @@ let docker trust the registry:
     - target: /etc/utopia/ca.crt
     - makedirs: True
 {%- endif %}
+{#- The file's name tells ours from those that operators have put there. Docker reads the folder for each pull. #}
+{%- set folder, name, wanted = '/etc/docker/certs.d', 'utopia-setting.crt', [] %}
+{%- for host, entry in pillar.settings.docker.registries | dictsort if 'ca' in entry %}
+{%- do wanted.append([folder, host, name] | join('/')) %}
+
+let docker trust the registry {{ host }}:
+  file.managed:
+    - name: {{ wanted[-1] | json }}
+    - contents: {{ entry.ca | json }}
+    - makedirs: True
+    - mode: '0644'
+    - dir_mode: '0755'
+{%- endfor %}
+{%- for file in salt['file.find'](folder, name=name) if file not in wanted %}
+
+remove the former CA {{ file }}:
+  file.absent:
+    - name: {{ file | json }}
+{%- endfor %}

@@ -1,5 +1,6 @@
 include:
   - mesos-agent.config
+  - mesos-agent.registries
   - mesos-agent.executor-key
   - mesos-agent.data
   - mesos-agent.service

@@ -1,3 +1,4 @@
 include:
   - utopia-console.config
+  - utopia-console.registries
   - utopia-console.service

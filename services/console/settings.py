@@ -11,6 +11,7 @@ from services.common import settings
 from utopia.names import is_label
 
 _HTTPS = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][!-~]*)?")
+_NO_CA = "expected the text of a CA's certificate, in PEM format"
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +84,8 @@ class Settings:
     edges: tuple[str, ...] = ()  # addresses of the edges, which add the client's address to their requests
     agents: Agents | None = None
     images: Endpoints | None = None  # the platform's registry, to resolve tags
-    other_registries: bool = False  # also resolve tags at other registries, without a login
+    other_registries: bool = False  # also resolve tags at other registries
+    registries_file: str = ""  # JSON: host -> user, password and CA of such a registry
     backup: Endpoints | None = None  # the backup service. The console logs in with its certificate
     login: CompanyLogin | None = None
     private_teams: bool = False  # only its team reads an application's logs and uses its images
@@ -132,12 +134,15 @@ def _of_login(key: str, value: str) -> str | None:
         return "is empty"
     if key.startswith("teams.") and not is_label(value):
         return f"expected a team of a-z, 0-9 and '-', found {value}"
-    if key == "ca" and value and not _is_certificate(value):
-        return "expected the text of a CA's certificate, in PEM format"
+    if key == "ca" and value and not is_certificate(value):
+        return _NO_CA
     return None
 
 
-def _is_certificate(text: str) -> bool:
+def is_certificate(text: object) -> bool:
+    """Return whether this is the PEM text of certificates, without a key."""
+    if not isinstance(text, str):
+        return False
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
     except (ssl.SSLError, ValueError, TypeError):

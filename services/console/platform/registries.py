@@ -1,6 +1,7 @@
 """Query registries for the digests of images, with the API of the OCI distribution specification.
 
-The platform's registry gets the login of the hosts. Others get no login, only their own anonymous token.
+The platform's registry gets the login of the hosts. Another one gets only the login that operators have set for it,
+and so does the token service that it names.
 Developers choose those addresses, so requests need verified TLS, follow no redirect, and show no text of an answer.
 """
 
@@ -13,6 +14,7 @@ import re
 import socket
 import ssl
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import aiohttp
@@ -22,6 +24,8 @@ from yarl import URL
 
 from services.common import logins
 from services.common.manifests import ACCEPTED
+from services.common.settings import parse, read
+from services.console.platform import authorities
 from services.console.platform.image_name import ImageName
 from services.console.settings import Settings
 
@@ -30,6 +34,7 @@ CONNECT_SECONDS = 1.5  # with the name lookup; a closed network costs this much
 _AT_ONCE = 8
 _ON_HOSTS = "utopia/task"  # `bootstrap` installs it. A public repository of this name would be a stranger's
 _DEFAULT = "docker.io"  # Docker's registry for names without one
+_NAMES_OF_DEFAULT = ("", _DEFAULT, f"index.{_DEFAULT}")
 _PATH = re.compile(r"[a-z0-9][a-z0-9._-]*(/[a-z0-9][a-z0-9._-]*)*")
 _TAG = re.compile(r"\w[\w.-]{0,127}", re.ASCII)
 _DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
@@ -42,6 +47,20 @@ class Lookup(NamedTuple):
     digest: str = ""
     missing: bool = False
     unknown: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """What operators have set for another registry. `ca`: PEM, trusted besides the system's authorities."""
+
+    user: str = ""
+    password: str = field(default="", repr=False)
+    ca: str = ""
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """Return the header with the login, if there is one."""
+        return {"Authorization": aiohttp.encode_basic_auth(self.user, self.password)} if self.user else {}
 
 
 def pull_name(settings: Settings, image: str) -> str:
@@ -101,7 +120,7 @@ def _is_local(host: str) -> bool:
 
 def location(name: ImageName) -> tuple[str, str]:
     """Return the URL of an image's registry, and the repository there."""
-    if name.registry in ("", _DEFAULT, f"index.{_DEFAULT}"):
+    if name.registry in _NAMES_OF_DEFAULT:
         return f"https://registry-1.{_DEFAULT}", name.path if "/" in name.path else f"library/{name.path}"
     return f"https://{name.registry}", name.path
 
@@ -116,34 +135,54 @@ async def _look_up(session: aiohttp.ClientSession, settings: Settings, name: Ima
     if own and own.login_file:
         headers["Authorization"] = aiohttp.encode_basic_auth(*logins.load_first(own.login_file, "images.login_file"))
     url = f"{own.urls[0] if own and own.urls else base}/v2/{path}/manifests/{name.digest or tag}"
-    tls = _trusting(own.ca if own else "")
+    access = Access() if own else _access(settings, name)
+    tls = authorities.trusting(access.ca) if access.ca else _trusting(own.ca if own else "")
     async with session.head(url, headers=headers, ssl=tls) as answer:
         challenge = answer.headers.get(hdrs.WWW_AUTHENTICATE, "")
-    if answer.status == 401 and (token := await _token(session, challenge, path, tls)):
-        async with session.head(url, headers={**headers, "Authorization": f"Bearer {token}"}, ssl=tls) as second:
-            return _read(second.status, second.headers)
-    return _read(answer.status, answer.headers)
+    if answer.status == 401 and (login := await _login(session, challenge, path, tls, access)):
+        async with session.head(url, headers={**headers, **login}, ssl=tls) as second:
+            return _read(second.status, second.headers, access)
+    return _read(answer.status, answer.headers, access)
 
 
-def _read(status: int, headers: Mapping[str, str]) -> Lookup:
+def _access(settings: Settings, name: ImageName) -> Access:
+    """Return the entry with exactly the image's host and port, as Docker on the hosts finds it. Raise SettingsError."""
+    entries = read(settings.registries_file) if settings.registries_file else {}
+    host = _DEFAULT if name.registry in _NAMES_OF_DEFAULT else name.registry
+    return parse(Access, entries.get(host, {}), settings.registries_file)
+
+
+def _read(status: int, headers: Mapping[str, str], access: Access) -> Lookup:
     if status == 200:
         digest = headers.get("Docker-Content-Digest", "")
         return Lookup(digest) if _DIGEST.fullmatch(digest) else Lookup(unknown="the registry reports no digest")
     if status == 404:
         return Lookup(missing=True)
+    if status in (401, 403) and access.user:
+        return Lookup(unknown="the registry refuses the platform's login, or the repository does not exist")
     if status in (401, 403):
         return Lookup(unknown="the repository needs a login, or does not exist")
     return Lookup(unknown=f"the registry answered with status {status}")
 
 
-async def _token(session: aiohttp.ClientSession, challenge: str, path: str, tls: ssl.SSLContext) -> str:
-    """Return an anonymous token for a repository, or an empty text. Raise ValueError."""
+async def _login(
+    session: aiohttp.ClientSession, challenge: str, path: str, tls: ssl.SSLContext, access: Access
+) -> dict[str, str]:
+    """Return the header that answers a registry's challenge, if there is one. Raise ValueError."""
+    if challenge.lower().startswith("basic"):
+        return access.headers
+    token = await _token(session, challenge, path, tls, access)
+    return {"Authorization": f"Bearer {token}"} if token else {}
+
+
+async def _token(session: aiohttp.ClientSession, challenge: str, path: str, tls: ssl.SSLContext, access: Access) -> str:
+    """Return a token for a repository, or an empty text. Raise ValueError."""
     given = dict(re.findall(r'\b(realm|service)="([^"]*)"', challenge))
     realm = URL(given.pop("realm", ""))
     if not challenge.lower().startswith("bearer ") or realm.scheme != "https":
         return ""
     query, body = {**given, "scope": f"repository:{path}:pull"}, b""
-    async with session.get(realm, params=query, ssl=tls, allow_redirects=False) as answer:
+    async with session.get(realm, params=query, headers=access.headers, ssl=tls, allow_redirects=False) as answer:
         if answer.status != 200:
             return ""
         while piece := await answer.content.read(_MOST_BYTES - len(body)):

@@ -1,0 +1,61 @@
+"""Check the logins and CAs of other registries. No finding shows a value: it may be a password in the wrong place."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from bootstrap.base import paths
+from bootstrap.topology.draft import Draft
+from bootstrap.topology.finding import FileFinding, Keys, unknown
+from bootstrap.topology.other_registries import COMPONENT, KEY, PREFIX
+from services.console.settings import is_certificate
+
+_LABEL = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?"
+_HOST = re.compile(rf"(?=.*[.:]){_LABEL}(\.{_LABEL})*(:(?P<port>[1-9][0-9]{{0,4}}))?")  # Docker needs a dot or a port
+_USER = re.compile(r"[!-9;-~]+")  # a colon would end it
+_SECRET = re.compile(rf"{PREFIX}[a-z0-9][a-z0-9-]*")
+_FIELDS = ("user", "password", "ca")
+_HUB_ALIASES = ("index.docker.io", "registry-1.docker.io")
+
+
+def settings(draft: Draft) -> Iterator[FileFinding]:
+    """Report wrong entries. The rule `settings` reports a value that is no mapping."""
+    given = draft.settings.get(COMPONENT)
+    entries = given.get(KEY) if isinstance(given, Mapping) else None
+    for host, entry in entries.items() if isinstance(entries, Mapping) else ():
+        keys = ("settings", COMPONENT, KEY, str(host))
+        found = _HOST.fullmatch(host) if isinstance(host, str) else None
+        if found is None or int(found["port"] or 0) > 65535:
+            fix = "write it as names of images begin, such as registry.example.com or registry.example.com:5000"
+            yield draft.finding(keys, None, "is not the host of a registry", fix)
+        elif host in _HUB_ALIASES:
+            yield draft.finding(keys, None, "is not the name under which Docker looks for a login", "write docker.io")
+        elif host.partition(":")[0] == f"registry.{draft.domain}" and any(draft.with_role("registry")):
+            yield draft.finding(keys, None, "is the platform's own registry, which has its login", "remove it")
+        if isinstance(entry, Mapping) and entry:
+            yield from _entry(draft, keys, entry)
+        else:
+            fix = f"{paths.doc('other-registries.md')} has an example"
+            yield draft.finding(keys, None, "needs user and password, or ca, or all three", fix)
+
+
+def _entry(draft: Draft, keys: Keys, entry: Mapping[Any, Any]) -> Iterator[FileFinding]:
+    for key in entry:
+        if key not in _FIELDS:
+            yield unknown(draft.file, (*keys, str(key)), str(key), _FIELDS, kind="setting", of="a registry")
+    if "user" in entry or "password" in entry:
+        if not _matches(_USER, entry.get("user")):
+            fix = "write the name of the login in quotes"
+            yield draft.finding((*keys, "user"), None, "must be a text in ASCII, without a colon or space", fix)
+        if not _matches(_SECRET, entry.get("password")):
+            fix = f"write {PREFIX}NAME, and put the password into the file secrets/{PREFIX}NAME of the state folder"
+            yield draft.finding((*keys, "password"), None, "must be the name of a secret", fix)
+    if "ca" in entry and not is_certificate(entry["ca"]):
+        fix = "write `ca: |`, and below it the lines of the certificate's PEM file"
+        yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
+
+
+def _matches(pattern: re.Pattern[str], value: object) -> bool:
+    return isinstance(value, str) and pattern.fullmatch(value) is not None
