@@ -1,3 +1,5 @@
 # The console. `settings: {utopia-console: {...}}` of an environment overrides these keys.
 login: null  # company login by OpenID Connect: docs/company-login.md
 private_teams: false  # only its team reads an application's logs and pulls its images
+webhooks: []  # how the addresses of teams' webhooks may begin: docs/notifications.md
+webhooks_ca: null  # PEM text, for a receiver with a private CA

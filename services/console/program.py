@@ -20,6 +20,7 @@ from services.console.releases import conductor
 from services.console.server import application
 from services.console.settings import Endpoints, Settings
 from services.console.state.store import Store
+from services.console.webhooks import courier
 
 log = logging.getLogger("services.console")
 
@@ -69,7 +70,9 @@ async def _one_term(console: Console, connection: Connection, own_name: str) -> 
 async def _conduct(console: Console, election: Election) -> None:
     await election.elected.wait()
     try:
-        await conductor.run(console, restore.begin)
+        async with asyncio.TaskGroup() as group:
+            group.create_task(courier.run(console))
+            await conductor.run(console, restore.begin)
     except Exception:
         log.exception("the conductor failed; another console leads")
 

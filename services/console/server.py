@@ -17,6 +17,7 @@ from services.console.api import exec as exec_api
 from services.console.api import rules as rules_api
 from services.console.api import runs as runs_api
 from services.console.api import secrets as secrets_api
+from services.console.api import webhooks as webhooks_api
 from services.console.api.requests import CONSOLE
 from services.console.pages import actions, audit, files, logs, overview, start, teams
 from services.console.pages import application as application_page
@@ -65,7 +66,7 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
-    for module in (*MODULES, certificates_api, *PAGES):
+    for module in (*MODULES, certificates_api, webhooks_api, *PAGES):
         app.add_routes(module.ROUTES)
     return app
 

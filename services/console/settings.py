@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.common import settings
+from services.console.webhook_addresses import entry_problem
 from utopia.names import is_label
 
 _HTTPS = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][!-~]*)?")
@@ -89,6 +90,8 @@ class Settings:
     backup: Endpoints | None = None  # the backup service. The console logs in with its certificate
     login: CompanyLogin | None = None
     private_teams: bool = False  # only its team reads an application's logs and uses its images
+    webhooks: tuple[str, ...] = ()  # how their addresses may begin. Empty: notifications are off
+    webhooks_ca: str = ""  # PEM; besides the system's CAs
 
 
 def load(path: str | Path) -> Settings:
@@ -124,6 +127,10 @@ def _value(key: str, value: object) -> str | None:
     """Return the error in a value."""
     if key == "bind" and not (isinstance(value, str) and value.rpartition(":")[2].isdecimal()):
         return f"expected address:port, found {value}"
+    if key == "webhooks" and isinstance(value, tuple):
+        return "; ".join(f"an entry {problem}" for problem in map(entry_problem, value) if problem) or None
+    if key == "webhooks_ca" and value and not is_certificate(value):
+        return _NO_CA
     return _of_login(key.removeprefix("login."), value) if key.startswith("login.") and isinstance(value, str) else None
 
 

@@ -32,6 +32,7 @@ def rules() -> tuple[Rule, ...]:
         settings,
         versions,
         waivers,
+        webhooks,
     )
 
     return (
@@ -63,6 +64,7 @@ def rules() -> tuple[Rule, ...]:
         backup.settings,
         edge_certificates.certificates,
         edge_certificates.acme,
+        webhooks.settings,
         other_registries.settings,
         marathon_flags.flags,
         logins.logins,

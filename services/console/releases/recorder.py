@@ -15,6 +15,7 @@ from services.console.platform.marathon import short_id
 from services.console.records import documents, history, journals, running
 from services.console.records.documents import Job, Journal, Json
 from services.console.records.progress import Event
+from services.console.webhooks import messages, outbox
 
 log = logging.getLogger(__name__)
 
@@ -72,6 +73,7 @@ class Recorder:
         elif job.do in ("scale", "restart") and end["result"] == documents.LIVE and not job.process:
             scaled = {"scaled": {"instances": job.instances, "by": job.by, "at": job.at}} if job.do == "scale" else {}
             await history.change(store, job.app, job.release, adjusted=job.at + end["seconds"], **scaled)
+        await outbox.add(self._console, messages.of_deployment(self._console.settings, job, end), job.at)
         await running.finish(store, job)
         self.over = True
         seconds = end["seconds"]

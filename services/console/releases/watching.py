@@ -24,6 +24,7 @@ from services.console.records.progress import serves
 from services.console.records.watches import PLATFORM, Watch
 from services.console.releases import blame, ends, requests, verdicts
 from services.console.releases.request import Request
+from services.console.webhooks import messages, outbox
 
 log = logging.getLogger(__name__)
 
@@ -181,6 +182,7 @@ async def _end(console: Console, watch: Watch, verdict: Json, now: float) -> Non
         if task := watch.failure["instance"]:
             verdict = {**verdict, "log": await last_lines(console, watch.app, task), "log_of": short_id(task)}
     verdict = {**verdict, "result": result, "seconds": round(now - watch.began, 1), "left": ""}
+    await outbox.add(console, messages.of_verdict(console.settings, watch, verdict), watch.began)  # before it is over
     await history.change(console.store, watch.app, watch.release, result=result, verdict=verdict)
     if watch.failure:
         cause = watch.failure["cause"]

@@ -2,46 +2,16 @@
 
 from __future__ import annotations
 
-import io
 import json
-import shlex
-import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
-
-from utopia import cli
-from utopia.console import client, environments
-from utopia.console.environments import Environment
+from console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
 
 Utopia = Callable[..., str]
 PASSWORD = b"correct-horse-battery"
-
-
-@pytest.fixture
-def utopia(
-    lab: ConsoleLab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> Utopia:
-    """Return a function that runs a command of dev1, checks its exit status, and returns its output."""
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "settings"))
-    monkeypatch.delenv("UTOPIA_TOKEN", raising=False)
-    for limit in ("AWAY_SECONDS", "CONNECT_SECONDS", "QUIET_SECONDS", "ANSWER_SECONDS"):
-        monkeypatch.setattr(client, limit, 60.0)
-    program = lab.consoles[0]
-    ca = (program.log.parent / "tls").read_text().partition("-----BEGIN PRIVATE")[0]
-    environments.save(Environment("local", f"https://{HOST}:{program.port}", lab.client()._token, "dev1", ca=ca))
-
-    def run(command: str, status: int = 0, given: bytes = b"") -> str:
-        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(given)))
-        found, shown = cli.main(shlex.split(command)), "".join(capsys.readouterr())
-        assert found == status, shown
-        return shown
-
-    return run
 
 
 def test_config_and_secrets_from_before_the_first_deployment(lab: ConsoleLab, app: str, utopia: Utopia) -> None:

@@ -1,0 +1,1 @@
+"""Send the results of deployments and failed jobs to the webhook of their team."""
