@@ -77,7 +77,9 @@ async def _whole_store(settings: Settings) -> restore_mark.Mark | None:
     mark = restore_mark.of(found.document) if found else None
     if mark and not mark.complete:
         raise GarbageError(f"the restore of ZooKeeper is not complete, so nothing was removed: {_WAY_OUT}")
-    if not any(records) and any(_images(Path(settings.folder) / _REPOSITORIES)):  # each push needs an account
+    offered = {name.rpartition(":")[0] for name in settings.offers}  # all other pushes need an account
+    pushed = (each for each in _images(Path(settings.folder) / _REPOSITORIES) if each.repository not in offered)
+    if not any(records) and any(pushed):
         raise GarbageError(f"ZooKeeper has lost its data, so nothing was removed: {_WAY_OUT}")
     return mark
 
