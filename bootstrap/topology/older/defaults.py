@@ -68,6 +68,7 @@ def providers(topology: Any, first: str) -> Any:
 
 def settings(cluster: Cluster, first: str) -> Cluster:
     """Return a cluster with the defaults of release `first`, and with the openings that they leave."""
+    cluster = _with_limit_of_connections(cluster)
     if first != FIRST:
         return cluster
     used = {name for role in cluster.roles.values() if cluster.with_role(role.name) for name in role.components}
@@ -82,6 +83,15 @@ def settings(cluster: Cluster, first: str) -> Cluster:
                 set_default(closing, path, section(component_settings.defaults(path[0]), path[1:-1])[path[-1]])
         openings += [Opening(what, closing)] if closing else []
     return replace(cluster, settings=kept, openings=tuple(openings))
+
+
+def _with_limit_of_connections(cluster: Cluster) -> Cluster:
+    """Keep the effect of a `hard_stop_after` in the topology. Without one, our router closes no connection."""
+    if "hard_stop_after" not in cluster.settings.get("haproxy", {}):
+        return cluster
+    kept = {name: copy.deepcopy(dict(values)) for name, values in cluster.settings.items()}
+    set_default(kept, ("utopia-router", "config", "cut_old_connections"), value=True)
+    return replace(cluster, settings=kept)
 
 
 def as_running(cluster: Cluster) -> Cluster:

@@ -61,3 +61,17 @@ def test_production_keeps_the_providers_that_were_its_default(load):
 @pytest.mark.parametrize("topology", [[], "x", {"driver": 1}, {"driver": {"name": "ssh"}, "providers": ["x"]}])
 def test_wrong_topologies_are_left_to_the_rules(topology):
     assert defaults.providers(topology, "0.1.0") == topology
+
+
+@pytest.mark.parametrize("first", ["0.1.0", "0.2.0"])
+@pytest.mark.parametrize(
+    ("given", "cuts"),
+    [
+        ({}, False),
+        ({"haproxy": {"hard_stop_after": 30}}, True),
+        ({"haproxy": {"hard_stop_after": 30}, "utopia-router": {"config": {"cut_old_connections": False}}}, False),
+    ],
+)
+def test_a_limit_for_old_connections_keeps_its_effect(load, first, given, cuts):
+    cluster = load("small", first, lambda topology: topology["settings"].update(given))
+    assert component_settings.of(cluster, "utopia-router")["config"].get("cut_old_connections", False) is cuts
