@@ -79,7 +79,7 @@ def _anew(args: argparse.Namespace, order: Order, found: Recovery, report: Repor
         what = f"{order.cluster.env} has not lost the data of ZooKeeper; nothing was changed"
         raise RefusedError(what, cause=found.message, next_step="bootstrap recovery")
     lines = [
-        "Applications, releases, people, tokens and secrets start empty.",
+        "Applications and secrets start empty. So do releases, people and tokens, if they are lost too.",
         "Running tasks keep their routes until they are deployed again or ended. A task that fails is not replaced.",
     ]
     action, done = "gives the data of ZooKeeper up", "started anew; `bootstrap cluster` deploys the sample again"

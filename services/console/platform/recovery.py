@@ -45,3 +45,10 @@ async def refuse_if_lost(console: Console) -> None:
         state = answer.document.get("state") if isinstance(answer.document, dict) else None
     if state in ("lost", "loading"):
         raise LostError("ZooKeeper has lost its data")
+
+
+async def host_of_newer(console: Console, app: str) -> str:
+    """Return the host of an instance of TEAM/NAME that the restored store lacks, or "". Raise AwayError."""
+    answer = await console.marathon.request("GET", PATH)
+    newer = answer.document.get("newer", ()) if isinstance(answer.document, dict) else ()  # Marathon has no such path
+    return next((str(each["host"]) for each in newer if each["app"] == f"/{app}" and each["kind"] == "instance"), "")

@@ -12,7 +12,7 @@ from services.console.config import state as config_state
 from services.console.config.revisions import Revision
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import capacity
-from services.console.platform import drains
+from services.console.platform import drains, recovery
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
@@ -176,6 +176,8 @@ async def _first_host(console: Console, facts: Facts, spec: Spec) -> str:
     placed = facts.placed(spec.scaled(1))
     if placed.host or not spec.application.data:
         return ""
+    if facts.live is None and (host := await recovery.host_of_newer(console, facts.app)):
+        return host  # a restore has forgotten the application, but it still runs on its data
     hosts = (await capacity(console, placed.definition(), facts.live))["hosts"]
     present = [instance.host for instance in facts.live.instances] if facts.live else []
     return str(next(iter(hosts or present), ""))
