@@ -30,22 +30,18 @@ from aiohttp import web
 sys.path[:0] = [str(Path(__file__).resolve().parents[1]), str(Path(__file__).resolve().parents[2])]
 from bench_scheduler import (  # noqa: E402 - after the path is known
     FLOOR,
-    HOST,
     QUICK,
-    SICK,
     Bench,
     Scheduler,
     Size,
     Step,
-    nothing,
     percentile,
     process,
-    receive,
-    simulate,
     zookeeper,
 )
 from dashboard_pages import paths  # noqa: E402
 from large_platform import deploy, index, metrics, router  # noqa: E402
+from simulated_master import HOST, SICK, nothing, receive, simulate  # noqa: E402
 from small_console import small_console, token_of  # noqa: E402
 
 from services.common.zookeeper.connection import Connection  # noqa: E402
