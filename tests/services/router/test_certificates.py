@@ -6,12 +6,18 @@ import shutil
 import signal
 from pathlib import Path
 
+import backup_parts
 import pytest
 from company_ca import CA, ROOT, issue
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
+from kazoo.security import make_digest_acl_credential
 from router_lab import task, until, vhost
+from small_zookeeper import ZooKeeper
 from tls_lab import OWN, browsers, shows, with_tls
+
+from services.backup import settings as backup_settings
+from services.backup.parts import zookeeper as part
 
 pytestmark = pytest.mark.services
 CART, TILL = "cart.corp.example", "till.corp.example"
@@ -132,3 +138,26 @@ def test_a_file_too_large_for_the_command_line_is_loaded_by_a_reload(make_edge, 
     shows([edge], f"{'x' * 50}-239.example", large.sha256)
     shows([edge], None, OWN.sha256)
     assert edge.settled()["failed_reloads"] == 0
+
+
+@pytest.mark.release
+def test_a_backup_brings_them_to_new_edges(edges, tmp_path):
+    (tmp_path / "super").write_text("super:secret")
+    (tmp_path / "zookeeper").mkdir()
+    option = f"-Dzookeeper.DigestAuthenticationProvider.superDigest={make_digest_acl_credential('super', 'secret')}"
+    server, issued = ZooKeeper(tmp_path / "zookeeper", options=[option]), issue(CA, CART)
+    section = backup_settings.ZooKeeper((server.address,), str(tmp_path / "super"))
+    settings = backup_parts.settings(zookeeper=section)
+    server.start()
+    try:
+        old = edges("old", server)
+        assert add(old, issued).status == 200
+        backup, _ = backup_parts.saved(part, settings)
+        old.stop()
+        server.stop()
+        shutil.rmtree(tmp_path / "zookeeper" / "version-2")
+        server.start()
+        part.load(settings, backup, backup_parts.quiet)
+        shows([edges("new", server)], CART, issued.sha256)
+    finally:
+        server.stop()
