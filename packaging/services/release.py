@@ -27,7 +27,7 @@ MORE = {
     "backup": ("utopia/atomic.py", "utopia/image_name.py", "utopia/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
     "console": ("utopia/", "wheels/", "scripts/"),
     "router": ("utopia/atomic.py", *DEFINITION),
-    "scheduler": DEFINITION,
+    "scheduler": ("utopia/atomic.py", *DEFINITION),
 }
 PYTHON = "/opt/utopia/services/python/bin/python"
 # -P and a path relative to the program: no other Python files can be imported, and `current` may change.

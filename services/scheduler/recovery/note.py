@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import os
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 
 from services.scheduler.pace import apart
+from utopia import atomic
 
 _SOON, _AGAIN = 0.5, 30.0  # seconds between two reads of the store: while it has no id, and afterwards
 
@@ -30,15 +30,6 @@ async def keep(file: str, stored: Callable[[], Awaitable[str | None]]) -> None:
             if framework_id is None:
                 wait = _SOON
             elif framework_id != noted:
-                await asyncio.to_thread(_write, Path(file), framework_id)
+                await asyncio.to_thread(atomic.write, Path(file), f"{framework_id}\n")
                 noted = framework_id
         await asyncio.sleep(wait)
-
-
-def _write(path: Path, framework_id: str) -> None:
-    draft = path.with_name(f"{path.name}.new")
-    with draft.open("w", encoding="ascii") as file:
-        file.write(f"{framework_id}\n")
-        file.flush()
-        os.fsync(file.fileno())
-    draft.replace(path)
