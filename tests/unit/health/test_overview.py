@@ -36,7 +36,8 @@ def fits(lines, columns=80, height=24) -> bool:
 def test_a_healthy_role_is_one_row():
     lines = command.screen(large(), 80, 24)
     assert fits(lines)
-    assert [line.split()[0] for line in lines[1:16]] == list(dict.fromkeys([*EVERYWHERE, *checks()]))
+    roles = list(dict.fromkeys([*EVERYWHERE, *checks()]))
+    assert [line.split()[0] for line in lines[1 : len(roles) + 1]] == roles
     assert lines[2].split() == ["docker", "1000", "ok"]
     assert lines[-1] == "prod: healthy (0.5 s)"
 
