@@ -226,8 +226,8 @@ def test_a_lost_state_folder_comes_back(restored: Shop) -> None:
 def test_a_lost_admin_node_comes_back_with_its_images_also_without_a_state_folder(restored: Shop) -> None:
     env = restored.env
     env.run("destroy", "--node", "admin-1").expect()
-    shutil.rmtree(paths.state_path(NAME))
     assert restored.version() == 1
+    shutil.rmtree(paths.state_path(NAME))
     lab.say(f"admin node: {restore(env, '--part', 'admin').expect().seconds:.0f} s")
     forget_images(env)
     restored.utopia("front", "rollback", "2")
