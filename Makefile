@@ -117,6 +117,9 @@ bench: .venv/ready  ## what a run, a launch and a route cost, each against a flo
 	@$(BIN)/python tests/bench/bench_launch.py
 	@$(BIN)/python tests/bench/bench_ssh.py
 	@$(BIN)/python tests/bench/bench_logs.py
+	@$(BIN)/python tests/bench/bench_certificates.py
+	@$(BIN)/python tests/bench/bench_backup_memory.py
+	@$(BIN)/python tests/bench/bench_restore.py
 
 bench-roll: .venv/ready  ## a roll of 10 instances against 1, on the running cluster local
 	@$(BIN)/python tests/bench/bench_roll.py
