@@ -44,9 +44,13 @@ def with_aggregators(folder: Path, settings: Mapping[str, Any] | None = None) ->
 
 
 def with_backup(folder: Path, settings: Mapping[str, Any] | None = None) -> str:
-    """Write production with a destination for backups: environment `backed`. `settings`: those of utopia-backup."""
+    """Write production with a destination for backups: environment `backed`. `settings`: those of utopia-backup.
+
+    Its edges use ACME, so that one more environment covers both optional parts.
+    """
     own = settings or {"destination": "s3:https://s3.example.com/backups/prod", "log_index": True}
-    return _write(folder, "backed", _production() | {"settings": {"utopia-backup": dict(own)}})
+    router = {"acme": {"server": "https://acme.example.com/directory"}}
+    return _write(folder, "backed", _production() | {"settings": {"utopia-backup": dict(own), "utopia-router": router}})
 
 
 def with_settings(folder: Path, settings: Mapping[str, Any]) -> str:

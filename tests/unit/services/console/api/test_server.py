@@ -288,6 +288,7 @@ def test_the_documentation_lists_every_path() -> None:
     text = "".join((paths.CHECKOUT / "docs" / name).read_text() for name in ("console.md", "dashboard.md"))
     words = {"{team}": "TEAM", "{name}": "NAME", "{code}": "CODE", "{release}": "RELEASE", "{version}": ""}
     words |= {"{file}": "FILE", "{do}": "rollback", "{host}": "HOST", "{rule}": "RULE", "{run}": "ID", "{id}": "ID"}
+    words |= {"{former}": "FORMER"}
     routes = server.application(small_console()).router.resources()
     missing = []
     for path in (route.canonical for route in routes):

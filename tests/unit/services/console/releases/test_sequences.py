@@ -42,6 +42,7 @@ VALUES = {
     ],
     "update": [None, {"extra": 1}, {"extra": 0}, {"patience": "9m"}, {"stop": "5s"}, {"watch": "1m"}],
     "data": [None, "/data", "/db"],
+    "backup": [None, "a", "b", {"command": "a", "timeout": "1m"}, {"command": "a", "folder": "/data/b"}],
     "routes": [None, ["a.example.com"], ["*.a.example.com/b"]],
     "edge": [None, {"https_only": True}, {"timeout": "2m"}, {"allow": "10.0.0.0/8"}, {"http2": True}],
     "tcp": [None, 15000],
@@ -79,7 +80,8 @@ def unvaried(values):
 
 
 def test_every_setting_is_varied():
-    every = [application(USUAL | {key: value}) for key, values in VALUES.items() for value in values]
+    usual = dict.fromkeys(VALUES, USUAL) | {"backup": USUAL | {"data": "/data"}}
+    every = [application(usual[key] | {key: value}) for key, values in VALUES.items() for value in values]
     assert None not in every
     assert set(unvaried(every)) == {"name", "team", "image"}  # the image is in the request
 

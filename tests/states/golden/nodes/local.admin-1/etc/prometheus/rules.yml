@@ -72,9 +72,33 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the certificate at port {{ $labels.port }} of {{ $labels.node }} expires in {{ humanizeDuration $value }}"
-      runbook: "bootstrap cluster --env local issues a new one; replace your own certificates in /etc/haproxy/tls yourself"
+      runbook: "bootstrap cluster --env local issues a new one"
     expr: >-
       utopia_certificate_ends_seconds - time() < 21 * 86400
+  - alert: EdgeCertificateEnds
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the certificate {{ $labels.name }} ({{ $labels.source }} {{ $labels.team }}) expires in {{ humanizeDuration $value }}"
+      runbook: "a team: utopia certificate add; operators: replace the secret given-certificate-NAME, then bootstrap cluster --env local"
+    expr: >-
+      min by (source, team, name) (utopia_router_certificate_ends_seconds{source!="acme"}) - time() < 21 * 86400 > 0
+  - alert: EdgeCertificateExpired
+    for: 10s
+    labels: {severity: critical}
+    annotations:
+      summary: "the certificate {{ $labels.name }} ({{ $labels.source }} {{ $labels.team }}) has expired, and browsers reject its host names"
+      runbook: "a team: utopia certificate add; operators: replace the secret given-certificate-NAME, then bootstrap cluster --env local"
+    expr: >-
+      min by (source, team, name) (utopia_router_certificate_ends_seconds) <= time()
+  - alert: AcmeFails
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the edges get no certificate for {{ $labels.name }} by ACME"
+      runbook: "utopia why, or GET /api/problems of the router, has the cause; the old certificate stays until its end"
+    expr: >-
+      max by (name) (utopia_router_acme_failures) > 0
   - alert: CertificateInvalid
     for: 10s
     labels: {severity: critical}
