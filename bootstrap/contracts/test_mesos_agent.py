@@ -66,7 +66,10 @@ def test_configuration_in_force(
 ) -> None:
     """The agent uses our flags, and its own part of the cgroup tree"""
     found = mesos.read(str(node.address), port, "/flags", reader, seconds=SECONDS)["flags"]
-    wrong = mesos.differences(component_settings(ROLE)["flags"], found)
+    wanted = component_settings(ROLE)["flags"]
+    if any("user" in entry for entry in component_settings("docker")["registries"].values()):
+        wanted = {**wanted, "docker": "/usr/lib/utopia/docker-with-logins"}  # it calls the one of the setting
+    wrong = mesos.differences(wanted, found)
     assert not wrong, "; ".join(wrong)
     assert re.search(r"(^|/)mesos(-\d+)?$", found["cgroups_root"])
 
