@@ -105,7 +105,8 @@ def test_a_failed_job_is_reported(company: Company) -> None:
 
 @pytest.mark.parametrize("node", ["admin-1", "control-1", "agent-1"])
 def test_no_log_has_a_secret(company: Company, node: str) -> None:
-    logs = company.env.on(node, "journalctl -o cat -a; grep -rah '' /var/log/salt /var/cache/salt/master/jobs; true")
+    read = "journalctl -o cat -a; grep -rah '' /var/log/salt /var/cache/salt/master/jobs"
+    logs = company.env.on(node, f"({read}) | tr -cd '[:print:]'")  # the job cache is binary
     secrets = (company.registry.password[:16], company.registry.auth, HOOK)
     assert [index for index, secret in enumerate(secrets) if secret in logs] == []
     assert node != "agent-1" or "--docker_config=" in logs  # Mesos does log its flags
