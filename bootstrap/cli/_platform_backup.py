@@ -15,13 +15,14 @@ from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli import _address, _fresh
 from bootstrap.cli import _guard as guard
-from bootstrap.cli.backup import LATEST, size
+from bootstrap.cli.backup import LATEST
 from bootstrap.phases import Context
 from bootstrap.salt import whose_machines
 from bootstrap.topology import backup, plan
 from bootstrap.topology.model import Cluster
 from services.backup.repository import manifest
 from services.backup.repository.manifest import Manifest
+from utopia.sizes import byte_size
 
 Call = Callable[..., dict[str, Any]]
 
@@ -78,7 +79,7 @@ def _verify(call: Call, name: str, env: str, report: Report) -> ExitStatus:
     if report.as_json:
         proof = Proof(found.kind, found.name, 1, len(facts["indices"]), "", 0, seconds).as_json()
         report.json({"env": env, "verified": [proof | {key: facts[key] for key in ("bytes", "complete", "missing")}]})
-    read = f"{amount(len(found.streams), 'stream')} with {size(facts['bytes'])}"
+    read = f"{amount(len(found.streams), 'stream')} with {byte_size(facts['bytes'])}"
     report.line(f"{found.name}: read {read}; all checksums are right ({seconds:.1f} s)")
     _gaps(found, report)
     return ExitStatus.OK
@@ -110,7 +111,7 @@ def _as_json(found: Manifest) -> dict[str, Any]:
 def _table(found: Sequence[Manifest], report: Report) -> None:
     def row(each: Manifest, facts: Mapping[str, Any]) -> Sequence[str]:
         parts = " ".join(dict.fromkeys(stream.part for stream in each.streams))
-        sizes = size(facts["bytes"]), size(facts["bytes_added"])
+        sizes = byte_size(facts["bytes"]), byte_size(facts["bytes_added"])
         state = "NOT COMPLETE" if each.missing else "whole"
         return each.name, each.application or each.kind, *sizes, f"{each.seconds:.1f}", state, parts
 

@@ -19,7 +19,6 @@ from bootstrap.base.errors import BackupError, ExitStatus, OperatorError, UsageE
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli._restore_source import own_lineage
-from bootstrap.cli.backup import size
 from bootstrap.drivers import image
 from bootstrap.phases import custody, execute
 from bootstrap.phases.rehearsal import removal, steps, topology
@@ -29,6 +28,7 @@ from bootstrap.topology import backup, plan
 from bootstrap.topology.model import Cluster
 from services.backup.parts.topology import MAIN
 from services.backup.repository.manifest import Manifest
+from utopia.sizes import byte_size
 
 _SHOWN = 20  # differences of one part; --json has all
 
@@ -102,7 +102,7 @@ def _show(
         missing = [{"part": gap.part, "key": gap.key, "reason": gap.reason} for gap in chosen.missing]
         facts = {"env": env, "status": int(status), "backup": chosen.name, "parts": parts, "missing": missing}
         report.json(outcome.as_json() | facts)
-    rows = [(part, len(chosen.of(part)), size(sizes[part]), len(found)) for part, found in differences.items()]
+    rows = [(part, len(chosen.of(part)), byte_size(sizes[part]), len(found)) for part, found in differences.items()]
     report.table(["part", "streams", "size", "differences"], rows)
     lines = [f"{part}: {line}" for part, found in differences.items() for line in found[:_SHOWN]]
     for line in (*lines, *(f"{chosen.name} lacks {gap}" for gap in chosen.missing)):

@@ -13,7 +13,7 @@ from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli import _guard, _login, _operation, _restore_parts
 from bootstrap.cli._restore_source import Request
-from bootstrap.cli.cluster import LOG
+from bootstrap.cli.cluster import LOG, show_next_steps
 from bootstrap.cli.plan import brief
 from bootstrap.health.mesos import AGENT
 from bootstrap.phases import custody
@@ -51,7 +51,10 @@ def run(request: Request) -> ExitStatus:
     if made.cluster.lab and made.pillar["console"] and not outcome.errors and (why := _login.ensure(made.cluster)):
         report.warning(f"`utopia` could not log in: {why}")
     failed = "not restored yet; the same command continues" if unfinished_restore.read(env) else "not restored"
-    return _operation.show(outcome, report, done=f"restored backup {name}", failed=failed, backup=name, effects=lines)
+    status = _operation.show(outcome, report, done=f"restored backup {name}", failed=failed, backup=name, effects=lines)
+    if not outcome.errors:
+        show_next_steps(made, report)
+    return status
 
 
 def execute(context: Restoration, phases: Sequence[Phase], report: Report) -> executor.Outcome:

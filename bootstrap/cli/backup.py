@@ -10,6 +10,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.report import Report
 from bootstrap.cli import _guard as guard
+from utopia.sizes import byte_size
 
 if TYPE_CHECKING:
     from bootstrap.backups import Backup, Keeper
@@ -154,22 +155,13 @@ def _show(found: list[Backup], report: Report, **more: object) -> None:
             backup.name,
             backup.taken,
             len(backup.parts),
-            size(backup.size),
+            byte_size(backup.size),
             f"{backup.seconds:.1f}",
             "whole" if backup.whole else "NOT COMPLETE",
         )
         for backup in found
     ]
     report.table(["role", "name", "taken", "indices", "size", "seconds", "state"], rows)
-
-
-def size(count: float) -> str:
-    """Return a number of bytes for people."""
-    for unit in ("B", "KB", "MB", "GB"):
-        if count < 1024:
-            return f"{count:.0f} {unit}" if unit == "B" else f"{count:.1f} {unit}"
-        count /= 1024
-    return f"{count:.1f} TB"
 
 
 def log_of(report: Report, role: str) -> Callable[[str], None]:

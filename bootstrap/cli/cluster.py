@@ -133,11 +133,16 @@ def show(plan: Plan, outcome: Outcome, report: Report, *, limited: bool = False)
     if openings := plan.cluster.openings:
         report.warning(f"{amount(len(openings), 'opening')} of an older release: see `bootstrap status`")
     if _is_complete(outcome) and not limited:
-        report.line()
-        rows = next_steps(plan)
-        width = max(len(what) for what, _ in rows)
-        for what, why in rows:
-            report.line(f"  {what:{width}}  {why}")
+        show_next_steps(plan, report)
+
+
+def show_next_steps(plan: Plan, report: Report) -> None:
+    """Print what to open and to run when the platform is complete."""
+    report.line()
+    rows = next_steps(plan)
+    width = max(len(what) for what, _ in rows)
+    for what, why in rows:
+        report.line(f"  {what:{width}}  {why}")
 
 
 def next_steps(plan: Plan) -> list[tuple[str, str]]:

@@ -16,6 +16,7 @@ from services.backup.repository.errors import DamagedError, NewerFormatError, Pa
 from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, Missing, Stream, name_at
 from services.backup.settings import Settings
 from utopia import atomic
+from utopia.sizes import byte_size
 
 _PROGRESS_SECONDS = 5.0
 
@@ -46,7 +47,7 @@ class Writer:
                     size += len(block)
                     if time.monotonic() - said > _PROGRESS_SECONDS:
                         said = time.monotonic()
-                        self._say(f"saving {label}: {size / 1e6:.0f} MB")
+                        self._say(f"saving {label}: {byte_size(size)}")
                     yield block
             except OSError as error:
                 raise PartError(str(error) or type(error).__name__) from error

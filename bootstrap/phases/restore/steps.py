@@ -48,8 +48,8 @@ def _state(context: Restoration, phase: Step) -> PhaseResult:
     state_folder.claim(cluster)
     release_record.keep(env, context.contents.release_anew)
     unfinished_restore.note(env, phase.name)
-    notes = (f"{len(shared_files.read(env))} files",)
-    return PhaseResult(notes=notes, warnings=(f"the state folder's former files are in {aside}",) if aside else ())
+    warnings = (f"the state folder's former files are in {aside}",) if aside else ()
+    return PhaseResult(changes={"state folder": len(shared_files.read(env))}, warnings=warnings)
 
 
 def _hold(context: Context, _phase: Step) -> PhaseResult:

@@ -119,7 +119,7 @@ class Catalogue:
         """Read every stream, and check its size and SHA-256. Raise DamagedError, which names all damaged ones."""
         damaged = []
         for number, stream in enumerate(backup.streams, 1):
-            say(f"checking {stream.label}, {stream.bytes / 1e6:.1f} MB ({number} of {len(backup.streams)})")
+            say(f"checking {stream.label}, {stream.bytes / 2**20:.1f} MiB ({number} of {len(backup.streams)})")
             try:
                 with self.open(stream):
                     pass

@@ -30,7 +30,7 @@ class WrongPasswordError(BackupError):
     """No key of the repository opens with the password."""
 
     kind = "wrong-password"
-    next_step = "give the password with which the first backup at this destination was taken"
+    next_step = "give the destination's current password: the last `given-backup-password` of the environment"
 
 
 class NoRepositoryError(BackupError):
@@ -44,7 +44,9 @@ class UnreachableError(BackupError):
     """The destination does not answer, is not trusted, or refuses our login."""
 
     kind = "unreachable"
-    next_step = "check the destination's address, its host key or CA, and the login"
+    next_step = (
+        "check the destination's address, its host key or CA, and the login (restore: --host-key, --ca, --login-file)"
+    )
 
 
 class DamagedError(BackupError):
