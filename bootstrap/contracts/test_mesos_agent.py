@@ -62,14 +62,17 @@ def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry
 
 
 def test_configuration_in_force(
-    node: Node, port: int, reader: Login, component_settings: Callable[[str], dict[str, Any]]
+    node: Node, cluster: Cluster, port: int, reader: Login, component_settings: Callable[[str], dict[str, Any]]
 ) -> None:
     """The agent uses our flags, and its own part of the cgroup tree"""
     found = mesos.read(str(node.address), port, "/flags", reader, seconds=SECONDS)["flags"]
     wanted = component_settings(ROLE)["flags"]
-    if any("user" in entry for entry in component_settings("docker")["registries"].values()):
+    others = component_settings("docker")["registries"].values()
+    if cluster.with_role("registry") or any("user" in entry for entry in others):
         wanted = {**wanted, "docker": "/usr/lib/utopia/docker-with-logins"}  # it calls the one of the setting
     wrong = mesos.differences(wanted, found)
+    if "docker_config" in found and "docker_config" not in wanted:
+        wrong = [*wrong, "the flag docker_config shows logins in the agent's log"]
     assert not wrong, "; ".join(wrong)
     assert re.search(r"(^|/)mesos(-\d+)?$", found["cgroups_root"])
 

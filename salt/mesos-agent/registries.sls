@@ -1,7 +1,7 @@
 {%- set flags = pillar.settings['mesos-agent'].flags %}
-{%- if pillar.settings.docker.registries.values() | selectattr('user', 'defined') | list %}
+{%- if pillar.registry or pillar.settings.docker.registries.values() | selectattr('user', 'defined') | list %}
 
-give the mesos agent the logins of other registries:
+give the mesos agent the logins of registries:
   file.managed:
     - name: /etc/mesos/registries/config.json
     - source: salt://mesos-agent/files/docker-config.json
@@ -13,7 +13,7 @@ give the mesos agent the logins of other registries:
     - show_changes: False
 
 # It stays after the last login is removed, because running executors call it.
-install what pulls with the logins of other registries:
+install what pulls with the logins of registries:
   file.managed:
     - name: /usr/lib/utopia/docker-with-logins
     - source: salt://mesos-agent/files/docker-with-logins

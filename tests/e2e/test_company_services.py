@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -109,7 +110,8 @@ def test_no_log_has_a_secret(company: Company, node: str) -> None:
     logs = company.env.on(node, f"({read}) | tr -cd '[:print:]'")  # the job cache is binary
     secrets = (company.registry.password[:16], company.registry.auth, HOOK)
     assert [index for index, secret in enumerate(secrets) if secret in logs] == []
-    assert node != "agent-1" or "--docker_config=" in logs  # Mesos does log its flags
+    assert node != "agent-1" or "--work_dir=" in logs  # Mesos does log its flags
+    assert [found.start() for found in re.finditer('"auths"', logs)] == []
 
 
 def test_without_the_settings_nothing_is_left(company: Company) -> None:
@@ -122,7 +124,10 @@ def test_without_the_settings_nothing_is_left(company: Company) -> None:
     env.on("agent-1", f"cp /etc/utopia/ca.crt {folder}/own.crt")
     env.change(change)
     env.run("cluster").expect()
-    assert env.on("agent-1", f"ls {folder}; ls -d /etc/mesos/registries", check=False).split() == ["own.crt"]
+    assert env.on("agent-1", f"ls {folder}").split() == ["own.crt"]
+    assert (
+        env.on("agent-1", f"grep -c {company.registry.host} /etc/mesos/registries/config.json || true").strip() == "0"
+    )
     assert json.loads(env.on("control-1", "cat /etc/utopia-console/registries.json")) == {}
     assert env.on("agent-1", "docker ps -q") == running
     assert "Notifications are off" in company.utopia("webhook", "show")

@@ -130,6 +130,7 @@ REREAD |= {"/usr/lib/utopia/take-executor-key"}  # only a start runs it
 REREAD |= {"/usr/lib/utopia/zookeeper-drop-empty-log"}  # only a start runs it
 REREAD |= {"/etc/utopia-backup/agents.json"}  # for each backup
 REREAD |= {"/etc/utopia-console/registries.json"}  # for each lookup
+REREAD |= {"/etc/mesos/registries/config.json", "/usr/lib/utopia/docker-with-logins"}  # for each pull
 REREAD |= {"/etc/utopia-console/agents.json", "/etc/utopia-data/config.json"}  # for each request
 REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", "@.service")}  # not of the agent itself
 REREAD |= {
