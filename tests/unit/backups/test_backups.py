@@ -122,7 +122,7 @@ def test_it_is_taken_and_waited_for(elastic: Elastic, capsys: pytest.CaptureFixt
     elastic.kept = []
     assert backup() == ExitStatus.OK
     row = capsys.readouterr().out.splitlines()[1].split()
-    assert row == ["elasticsearch", "prod-1", "2026-01-04T00:00:00.000Z", "3", "3.0", "MB", "1.5", "whole"]
+    assert row == ["elasticsearch", "prod-1", "2026-01-04T00:00:00.000Z", "3", "3.0", "MiB", "1.5", "whole"]
     (taken,) = [(path, body) for method, path, body in elastic.asked if method == "PUT"]
     assert taken[0].startswith("/_snapshot/utopia/prod-20")
     assert "-verify-*" in taken[1]["indices"]

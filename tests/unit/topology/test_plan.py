@@ -181,6 +181,8 @@ def test_pillar_of_the_cluster(made):
             "api_scheme": "http",
             "edges": [],
             "fixed_routes": {},
+            "acme": None,
+            "acme_packages": [],
             "logins": {"operator": OPERATOR},
             "passwords": {"operator": "router-api"},
         },
