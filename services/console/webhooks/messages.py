@@ -76,8 +76,8 @@ def _body(settings: Settings, name: str, app: str, at: float, text: str) -> Json
 def _outcome(end: Json) -> Json:
     error = end.get("error") or {}
     cause = "" if end["result"] == NOT_STARTED else error.get("cause")  # a rejection may quote the definition
-    summary = ": ".join(filter(None, (error.get("what"), cause))) or end["text"].partition("\n")[0]
-    return {"ok": not end["status"], "result": end["result"], "summary": _line(summary)}
+    summary = ": ".join(filter(None, (error.get("what"), cause))) or end.get("text", "").partition("\n")[0]
+    return {"ok": not end.get("status"), "result": end["result"], "summary": _line(summary)}
 
 
 def _line(text: str) -> str:
