@@ -26,13 +26,14 @@ _INHERITED = ("PATH", "HOME", "TMPDIR", "SSH_AUTH_SOCK", "HTTPS_PROXY", "https_p
 _READ_RETRY_SECONDS = 5.0  # restic itself repeats a request for up to 15 minutes, also if the data is damaged
 _RETRY_SECONDS = 120.0
 _END_SECONDS = 10.0  # to remove its lock
+_SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
 
 class Run:
     """A running restic, and the end of its standard error."""
 
-    def __init__(self, process: subprocess.Popen[bytes], where: str, patience: float) -> None:
-        self.process, self._where, self._patience = process, where, patience
+    def __init__(self, process: subprocess.Popen[bytes], where: str, patience: float, of_ssh: Path) -> None:
+        self.process, self._where, self._patience, self._of_ssh = process, where, patience, of_ssh
         self.messages: deque[str] = deque(maxlen=200)
         self._listener = threading.Thread(target=self._listen, daemon=True)
         self._listener.start()
@@ -42,7 +43,8 @@ class Run:
         status = self.process.wait()
         self._listener.join(_END_SECONDS)  # an ssh that hangs would keep the pipe open
         if status:
-            lines = list(self.messages) or [f"it ended with status {status}"]
+            of_ssh = self._of_ssh.read_text(errors="replace").splitlines()[-20:] if self._of_ssh.exists() else []
+            lines = [*self.messages, *of_ssh] or [f"it ended with status {status}"]
             raise failures.explain(self._where, lines)
 
     def stop(self) -> None:
@@ -108,7 +110,7 @@ class Restic:
             except FileNotFoundError:
                 raise InvalidError("restic is not installed", "sudo apt-get install restic") from None
             patience = _READ_RETRY_SECONDS if arguments[0] == "snapshots" else _RETRY_SECONDS
-            run = Run(process, self.access.destination, patience)
+            run = Run(process, self.access.destination, patience, Path(scratch) / _SSH_ERRORS)
             try:
                 yield run
             finally:
@@ -184,7 +186,7 @@ class Restic:
         if place.kind == "sftp":
             # A script, because restic's option has two layers of quoting of its own.
             command = shlex.join(["exec", "ssh", *self.access.ssh_options(scratch), "-s", place.host, "sftp"])
-            (scratch / "ssh").write_text(f"{command}\n")
+            (scratch / "ssh").write_text(f"{command} 2>>{shlex.quote(str(scratch / _SSH_ERRORS))}\n")
             options.append(f"--option=sftp.command=sh '{scratch}/ssh'")
         return options
 
