@@ -40,7 +40,9 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     made = plan.make(config.load(args.env))
     if not can_drain(made.cluster):
         cause = "only the provider utopia-scheduler of the role marathon compares its store with Mesos"
-        raise UsageError(f"{made.env} cannot tell a loss from a first start", cause=cause, next_step="bootstrap status")
+        raise UsageError(
+            f"{made.env} cannot detect that ZooKeeper has lost its data", cause=cause, next_step="bootstrap status"
+        )
     if marathon.SECRET not in Secrets(made.env).names():
         raise UsageError(f"{made.env} is not set up", next_step="bootstrap cluster")
     order = Order(made, report.progress)

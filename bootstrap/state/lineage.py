@@ -1,4 +1,4 @@
-"""Keep the id that tells the backups of an environment from those of an earlier one at the same destination.
+"""Keep the id that separates an environment's backups from those of an earlier one at the same destination.
 
 Retention removes only backups of its own lineage. So a new, empty environment never removes the backups of a lost one.
 """
