@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-import ssl
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.common import settings
+from services.common.pem import is_certificate
 from services.console.webhook_addresses import entry_problem
 from utopia.names import is_label
 
@@ -144,14 +144,3 @@ def _of_login(key: str, value: str) -> str | None:
     if key == "ca" and value and not is_certificate(value):
         return _NO_CA
     return None
-
-
-def is_certificate(text: object) -> bool:
-    """Return whether this is the PEM text of certificates, without a key."""
-    if not isinstance(text, str):
-        return False
-    try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
-    except (ssl.SSLError, ValueError, TypeError):
-        return False
-    return "PRIVATE KEY" not in text

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ssl
 from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath
 from typing import Any
@@ -13,6 +12,7 @@ from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, unknown
 from services.backup import settings as service
 from services.backup.repository import destination
+from services.common.pem import is_certificate
 
 _KEYS = ("settings", COMPONENT)
 # A destination is not in these, nor above them: the system needs them, or runs delete what they do not know there.
@@ -75,14 +75,3 @@ def _place(draft: Draft, place: destination.Destination, given: Mapping[str, Any
     if place.kind == "folder" and (overlaps or place.path in _SHARED):
         message, fix = "is a folder that the system or the platform uses", "choose another, such as /mnt/backup/utopia"
         yield draft.finding((*_KEYS, "destination"), place.path, message, fix)
-
-
-def is_certificate(text: Any) -> bool:
-    """Return whether a value is the PEM text of certificates, without a key."""
-    if not isinstance(text, str) or not text.isascii() or "PRIVATE KEY" in text:
-        return False
-    try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
-    except (ssl.SSLError, ValueError):
-        return False
-    return True

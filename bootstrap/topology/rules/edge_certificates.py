@@ -10,7 +10,7 @@ from bootstrap.topology import edge_certificates
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.edge_certificates import COMPONENT, SECRET
 from bootstrap.topology.finding import FileFinding, unknown
-from bootstrap.topology.rules.backup import is_certificate
+from services.common.pem import is_certificate
 from services.router.settings import Acme
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")

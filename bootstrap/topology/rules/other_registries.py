@@ -10,7 +10,7 @@ from bootstrap.base import paths
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, Keys, unknown
 from bootstrap.topology.other_registries import COMPONENT, KEY, PREFIX
-from services.console.settings import is_certificate
+from services.common.pem import is_certificate
 
 _LABEL = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?"
 _HOST = re.compile(rf"(?=.*[.:]){_LABEL}(\.{_LABEL})*(:(?P<port>[1-9][0-9]{{0,4}}))?")  # Docker needs a dot or a port

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from bootstrap.topology.console import COMPONENT
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding
-from services.console.settings import is_certificate
+from services.common.pem import is_certificate
 from services.console.webhook_addresses import entry_problem
 
 _KEYS = ("settings", COMPONENT)
