@@ -33,10 +33,14 @@ class Receiver:
         """Return the bodies that a path has accepted."""
         return [body for called, body, status in list(self.calls) if (called, status) == (path, 200)]
 
-    def wait(self, path: str, number: int, seconds: float = 60) -> list[Any]:
-        """Wait until a path has accepted so many bodies, and return all."""
-        eventually(lambda: len(self.accepted(path)) >= number, seconds, lambda: f"only {self.calls}")
-        return self.accepted(path)
+    def wait(self, path: str, number: int, seconds: float = 60, *, app: str = "") -> list[Any]:
+        """Wait until a path has accepted so many bodies, and return all. `app`: skip those of other applications."""
+
+        def bodies() -> list[Any]:
+            return [body for body in self.accepted(path) if not app or body["app"] in (app, "")]
+
+        eventually(lambda: len(bodies()) >= number, seconds, lambda: f"only {self.calls}")
+        return bodies()
 
     @contextmanager
     def serving(self) -> Iterator[Receiver]:

@@ -34,7 +34,8 @@ def test_a_team_hears_of_its_releases(lab: ConsoleLab, app: str, chat: Receiver,
     lab.mesos.behaviour = failing("TASK_FAILED", MISSING_IMAGE)
     utopia("deploy", Exit.ROLLED_BACK)
 
-    test, live, verdict, failed = bodies = chat.wait(HOOK, 4)
+    # The team also hears of watches that earlier tests have started.
+    test, live, verdict, failed = bodies = chat.wait(HOOK, 4, app=app)
     shown += utopia("webhook show --json") + utopia("webhook remove")
     assert (test["event"], live["result"], live["why"]) == ("test", "live", "@channel <b>")
     assert live["text"].startswith(f"{app} on local: deploy by dev1 (@\u200bchannel &lt;b&gt;): Release 1 is live")
@@ -59,8 +60,8 @@ def test_the_next_leader_delivers(lab: ConsoleLab, app: str, chat: Receiver) -> 
     leader.end(signal.SIGKILL)
     try:
         del chat.statuses[path]
-        assert [each["app"] for each in chat.wait(path, 1)] == [app]
-        assert len({body["id"] for called, body, _ in chat.calls if called == path}) == 1
+        assert [each["event"] for each in chat.wait(path, 1, app=app)] == ["deployment"]
+        assert len({body["id"] for called, body, _ in chat.calls if (called, body["app"]) == (path, app)}) == 1
     finally:
         leader.start()
         client.ask("DELETE", "/v1/webhooks/shop")
