@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release molecule bench bench-roll bench-node destroy clean
+.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule bench bench-roll bench-node destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -91,9 +91,18 @@ e2e-others: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "not local and not release" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_installed.py tests/e2e
 
 test-release: .venv/ready  ## before a release: rare operations that take minutes each
+	@$(BIN)/python tests/run.py test-release
+
+release-services: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m release tests/services
-	@$(BIN)/python -m pytest -v --durations=25 -m "release and not local" tests/e2e  # faster before `local` runs
+
+release-others: .venv/ready
+	@$(BIN)/python -m pytest -v --durations=25 -m "release and not local" tests/e2e
+
+release-local: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "release and local" tests/e2e
+
+release-guests: .venv/ready
 	@UTOPIA_E2E_GUESTS=all $(MAKE) --no-print-directory guest
 
 .venv-molecule/ready: .venv/ready molecule/requirements.lock

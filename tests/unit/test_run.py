@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -36,3 +37,9 @@ def test_one_worker_takes_lanes_in_their_order(capfd: pytest.CaptureFixture[str]
     assert run.main([run.Stage((("other",), ("good",), ("late",)), 1)]) == 0
     parts = [line.split()[1] for line in capfd.readouterr().out.splitlines() if line.startswith("--- ")]
     assert parts == ["other:", "good:", "late:"]
+
+
+def test_every_part_is_a_target_of_our_makefile() -> None:
+    rules = re.findall(r"^([a-z0-9-]+):", (Path(run.__file__).parent.parent / "Makefile").read_text(), re.MULTILINE)
+    parts = {part for stages in run.STAGES.values() for stage in stages for lane in stage.lanes for part in lane}
+    assert parts | set(run.STAGES) <= set(rules)
