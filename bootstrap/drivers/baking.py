@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 BAKE_LABEL = "utopia.bake"
 INPUTS = "/run/utopia-bake"  # below /run, because the machines' own tmpfs hides the rest of the mount point
+APT_ENVIRONMENT = (f"--env=APT_CONFIG={INPUTS}/apt/apt.conf", "--env=DEBIAN_FRONTEND=noninteractive")
 WORK = "/var/tmp/utopia-bake"  # noqa: S108 - a folder of root inside the container
 _PREFIX = "utopia-bake-"  # of containers, and of their folders with inputs; then comes the key
 _SALT_CALL = "/opt/saltstack/salt/bin/salt-call"
@@ -51,7 +52,7 @@ def bake(
         _write_inputs(inputs, steps, artifacts)
         _start(name, base, inputs, wheels, reference)
         codename = docker("exec", name, "sh", "-c", '. /etc/os-release; echo "$VERSION_CODENAME"').strip()
-        _write_apt(inputs / "apt", apt_sources.text(codename))
+        write_apt(inputs / "apt", apt_sources.text(codename))
         _run_script(name, "prepare.sh", progress)
         _apply(name, steps, progress)
         _run_script(name, "clean.sh", progress)
@@ -113,7 +114,7 @@ def _write_inputs(folder: Path, components: list[str], artifacts: Mapping[str, A
         _link(artifact.path, folder / "artifacts" / artifact.file)
 
 
-def _write_apt(folder: Path, sources: str) -> None:
+def write_apt(folder: Path, sources: str) -> None:
     """Write apt's configuration for this build only. Without `sources`, the base image's own are used."""
     (folder / "sources.list.d/debian.sources").write_text(sources, encoding="utf-8")
     (folder / "apt.conf").write_text(_apt_conf(own=not sources), encoding="utf-8")
@@ -151,11 +152,16 @@ def _start(name: str, base: str, inputs: Path, wheels: Path, reference: str) -> 
         checkout / "packaging" / "salt": f"{INPUTS}/salt-venv",
     }
     volumes = [f"--volume={source}:{target}:ro" for source, target in mounts.items()]
-    secrets = [Path("/etc/apt/auth.conf.d"), Path("/etc/apt/auth.conf")]  # logins for private mirrors
-    volumes += [f"--volume={path}:{path}:ro" for path in secrets if path.exists() and not _empty(path)]
+    volumes += apt_logins()
     labels = [f"--label={BAKE_LABEL}={reference}"]
     docker("create", f"--name={name}", *labels, "--network=host", *volumes, base, "sleep", "infinity")
     docker("start", name)
+
+
+def apt_logins() -> list[str]:
+    """Return the arguments that give a container this machine's logins for private mirrors."""
+    secrets = [Path("/etc/apt/auth.conf.d"), Path("/etc/apt/auth.conf")]
+    return [f"--volume={path}:{path}:ro" for path in secrets if path.exists() and not _empty(path)]
 
 
 def _empty(path: Path) -> bool:
@@ -170,8 +176,7 @@ def _execute(name: str, command: list[str], progress: Progress, marker: str) -> 
         if found:
             progress("", text.split("]")[0].strip())
 
-    environment = [f"--env=APT_CONFIG={INPUTS}/apt/apt.conf", "--env=DEBIAN_FRONTEND=noninteractive"]
-    done = stream(["docker", "exec", *environment, name, *command], on_line, timeout=_STEP_SECONDS)
+    done = stream(["docker", "exec", *APT_ENVIRONMENT, name, *command], on_line, timeout=_STEP_SECONDS)
     return done.status, done.tail(25)
 
 
