@@ -42,6 +42,7 @@ from services.scheduler.recovery.record import Adoption
 from services.scheduler.runs import stored as stored_runs
 from services.scheduler.runs.run import History, Run
 from services.scheduler.storage import documents, older
+from services.scheduler.storage.parts import Parts
 from services.scheduler.storage.writer import StorageError, TooLargeError, Write, Writer
 
 FORMAT = b"1"
@@ -94,7 +95,7 @@ class Store:
         self._removed: dict[str, str] = {}  # removed application -> version of the root that removed it
         self._roots: list[str] = []
         self._groups: dict[str, Mapping[str, Any]] = {}
-        self._parts: dict[str, list[str]] = {}  # node -> its parts
+        self._parts = Parts(connection, f"{self._path}/parts", max_node_size)
         self._runs: dict[str, tuple[str, str]] = {}  # instance id -> app id, version
         self._used: Counter[tuple[str, str]] = Counter()
 
@@ -152,17 +153,17 @@ class Store:
 
     async def load_adoption(self) -> Adoption | None:
         """Return the record of the last adoption, or None."""
-        document = await self._document(f"{self._path}/adoption")
+        document = await self._parts.read(f"{self._path}/adoption")
         return None if document is None else Adoption(**document)
 
     async def load_version(self, app_id: str, version: str) -> App | None:
         """Return an older definition of an application, or None."""
-        document = await self._document(f"{self._path}/apps/{_name(app_id)}/{version}")
+        document = await self._parts.read(f"{self._path}/apps/{_name(app_id)}/{version}")
         return None if document is None else parse.stored(document)
 
     async def load_root(self, version: str) -> tuple[Mapping[str, Mapping[str, Any]], Mapping[str, str]] | None:
         """Return groups and versions of applications at that time, or None."""
-        document = await self._document(f"{self._path}/roots/{version}")
+        document = await self._parts.read(f"{self._path}/roots/{version}")
         return None if document is None else (document["groups"], document["apps"])
 
     def root_versions(self) -> Sequence[str]:
@@ -219,10 +220,10 @@ class Store:
         final += [(f"{self._path}/apps/{_name(app_id)}", gone) for app_id in removed]
         for group_id, document in groups.items():
             if self._groups.get(group_id) != document:
-                final += self._put(f"{self._path}/groups/{_name(group_id)}", document)
+                final += self._parts.put(f"{self._path}/groups/{_name(group_id)}", document)
         empty = self._groups.keys() - groups.keys()
         final += [(f"{self._path}/groups/{_name(group_id)}", None) for group_id in sorted(empty)]
-        root = self._put(f"{self._path}/roots/{version}", {"groups": groups, "apps": apps})
+        root = self._parts.put(f"{self._path}/roots/{version}", {"groups": groups, "apps": apps})
         await self._writer.write([*writes, *root[:-1]])
         await self._writer.write([*final, root[-1]])
         self._groups = {key: dict(value) for key, value in groups.items()}
@@ -334,16 +335,16 @@ class Store:
 
     async def _load_folder(self, folder: str) -> dict[str, Any]:
         names = await self._names(folder)
-        found = await asyncio.gather(*(self._document(f"{self._path}/{folder}/{name}") for name in names))
+        found = await asyncio.gather(*(self._parts.read(f"{self._path}/{folder}/{name}") for name in names))
         return {name: document for name, document in zip(names, found, strict=True) if document is not None}
 
     async def _load_apps(self) -> tuple[dict[str, App], dict[str, list[str]]]:
         names = await self._names("apps")
-        heads = await asyncio.gather(*(self._document(f"{self._path}/apps/{name}") for name in names))
+        heads = await asyncio.gather(*(self._parts.read(f"{self._path}/apps/{name}") for name in names))
         known = await asyncio.gather(*(self._names(f"apps/{name}") for name in names))
         current = {name: head["current"] for name, head in zip(names, heads, strict=True) if head}
         live = [name for name in names if current.get(name)]
-        found = await asyncio.gather(*(self._document(f"{self._path}/apps/{name}/{current[name]}") for name in live))
+        found = await asyncio.gather(*(self._parts.read(f"{self._path}/apps/{name}/{current[name]}") for name in live))
         self._versions = {_id(name): sorted(versions) for name, versions in zip(names, known, strict=True)}
         apps = {}
         for name, document in zip(live, found, strict=True):
@@ -361,7 +362,7 @@ class Store:
         paths = [
             f"{self._path}/{bucket}/{name}" for bucket, names in zip(buckets, listed, strict=True) for name in names
         ]
-        found = await asyncio.gather(*map(self._document, paths))
+        found = await asyncio.gather(*map(self._parts.read, paths))
         records = [document for document in found if document is not None]
         instances = [documents.to_instance(record) for record in records]
         versions: dict[tuple[str, str], App | None] = {(app.id, app.version): app for app in current}
@@ -373,20 +374,6 @@ class Store:
             self._note_run(instance.id, (instance.app_id, instance.version))
         return instances
 
-    async def _document(self, path: str) -> Any:
-        """Return the document of a node with its parts, or None."""
-        data = await self._connection.get(path)
-        if data is None:
-            return None
-        parts = documents.part_names(data)
-        if not parts:
-            return documents.unpack(data)
-        self._parts[path] = parts
-        chunks = await asyncio.gather(*(self._connection.get(f"{self._path}/parts/{name}") for name in parts))
-        if None in chunks:
-            raise StorageError(f"{path}: a part of it is missing")
-        return documents.unpack(b"".join(chunk for chunk in chunks if chunk is not None))
-
     def _whole(self, app_id: str, document: Any) -> bytes:
         """Return a definition as the data of one node. Definitions are never split."""
         data = documents.pack(document)
@@ -394,23 +381,11 @@ class Store:
             raise TooLargeError(f"{app_id}: the definition has {len(data)} bytes, {self._max_node_size} can be stored")
         return data
 
-    def _put(self, path: str, document: Any) -> list[Write]:
-        """Return the writes for a document. The last one is the node itself."""
-        data, parts = documents.split(document, f"{self._path}/parts", self._max_node_size)
-        old = self._parts.pop(path, [])
-        if parts:
-            self._parts[path] = documents.part_names(data)
-        return [*parts.items(), *((f"{self._path}/parts/{name}", None) for name in old), (path, data)]
-
     async def _save(self, path: str, document: Mapping[str, Any]) -> None:
-        await self._writer.write(self._put(path, document))
+        await self._writer.write(self._parts.put(path, document))
 
     async def _remove(self, paths: Iterable[str]) -> None:
-        writes: list[Write] = []
-        for path in paths:
-            writes.append((path, None))
-            writes += [(f"{self._path}/parts/{name}", None) for name in self._parts.pop(path, [])]
-        await self._writer.write(writes)
+        await self._writer.write([write for path in paths for write in self._parts.remove(path)])
 
     async def _prune(self, changed: Iterable[str], removed: Iterable[str]) -> None:
         """Delete old versions that do not run, and removed applications that no kept root needs."""
@@ -433,15 +408,9 @@ class Store:
             await self._remove(paths)
 
     async def _forget_orphans(self) -> None:
-        """Delete parts that no node names. An interrupted write leaves them."""
-        names = set(await self._names("parts"))
-        roots = await asyncio.gather(*(self._connection.get(f"{self._path}/roots/{name}") for name in self._roots))
-        for name, data in zip(self._roots, roots, strict=True):
-            if data and (parts := documents.part_names(data)):
-                self._parts[f"{self._path}/roots/{name}"] = parts
-        used = {name for parts in self._parts.values() for name in parts}
-        if names - used:
-            await self._writer.write([(f"{self._path}/parts/{name}", None) for name in sorted(names - used)])
+        roots = [f"{self._path}/roots/{name}" for name in self._roots]
+        if writes := await self._parts.remove_orphans(await self._names("parts"), roots):
+            await self._writer.write(writes)
 
     def _instance(self, instance_id: str) -> str:
         return f"{self._path}/instances/{zlib.crc32(instance_id.encode()) % BUCKETS:02x}/{instance_id}"
