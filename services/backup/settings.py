@@ -12,6 +12,7 @@ from services.backup.repository import destination
 from services.backup.repository.destination import Access
 from services.backup.repository.errors import InvalidError
 from services.common import settings
+from services.common.peers import Agents, Endpoints
 
 NEVER = "never"
 _UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
@@ -56,23 +57,6 @@ class Index:
     login_file: str
     prefix: str
     ca_file: str | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class Endpoints:
-    """Equal endpoints of a service. `login_file` has user:password; `ca` verifies TLS."""
-
-    urls: tuple[str, ...]
-    login_file: str = ""
-    ca: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class Agents:
-    """The hosts with `data` folders. `file` has a JSON object of names and URLs; `ca` verifies TLS."""
-
-    file: str
-    ca: str
 
 
 @dataclass(frozen=True, slots=True)

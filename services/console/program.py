@@ -9,6 +9,7 @@ import socket
 from typing import Any
 
 from services.common import daemon, http_server, logins
+from services.common.peers import Endpoints
 from services.common.settings import address, secret
 from services.common.zookeeper.connection import Connection
 from services.common.zookeeper.election import Election
@@ -18,7 +19,7 @@ from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.releases import conductor
 from services.console.server import application
-from services.console.settings import Endpoints, Settings
+from services.console.settings import Settings
 from services.console.state.store import Store
 from services.console.webhooks import courier
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.common import settings
+from services.common.peers import Agents, Endpoints
 from services.common.pem import is_certificate
 from services.console.webhook_addresses import entry_problem
 from utopia.names import is_label
@@ -16,28 +17,11 @@ _NO_CA = "expected the text of a CA's certificate, in PEM format"
 
 
 @dataclass(frozen=True, slots=True)
-class Endpoints:
-    """Equal endpoints of a service. `login_file` has user:password; `ca` verifies TLS."""
-
-    urls: tuple[str, ...]
-    login_file: str = ""
-    ca: str = ""
-
-
-@dataclass(frozen=True, slots=True)
 class Registry:
     """Names of the platform's registry: the one that developers push to, and the one that agents pull from."""
 
     push: str
     pull: str
-
-
-@dataclass(frozen=True, slots=True)
-class Agents:
-    """The hosts with `data` folders. `file` has a JSON object of names and URLs; `ca` verifies TLS."""
-
-    file: str
-    ca: str
 
 
 @dataclass(frozen=True, slots=True)

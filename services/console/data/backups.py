@@ -12,11 +12,12 @@ from contextlib import asynccontextmanager
 import aiohttp
 import orjson
 
+from services.common.peers import Endpoints
 from services.console.data import agents, transfer
 from services.console.data.agents import AgentError
 from services.console.errors import ConsoleError, Exit
 from services.console.records.documents import Json
-from services.console.settings import Endpoints, Settings
+from services.console.settings import Settings
 
 SERVICE = "the backup service"
 
