@@ -18,6 +18,7 @@ ADMIN_ROLE = "admin"  # the node with the Salt master and the artifact server
 OWN_STATES = "site"  # the folder of the operator's states on the master, and their pillar key; never a component
 CALLERS = ("nodes", "operator", "users", "network")  # callers of a port that are not roles
 LAB_DRIVERS = ("docker", "vagrant")  # their machines are disposable and share the kernel of their host
+CREATING_DRIVERS = (*LAB_DRIVERS, "qemu")  # their machines are disposable, in a network of this computer
 VAGRANT_PROVIDERS = ("docker", "libvirt", "virtualbox")  # of driver vagrant; the first is the default
 
 

@@ -9,7 +9,7 @@ from ipaddress import IPv4Network
 from bootstrap.topology import ranges
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.finding import FileFinding
-from bootstrap.topology.model import LAB_DRIVERS
+from bootstrap.topology.model import CREATING_DRIVERS
 
 _LABEL = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?")
 _OTHER_RANGE = re.compile(r"[{(<]([0-9]+)(?:\.\.+|[-:,])([0-9]+)[})>]")  # as shells and other tools write it
@@ -120,7 +120,7 @@ def addresses(draft: Draft) -> Iterator[FileFinding]:
                 f"{outside[0]}{others} outside the network {draft.network}",
                 "correct the address, or widen network",
             )
-        taken = _taken(draft.network, draft.driver)
+        taken = reserved(draft.network, draft.driver)
         for address in entry.addresses:
             what = taken.get(int(address))
             if what:
@@ -128,12 +128,13 @@ def addresses(draft: Draft) -> Iterator[FileFinding]:
                 yield draft.finding((*entry.keys, "address"), entry.pattern, message, "use another address")
 
 
-def _taken(network: IPv4Network, driver: str | None) -> dict[int, str]:
+def reserved(network: IPv4Network, driver: str | None) -> dict[int, str]:
+    """Return the addresses of a network that no machine can have, each with what it is."""
     taken = {
         int(network.network_address): f"the address of the network {network} itself",
         int(network.broadcast_address): f"the broadcast address of the network {network}",
     }
-    if driver in LAB_DRIVERS:
+    if driver in CREATING_DRIVERS:
         taken[int(network.network_address) + 1] = "the host's own address in the network that Docker makes"
     return taken
 
