@@ -15,6 +15,7 @@ from bootstrap.base.errors import InvalidTopologyError, UsageError
 from bootstrap.base.events import amount
 from bootstrap.topology import (
     catalogue,
+    engines,
     ensemble_record,
     overlay,
     own_states,
@@ -315,7 +316,7 @@ def _cluster(draft: Draft, path: Path) -> Cluster:
         env=draft.env,
         path=path,
         driver=draft.driver,
-        driver_settings=draft.driver_settings,
+        driver_settings=engines.with_asked_provider(draft.driver, draft.driver_settings, os.environ),
         domain=draft.domain,
         network=draft.network,
         nodes=tuple(_nodes(draft)),

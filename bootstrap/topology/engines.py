@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-import os
+from collections.abc import Mapping
+from typing import Any
 
 from bootstrap.topology.model import VAGRANT_PROVIDERS, Cluster
 
@@ -13,6 +14,16 @@ def uses_engine(cluster: Cluster) -> bool:
 
 
 def vagrant_provider(cluster: Cluster) -> str:
-    """Return the provider for Vagrant: from Vagrant's own variable, else from the topology."""
-    asked = os.environ.get("VAGRANT_DEFAULT_PROVIDER") or cluster.driver_settings.get("provider")
-    return str(asked or VAGRANT_PROVIDERS[0])
+    """Return the provider for Vagrant."""
+    return str(cluster.driver_settings.get("provider") or VAGRANT_PROVIDERS[0])
+
+
+def uses_boxes(cluster: Cluster) -> bool:
+    """Return whether the machines are virtual machines of Vagrant. They are disposable, but share no kernel."""
+    return cluster.driver == "vagrant" and not uses_engine(cluster)
+
+
+def with_asked_provider(driver: str, settings: Mapping[str, Any], environment: Mapping[str, str]) -> Mapping[str, Any]:
+    """Return the settings of a driver. Vagrant's own variable overrides the provider of the topology."""
+    asked = environment.get("VAGRANT_DEFAULT_PROVIDER")
+    return {**settings, "provider": asked} if driver == "vagrant" and asked else settings

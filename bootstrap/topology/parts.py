@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bootstrap.topology import ranges
+from bootstrap.topology import engines, ranges
 from bootstrap.topology.model import Cluster
 
 
@@ -22,7 +22,8 @@ def existing(cluster: Cluster) -> Cluster:
 
 def in_lab(cluster: Cluster) -> frozenset[str]:
     """Return the nodes that share a kernel with others."""
-    return frozenset(node.name for part in (created(cluster), existing(cluster)) if part.lab for node in part.nodes)
+    sharing = (part for part in (created(cluster), existing(cluster)) if part.lab and not engines.uses_boxes(part))
+    return frozenset(node.name for part in sharing for node in part.nodes)
 
 
 def _existing(cluster: Cluster) -> frozenset[str]:

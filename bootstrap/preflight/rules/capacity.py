@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from bootstrap.preflight.facts import GIB, MIB, Place
 from bootstrap.preflight.finding import HostFinding
 from bootstrap.preflight.subject import Subject
+from bootstrap.topology import engines, parts
 
 LAB_GIB = 0.25  # per file system: local machines write little and share the disk of their host
 KEPT_GIB = 1  # for a node that is set up, because it has already used part of the space
@@ -16,11 +17,15 @@ def memory(subject: Subject) -> Iterator[HostFinding]:
     """Report too little memory for the roles and for what the agent offers. In labs, the memory belongs to the host."""
     found, wanted = subject.facts.memory // MIB, subject.needs.memory
     if not subject.lab and found < wanted:
-        yield subject.error(
+        boxed = _is_boxed(subject)
+        # Older releases gave each of Vagrant's machines 2048 MiB. Those must keep working.
+        yield (subject.warning if boxed and subject.trusts_us else subject.error)(
             f"{found} MiB of memory",
             f"{wanted} MiB for {', '.join(subject.node.roles) or 'the host baseline'}",
             "the kernel kills services when it runs out of memory",
-            "add memory, move a role to another node, or offer less to tasks (resources: {mem: ...})",
+            f"`vagrant reload {subject.node.name}` sizes it by its roles, unless you have set another size"
+            if boxed
+            else "add memory, move a role to another node, or offer less to tasks (resources: {mem: ...})",
         )
 
 
@@ -36,7 +41,9 @@ def disk_room(subject: Subject) -> Iterator[HostFinding]:
     for place, paths, asked in systems.values():
         wanted = min(asked, LAB_GIB if subject.lab else KEPT_GIB if settled else asked)
         if place.free < wanted * GIB:
-            yield subject.error(
+            # A box has the disk that its maker gave it, and a disposable machine writes little.
+            enough = _is_boxed(subject) and place.free >= KEPT_GIB * GIB
+            yield (subject.warning if enough else subject.error)(
                 f"{place.free / GIB:.1f} GiB free on {place.mount}",
                 f"{wanted:g} GiB for {', '.join(paths)}",
                 "a service that cannot write stops, and a full log of ZooKeeper stops everything",
@@ -64,3 +71,8 @@ def mount_options(subject: Subject) -> Iterator[HostFinding]:
                 "programs are run from there",
                 f"`mount -o remount,exec {place.mount}` and the same in /etc/fstab, or another folder",
             )
+
+
+def _is_boxed(subject: Subject) -> bool:
+    """Return whether the node is a virtual machine that Vagrant created."""
+    return engines.uses_boxes(subject.cluster) and subject.node in parts.created(subject.cluster).nodes

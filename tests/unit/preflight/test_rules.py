@@ -9,6 +9,7 @@ from bootstrap.preflight import rules
 from bootstrap.preflight.cgroups import Cgroups
 from bootstrap.preflight.facts import Listener, Place
 from bootstrap.preflight.inspection import HOST
+from bootstrap.topology import parts
 from bootstrap.topology import waivable as names
 
 ZK, ZK_LOG, ES = "/var/lib/zookeeper", "/var/lib/zookeeper-log", "/var/lib/elasticsearch"
@@ -252,3 +253,23 @@ def test_our_own_filter_may_still_reject_a_new_port():
 def test_a_node_that_listens_too_late_is_not_behind_a_firewall():
     late = {"bound": frozenset({5050}), "since": 9.0}
     assert judged({"agent-1": {"reached": {"10.1.0.11:5050": "refused"}}, "control-1": late}) == []
+
+
+def boxed(provider, changes, **options):
+    """Return rule and severity of the findings about size, for machines that Vagrant created."""
+    cluster = replace(CLUSTER, driver="vagrant", driver_settings={"provider": provider}, production=False)
+    found = judged(changes, cluster=cluster, lab="control-1" in parts.in_lab(cluster), **options)
+    return [(one.rule, one.severity) for one in found if one.rule in ("memory", "disk-room")]
+
+
+@pytest.mark.parametrize("provider", ["libvirt", "virtualbox"])
+def test_a_virtual_machine_of_vagrant_needs_the_memory_of_its_roles(provider):
+    small = {"control-1": {"memory": 2 * GIB}}
+    assert boxed("docker", small) == []
+    assert boxed(provider, small) == [("memory", "error")]
+    assert boxed(provider, small, owned=True) == [("memory", "warning")], "an older release gave it that size"
+
+
+@pytest.mark.parametrize(("free", "severity"), [(15 * GIB, "warning"), (GIB // 2, "error")])
+def test_a_box_with_a_small_disk_works(free, severity):
+    assert boxed("libvirt", at("control-1", ES, device="8:2", free=free)) == [("disk-room", severity)]
