@@ -26,10 +26,26 @@ module Utopia
     ready = !CHECKOUT || system("make", "--silent", "--directory", ROOT, ".venv/ready", out: :err)
     abort("the Python part could not be set up") unless ready
     words = [BOOTSTRAP, "vagrant", "--env", ENV.fetch("UTOPIA_ENV", "vagrant"), "--json"]
-    words << "--prepare" if MAKING.include?(ARGV.first)
+    if MAKING.include?(ARGV.first)
+      refuse_other_provider(words)
+      words << "--prepare"
+    end
+    answer_of(words)
+  end
+
+  def self.answer_of(words)
     answer, status = Open3.capture2(*words)
     abort("the environment is not as Vagrant needs it: see above") unless status.success?
     JSON.parse(answer)
+  end
+
+  # Later commands of Vagrant and `bootstrap` would not know the option, and would look for other machines.
+  def self.refuse_other_provider(words)
+    asked = ARGV.join(" ")[/--provider[= ](\S+)/, 1]
+    return if !asked || asked == (chosen = answer_of(words)["provider"])
+
+    abort("the environment has provider #{chosen}. Instead of --provider: " \
+          "export VAGRANT_DEFAULT_PROVIDER=#{asked}, or write driver.provider in its cluster.yaml")
   end
 
   # Makes `vagrant up` end with an error.

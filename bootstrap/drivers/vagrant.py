@@ -7,9 +7,9 @@ from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.base.process import Progress
-from bootstrap.drivers import Created, docker, docker_network, vagrant_inputs
+from bootstrap.drivers import Created, docker, docker_network, docker_refit, relay, vagrant_inputs
 from bootstrap.drivers.docker_cli import docker as docker_command
-from bootstrap.drivers.docker_cli import remove_container
+from bootstrap.drivers.docker_cli import inspect, remove_container
 from bootstrap.drivers.docker_machine import Action, container_name
 from bootstrap.drivers.vagrant_cli import Tool, ensure
 from bootstrap.ssh import keys as ssh_keys
@@ -65,18 +65,28 @@ class VagrantContainers(docker.DockerDriver):
         from bootstrap.drivers import image
 
         engine.ensure(progress, image.programs())
+        names = {node.name: container_name(self.env, node.name) for node in self.cluster.nodes}
+        docker_refit.recover(list(names.values()))
         self._refuse_others(self._existing().values(), ssh_keys.public_line(self.env))
         preflight.require(self.cluster)
         docker_network.ensure(self.cluster, progress)
         existing = self._existing()
-        for node, action in self._actions():
+        actions = self._actions()
+        changed = [node for node, action in actions if action is Action.REFUSE]
+        docker.for_each(changed, lambda node: self._refuse_unfit(node, existing[node.name]))
+        document = inputs(self.cluster, image=image.ensure(self.cluster, progress))
+        machines = {machine["container"]: machine for machine in document["machines"]}
+        for node, action in actions:
             if action is Action.REFUSE:
-                raise docker.refusal(self.cluster, node, existing.get(node.name))
-            if action in {Action.REMAKE, Action.BOOT}:  # a killed `vagrant up` left it, and Vagrant does not know it
-                remove_container(container_name(self.env, node.name))
+                progress(node.name, "restarting with other container arguments; its data stays")
+                docker_refit.refit(names[node.name], machines[names[node.name]]["arguments"])
+            elif action in {Action.REMAKE, Action.BOOT}:  # a killed `vagrant up` left it, and Vagrant does not know it
+                remove_container(names[node.name])
             elif action is Action.START and existing[node.name].state == "paused":
-                docker_command("unpause", container_name(self.env, node.name), where=node.name)
-        return inputs(self.cluster, image=image.ensure(self.cluster, progress))
+                docker_command("unpause", names[node.name], where=node.name)
+        for facts in inspect("container", list(machines)):  # a refitted machine has an id that Vagrant does not know
+            machines[facts["Name"].removeprefix("/")]["id"] = facts["Id"]
+        return document
 
     def destroy(self, node: str | None = None) -> tuple[str, ...]:
         """Remove machines by our label, like driver docker. Vagrant notices that they are gone."""
@@ -107,8 +117,12 @@ class VagrantVirtualMachines:
         return Created(machines, {node.name: int(node.name in missing) for node in self.cluster.nodes})
 
     def prepare(self, progress: Progress) -> dict[str, Any]:
-        """Install Vagrant and its plugin. Return the data for the Vagrantfile."""
+        """Install Vagrant and its plugin, and publish ports. Return the data for the Vagrantfile."""
         ensure(progress, self.provider)
+        self._stop_relays(keep={node.name for node in self.cluster.nodes})
+        for node in self.cluster.nodes:
+            ports = vagrant_inputs.published(self.cluster, node)
+            relay.ensure(relay.folder(self.cluster.env) / node.name, str(node.address), ports)
         return inputs(self.cluster)
 
     def machines(self) -> tuple[Machine, ...]:
@@ -124,7 +138,13 @@ class VagrantVirtualMachines:
         names = [name for name, state in tool.states().items() if state != "not_created" and node in (None, name)]
         if names:
             tool.destroy(node)
+        self._stop_relays(keep={each.name for each in self.cluster.nodes if node not in (None, each.name)})
         return tuple(sorted(names))
+
+    def _stop_relays(self, keep: set[str]) -> None:
+        for file in relay.folder(self.cluster.env).glob("*"):
+            if file.name not in keep:
+                relay.stop(file)
 
     def _machine(self, tool: Tool, name: str, address: str, made: set[str]) -> Machine:
         """Return a machine. Host keys of a new one come through Vagrant's connection, later they are recorded."""

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 from lab import Run, bootstrap, say, wait_for
 
 from bootstrap.base import paths
@@ -103,6 +104,19 @@ def test_the_cluster_comes_back_by_itself(up: Run) -> None:
     started = vagrant("up", UTOPIA_CONVERGE="no").expect()
     say(f"vagrant halt {halted.seconds:.1f} s, up {started.seconds:.1f} s")
     wait_for("all checks pass after a cold start, without any help", proven, within=180, every=2)
+
+
+def test_a_machine_keeps_its_data_when_it_publishes_another_port(up: Run, tmp_path: Path) -> None:
+    """A newer release may publish more ports of the environment `vagrant`."""
+    topology = yaml.safe_load(CLUSTER.path.read_text())
+    topology["driver"].setdefault("publish", {}).setdefault(NODE, []).append("127.0.0.1::9")
+    changed = tmp_path / CLUSTER.env / "cluster.yaml"
+    changed.parent.mkdir()
+    changed.write_text(yaml.safe_dump(topology))
+    vagrant("ssh", NODE, "--command", "echo kept >/srv/mark").expect()
+    refitted = vagrant("up", UTOPIA_ENV=str(changed), UTOPIA_CONVERGE="no").expect()
+    assert "its data stays" in refitted.err
+    assert vagrant("ssh", NODE, "--command", "cat /srv/mark").expect().out.strip() == "kept"
 
 
 def test_bootstrap_drives_vagrant(up: Run) -> None:

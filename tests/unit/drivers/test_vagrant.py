@@ -14,8 +14,8 @@ from bootstrap import drivers
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import EngineError, MachinesError, UsageError
 from bootstrap.drivers import vagrant, vagrant_cli, vagrant_inputs
-from bootstrap.topology import engines
-from bootstrap.topology.model import Cluster, Node
+from bootstrap.topology import config, engines, plan
+from bootstrap.topology.model import VAGRANT_PROVIDERS, Cluster, Node
 
 CLUSTER = Cluster(
     env="test",
@@ -92,6 +92,7 @@ def test_machines_have_the_arguments_of_driver_docker():
 
 def test_sizes_by_topology_or_variable():
     assert (inputs(VIRTUAL)["memory"], inputs(VIRTUAL)["cpus"]) == (1024, 2)
+    assert [machine["memory"] for machine in inputs(VIRTUAL)["machines"]] == [1024, 1024]
     assert inputs(VIRTUAL, UTOPIA_VAGRANT_MEMORY="4096", UTOPIA_VAGRANT_CPUS="3")["memory"] == 4096
     sized = inputs(UTOPIA_VAGRANT_MEMORY="512")["machines"][0]["arguments"]
     assert sized == [*inputs()["machines"][0]["arguments"], "--memory=512m"], "no part of what machines are compared by"
@@ -99,15 +100,48 @@ def test_sizes_by_topology_or_variable():
         inputs(UTOPIA_VAGRANT_CPUS="two")
 
 
+def test_without_a_size_each_machine_gets_that_of_its_roles():
+    sizes = {machine["name"]: machine["memory"] for machine in inputs(config.load("vagrant"))["machines"]}
+    assert sizes == {"admin-1": 2048, "control-1": 6400, "agent-1": 3584, "edge-1": 1280}
+
+
 def test_the_provider_is_vagrants_own_variable_or_the_topologys(monkeypatch):
-    assert engines.uses_engine(CLUSTER)
-    assert isinstance(drivers.get(CLUSTER), vagrant.VagrantContainers)
+    containers = config.load("vagrant")
     monkeypatch.setenv("VAGRANT_DEFAULT_PROVIDER", "virtualbox")
-    assert not engines.uses_engine(CLUSTER)
-    assert isinstance(drivers.get(CLUSTER), vagrant.VagrantVirtualMachines)
+    assert engines.uses_engine(containers), "the variable is read once, so that the plan stays pure"
+    assert isinstance(drivers.get(containers), vagrant.VagrantContainers)
+    assert not engines.uses_engine(config.load("vagrant"))
+    assert isinstance(drivers.get(config.load("vagrant")), vagrant.VagrantVirtualMachines)
+    assert "provider" not in config.load("local").driver_settings
     monkeypatch.setenv("VAGRANT_DEFAULT_PROVIDER", "hyperv")
     with pytest.raises(UsageError, match="hyperv"):
-        inputs()
+        inputs(config.load("vagrant"))
+
+
+@pytest.mark.parametrize("provider", VAGRANT_PROVIDERS)
+def test_only_containers_share_a_kernel_and_all_printed_addresses_are_published(provider, monkeypatch):
+    monkeypatch.setenv("VAGRANT_DEFAULT_PROVIDER", provider)
+    cluster = config.load("vagrant")
+    made = plan.make(cluster)
+    assert {pillar["node"]["lab"] for pillar in made.node_pillar.values()} == {provider == "docker"}
+    leads_to = {
+        outside: (node.name, inside)
+        for node in cluster.nodes
+        for outside, inside in vagrant_inputs.published(cluster, node).items()
+    }
+    printed = made.pillar["console"]["url"], made.pillar["console"]["apps_url"], made.pillar["registry"]["push"]
+    assert [leads_to[int(text.rpartition(":")[2])] for text in printed] == [
+        ("edge-1", 443),
+        ("edge-1", 80),
+        ("admin-1", 5000),
+    ]
+    assert {"images", "index"} <= set(made.pillar["console"]["services"]), "for `utopia deploy` and `utopia logs`"
+
+
+def test_a_virtual_machine_publishes_only_tcp_ports_with_numbers():
+    texts = ["127.0.0.1:81:80/tcp", "127.0.0.1:82:53/udp", "127.0.0.1::22", "127.0.0.1:0:22"]
+    cluster = replace(VIRTUAL, driver_settings={"publish": {"admin-1": texts}})
+    assert [vagrant_inputs.published(cluster, node) for node in cluster.nodes] == [{81: 80}, {}]
 
 
 def test_virtual_machines_are_made_once_and_their_host_keys_recorded(program):

@@ -66,7 +66,7 @@ def test_an_environment_without_the_roles_has_no_trace_of_them() -> None:
 
 
 def test_the_console_gets_only_the_logins_that_exist(tmp_path: Path) -> None:
-    made = plan.make(config.load("vagrant"))  # it has neither a log index nor Prometheus
+    made = plan.make(without(without(without(config.load("vagrant"), "logs"), "elasticsearch"), "registry"))
     assert set(made.pillar["console"]["services"]) == {"marathon", "router", "mesos"}
     assert not {"elasticsearch-reader", "prometheus-operator"} & set(made.secrets["control-1"])
     originals = plan.make(config.load(with_originals(tmp_path)))
