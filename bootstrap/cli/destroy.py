@@ -56,7 +56,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 def _target(args: argparse.Namespace, report: Report) -> tuple[str, Callable[[], tuple[str, ...]]]:
     """Return the environment's name and a function that removes its machines. Also works with invalid files."""
     from bootstrap import drivers
-    from bootstrap.drivers import docker
+    from bootstrap.drivers import docker, qemu
     from bootstrap.phases import custody
     from bootstrap.state import state_folder
     from bootstrap.topology import config
@@ -69,7 +69,7 @@ def _target(args: argparse.Namespace, report: Report) -> tuple[str, Callable[[],
         state_folder.check_file(env, path)
         _confirm(env, guard.is_production_file(path), args)
         report.line(f"{error.what}: going by the label utopia.env={env} alone")
-        return env, lambda: docker.destroy(env, args.node)
+        return env, lambda: (*qemu.destroy(env, args.node), *docker.destroy(env, args.node))
     state_folder.check(cluster)
     if args.node and args.node not in {node.name for node in cluster.nodes}:
         raise UsageError(f"there is no node '{args.node}'", next_step=f"bootstrap nodes --env {args.env}")

@@ -1,4 +1,4 @@
-"""Create and remove machines: with Docker, with Vagrant, or existing hosts over SSH.
+"""Create and remove machines: with Docker, with Vagrant, with QEMU, or existing hosts over SSH.
 
 Existing hosts can also join machines that we create.
 """
@@ -14,7 +14,7 @@ from bootstrap.base.process import Progress
 from bootstrap.topology import parts
 from bootstrap.topology.model import Cluster, Machine
 
-NAMES = ("docker", "vagrant", "ssh")
+NAMES = ("docker", "vagrant", "ssh", "qemu")
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +56,10 @@ def get(cluster: Cluster) -> Driver:
         from bootstrap.drivers import vagrant
 
         return vagrant.get(cluster)
+    if cluster.driver == "qemu":
+        from bootstrap.drivers.qemu import QemuDriver
+
+        return QemuDriver(cluster)
     if cluster.driver == "ssh":
         from bootstrap.drivers.ssh import SshDriver
 

@@ -9,7 +9,7 @@ from typing import Any
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.fields import kind, plain
 from bootstrap.topology.finding import FileFinding, Keys, unknown
-from bootstrap.topology.model import LAB_DRIVERS, VAGRANT_PROVIDERS, is_lab
+from bootstrap.topology.model import CREATING_DRIVERS, VAGRANT_PROVIDERS, is_lab
 from bootstrap.topology.rules import ssh_driver
 
 # driver -> setting -> type of its value. `hosts`: existing hosts, next to the machines that the driver creates.
@@ -32,6 +32,7 @@ DRIVERS: Mapping[str, Mapping[str, tuple[type, ...]]] = {
         "hosts": (dict,),
     },
     "ssh": ssh_driver.SETTINGS,
+    "qemu": {"base": (str,), "image_of": (str,), "hosts": (dict,)},
 }
 
 
@@ -95,7 +96,7 @@ def production(draft: Draft) -> Iterator[FileFinding]:
             "hosts that share a kernel are for the lab, and production is true",
             "remove it",
         )
-    if draft.production and draft.driver in LAB_DRIVERS:
+    if draft.production and draft.driver in CREATING_DRIVERS:
         yield draft.finding(
             ("driver", "name"),
             draft.driver,

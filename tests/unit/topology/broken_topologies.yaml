@@ -224,7 +224,7 @@ cases:
     change:
       driver/name: terraform
     expect:
-      - 'driver.name: unknown driver terraform; known: docker, vagrant, ssh'
+      - 'driver.name: unknown driver terraform; known: docker, vagrant, ssh, qemu'
 
   - case: unknown setting of the driver
     change:
