@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule bench bench-roll bench-node destroy clean
+.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule kvm-access bench bench-roll bench-node destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -111,8 +111,11 @@ release-guests: .venv/ready
 	@.venv-molecule/bin/pip install --quiet --disable-pip-version-check --require-hashes -r molecule/requirements.lock
 	@touch $@
 
-molecule: .venv-molecule/ready  ## every scenario, one after the other; build/molecule-runs.md says how they ended
-	@$(BIN)/python molecule/run.py
+molecule: .venv-molecule/ready  ## every scenario, or SCENARIO=base; MACHINES=qemu runs it on virtual machines
+	@$(BIN)/python molecule/run.py $(SCENARIO)
+
+kvm-access:      ## on a throwaway CI machine: let this user open /dev/kvm, if it exists
+	@test ! -e /dev/kvm || sudo -n chown "$$(id -u)" /dev/kvm
 
 bench: .venv/ready  ## what a run, a launch and a route cost, each against a floor
 	@$(BIN)/python tests/bench/bench_cluster.py

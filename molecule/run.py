@@ -1,6 +1,6 @@
 """Run Molecule scenarios one after another, and write a table with the last result of each.
 
-The table is build/molecule-runs.md.
+The table is build/molecule-runs.md. MACHINES=qemu runs them on virtual machines instead of containers.
 """
 
 from __future__ import annotations
@@ -8,10 +8,11 @@ from __future__ import annotations
 import argparse
 import os
 import re
+import signal
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import NamedTuple
@@ -23,6 +24,8 @@ RESULTS = BUILD / "molecule-runs.md"
 VENV = CHECKOUT / ".venv-molecule" / "bin"
 TITLE = "# Molecule scenarios: when each last ran\n\nWritten by molecule/run.py; do not edit. "
 TITLE += "`-dirty`: with changes that were not committed.\n\n"
+MACHINES = ("docker", "qemu")
+STEP = re.compile(r"\S+ > \S+: Execut(ing|ed)")  # lines of Molecule that are shown while it runs
 NEVER = "never"
 LAST_LINES = 60  # last lines of a failed run
 
@@ -38,11 +41,17 @@ class Row(NamedTuple):
     changes: str = ""
     second_run: str = ""
     checks: str = ""
+    machines: str = ""
 
 
 def names(folder: Path = SCENARIOS) -> list[str]:
     """Return every scenario: folders with Molecule's file."""
     return sorted(path.parent.name for path in folder.glob("*/molecule.yml"))
+
+
+def machines() -> str:
+    """Return the driver that creates the machines. The playbooks read the same variable."""
+    return os.environ.get("MACHINES") or MACHINES[0]
 
 
 def row_of(name: str, status: int, text: str, seconds: float, commit: str) -> Row:
@@ -55,7 +64,7 @@ def row_of(name: str, status: int, text: str, seconds: float, commit: str) -> Ro
         result = "failed: it does not say what it did"  # a scenario that skips steps proves nothing
     first, second = [*changes, "", ""][:2]
     now = datetime.now(UTC).strftime("%Y-%m-%d %H:%M")
-    return Row(name, now, commit, result, f"{seconds:.0f}", first, second, checks[-1] if checks else "")
+    return Row(name, now, commit, result, f"{seconds:.0f}", first, second, checks[-1] if checks else "", machines())
 
 
 def table(rows: Sequence[Row]) -> str:
@@ -84,27 +93,47 @@ def run_one(name: str, commit: str) -> Row:
     log = BUILD / "molecule" / f"{name}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
     started = time.monotonic()
-    with log.open("w", encoding="utf-8") as output:
-        status = molecule("test", "-s", name, output=output.fileno())
-    text = re.sub(r"\x1b\[[0-9;]*m", "", log.read_text(encoding="utf-8", errors="replace"))
+    with log.open("w", encoding="utf-8", buffering=1) as output:
+
+        def on_line(line: str) -> None:
+            output.write(line)
+            if STEP.search(line):
+                print(f"  {time.monotonic() - started:4.0f} s  {line.strip()}", flush=True)
+
+        try:
+            status = molecule("test", "-s", name, on_line=on_line)
+        except KeyboardInterrupt:  # Molecule itself removes the machines only after a failure
+            molecule("destroy", "-s", name, on_line=on_line)
+            raise
+    text = log.read_text(encoding="utf-8")
     row = row_of(name, status, text, time.monotonic() - started, commit)
     if row.result != "passed":
         print("\n".join(text.splitlines()[-LAST_LINES:]), f"\nall of it: {log}", file=sys.stderr, flush=True)
     return row
 
 
-def molecule(*args: str, output: int | None = None) -> int:
-    """Run Molecule and return its exit status. It finds Ansible only on PATH."""
+def molecule(*args: str, on_line: Callable[[str], None]) -> int:
+    """Run Molecule and return its exit status. `on_line` gets its output. It finds Ansible only on PATH."""
     path = f"{VENV}{os.pathsep}{os.environ.get('PATH', '')}"
-    return subprocess.run(
+    with subprocess.Popen(
         [str(VENV / "molecule"), *args],
         cwd=CHECKOUT,
         env={**os.environ, "PATH": path, "NO_COLOR": "1"},
         stdin=subprocess.DEVNULL,
-        stdout=output,
+        stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
-        check=False,
-    ).returncode
+        encoding="utf-8",
+        errors="replace",
+        process_group=0,
+    ) as child:
+        try:
+            for line in child.stdout or ():
+                on_line(re.sub(r"\x1b\[[0-9;]*m", "", line))
+        except KeyboardInterrupt:
+            os.killpg(child.pid, signal.SIGTERM)
+            child.wait()
+            raise
+    return child.returncode
 
 
 def commit_id() -> str:
@@ -122,6 +151,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     strange = set(args.scenario) - set(names())
     if strange:
         parser.error(f"no scenario {', '.join(sorted(strange))}; there is: {', '.join(names())}")
+    if machines() not in MACHINES:
+        parser.error(f"MACHINES is {machines()!r}; choose from: {', '.join(MACHINES)}")
     commit, rows = commit_id(), []
     for name in args.scenario or names():
         print(f"molecule test -s {name}", flush=True)
@@ -133,4 +164,8 @@ def main(argv: Sequence[str] | None = None) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # a cancelled job of CI
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit(128 + signal.SIGINT)

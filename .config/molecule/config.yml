@@ -4,7 +4,7 @@
 dependency: {name: galaxy, enabled: false}
 prerun: false  # it would look for roles and collections, of which there are none
 
-driver: {name: default}  # the playbooks make the machines, with driver docker of `bootstrap`
+driver: {name: default}  # the playbooks make the machines, with the driver of `bootstrap` that MACHINES names
 
 ansible:
   cfg:

@@ -5,6 +5,9 @@
   gather_facts: false
   vars_files: [scenario.yml]
   tasks:
+    - name: The topology is there
+      ansible.builtin.import_tasks: ../tasks/topology.yml
+
     - name: The state folder has a place for secrets
       ansible.builtin.file: {path: "{{ secrets }}", state: directory, mode: "0700"}
       when: scenario == 'backup'

@@ -7,6 +7,9 @@
   vars:
     busy: 15  # exit status: what a killed Molecule left running has not ended
   tasks:
+    - name: The topology is there
+      ansible.builtin.import_tasks: ../tasks/topology.yml
+
     - name: Machines, volumes, network, keys and secrets of the scenario are gone
       ansible.builtin.command:
         argv: ["{{ command }}", destroy, --env, "{{ topology }}", --state, --json]

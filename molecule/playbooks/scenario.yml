@@ -1,7 +1,12 @@
 ---
 # What the playbooks know of a scenario: its topology, and the command that makes, converges, proves and removes it.
 scenario: "{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}"
-topology: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/molecule-{{ scenario }}/cluster.yaml"
+machines: "{{ lookup('env', 'MACHINES') or 'docker' }}"
+env_name: "molecule-{{ scenario }}{{ '' if machines == 'docker' else '-' ~ machines }}"
+written: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/molecule-{{ scenario }}/cluster.yaml"
+as_written: "{{ lookup('file', written) | from_yaml }}"
+copied: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/build/molecule/{{ env_name }}/cluster.yaml"
+topology: "{{ written if machines == 'docker' else copied }}"
 state_home: "{{ lookup('env', 'XDG_STATE_HOME') or lookup('env', 'HOME') ~ '/.local/state' }}"
-secrets: "{{ lookup('env', 'UTOPIA_STATE_DIR') or state_home ~ '/utopia' }}/molecule-{{ scenario }}/secrets"
+secrets: "{{ lookup('env', 'UTOPIA_STATE_DIR') or state_home ~ '/utopia' }}/{{ env_name }}/secrets"
 command: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/.venv/bin/bootstrap"

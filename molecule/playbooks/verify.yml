@@ -4,7 +4,25 @@
   connection: local
   gather_facts: false
   vars_files: [scenario.yml]
+  vars:
+    node: "{{ (nodes.stdout | from_json).nodes | last }}"
   tasks:
+    # The checks then also prove that the packet filter, the kernel's settings and the services return after a boot.
+    - name: A machine with a kernel of its own reboots
+      when: machines == 'qemu'
+      block:
+        - name: The nodes are known
+          ansible.builtin.command:
+            argv: ["{{ command }}", nodes, --env, "{{ topology }}", --json]
+          register: nodes
+          changed_when: false
+
+        - name: The last node reboots
+          ansible.builtin.command:
+            argv: ["{{ command }}", node, reboot, "{{ node.name }}", --env, "{{ topology }}", --json,
+                   "--accept-downtime={{ (node.roles or ['base']) | join(',') }}"]
+          changed_when: true
+
     - name: Testinfra passes for every role on every node
       ansible.builtin.command:
         argv: ["{{ command }}", verify, --env, "{{ topology }}", --json]

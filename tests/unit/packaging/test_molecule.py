@@ -6,13 +6,14 @@ import importlib.util
 from itertools import combinations
 from pathlib import Path
 from types import ModuleType
+from unittest.mock import Mock
 
 import pytest
 import yaml
 
 from bootstrap.base import paths
 from bootstrap.drivers import image
-from bootstrap.topology import config
+from bootstrap.topology import config, parts
 from bootstrap.topology.model import Cluster
 
 FOLDER = paths.CHECKOUT / "molecule"
@@ -61,6 +62,38 @@ def test_topology(name: str) -> None:
     assert image.image_roles(cluster) == image.roles_in_use(config.load(other)), "would need an image of its own"
 
 
+@pytest.mark.parametrize("name", run.names())
+def test_topology_on_virtual_machines(name: str, tmp_path: Path) -> None:
+    """It is as valid with the driver that MACHINES=qemu writes into it, and its nodes get the kernel's settings."""
+    copy = tmp_path / f"molecule-{name}-qemu" / "cluster.yaml"
+    copy.parent.mkdir()
+    copy.write_text(topology(name).read_text().replace("{name: docker,", "{name: qemu,"))
+    checked = config.check(str(copy))
+    assert [str(finding) for finding in checked.findings] == []
+    assert checked.cluster is not None
+    assert parts.in_lab(checked.cluster) == frozenset()
+
+
+def test_unknown_machines_are_refused(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setenv("MACHINES", "kvm")
+    with pytest.raises(SystemExit):
+        run.main(["base"])
+    assert "MACHINES is 'kvm'; choose from: docker, qemu" in capsys.readouterr().err
+
+
+def test_an_interrupted_run_removes_its_machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    program = tmp_path / "molecule-program" / "molecule"
+    program.parent.mkdir()
+    program.write_text('#!/bin/sh\necho "$*"\ntest "$1" = destroy || exec sleep infinity\n')
+    program.chmod(0o755)
+    monkeypatch.setattr(run, "VENV", program.parent)
+    monkeypatch.setattr(run, "BUILD", tmp_path)
+    monkeypatch.setattr(run, "STEP", Mock(search=Mock(side_effect=[KeyboardInterrupt, None])))  # at the first line
+    with pytest.raises(KeyboardInterrupt):
+        run.run_one("base", "abc")
+    assert (tmp_path / "molecule" / "base.log").read_text().splitlines()[-1] == "destroy -s base"
+
+
 def test_networks_do_not_meet(clusters: dict[str, Cluster]) -> None:
     everyone = [*clusters.values(), *(config.load(env) for env in config.environments())]
     assert [(a.env, b.env) for a, b in combinations(everyone, 2) if a.network.overlaps(b.network)] == []
@@ -92,7 +125,7 @@ SAID = """
 
 def test_a_row_says_what_the_run_did() -> None:
     row = run.row_of("base", 0, SAID, 61.4, "abc")
-    assert row[2:] == ("abc", "passed", "61", "261", "0", "38")
+    assert row[2:] == ("abc", "passed", "61", "261", "0", "38", run.machines())
 
 
 def test_a_run_that_failed_says_where() -> None:

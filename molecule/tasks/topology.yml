@@ -1,0 +1,18 @@
+---
+# With MACHINES=qemu, the scenario's topology is copied with that driver.
+- name: MACHINES names a driver
+  ansible.builtin.assert:
+    that: machines in ['docker', 'qemu']
+    fail_msg: "MACHINES is '{{ machines }}': choose docker or qemu"
+    quiet: true
+
+- name: The copy of the topology has a folder
+  ansible.builtin.file: {path: "{{ topology | dirname }}", state: directory, mode: "0755"}
+  when: topology != written
+
+- name: The copy of the topology has the driver
+  ansible.builtin.copy:
+    dest: "{{ topology }}"
+    content: "{{ as_written | combine({'driver': {'name': machines}}, recursive=true) | to_nice_yaml(sort_keys=false) }}"
+    mode: "0644"
+  when: topology != written
