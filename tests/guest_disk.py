@@ -1,6 +1,7 @@
 """Make the disks of guests (guest.py): the machine image of a Debian release, with a kernel and an SSH key.
 
 The image has the packages of an agent of `local`, because apt is slow in a guest. `make guest-disks` makes the disks.
+A guest is User Mode Linux, which needs neither the kernel nor the boot loader of the disk of virtual machines.
 """
 
 from __future__ import annotations
@@ -13,22 +14,20 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bootstrap.artifacts import apt_sources, package_repository
-from bootstrap.base import engine, file_lock, paths
+from bootstrap.base import engine, paths
 from bootstrap.base.process import Progress, run
 from bootstrap.drivers import image
-from bootstrap.drivers.docker_cli import attempt, docker
+from bootstrap.drivers.disk import INPUTS, SIZE_GIB, cached, container
+from bootstrap.drivers.docker_cli import docker
 from bootstrap.topology import config
 from bootstrap.topology.debian import RELEASES, Release
 
 TOOLS = {"mke2fs": "e2fsprogs", "ssh": "openssh-client", **image.programs()}
 SETUP = Path(__file__).with_name("guest_setup.sh")
-MAY_MOUNT = ("--cap-add=SYS_ADMIN", "--security-opt=seccomp=unconfined", "--security-opt=apparmor=unconfined")
 KERNEL = "user-mode-linux"  # the package
 APPARMOR = "apparmor"  # Debian installs it on every host
 LIBRARIES = "usr/lib/x86_64-linux-gnu"
 PROGRAMS = ("usr/bin/linux.uml", f"{LIBRARIES}/libc.so.6", f"{LIBRARIES}/ld-linux-x86-64.so.2")
-DISK_GIB = 64  # sparse; preflight wants much
-KEPT = 4  # disks, so that another checkout keeps its own
 MAKE_SECONDS = 1800.0
 
 
@@ -64,20 +63,8 @@ def ensure(release: Release, progress: Progress) -> Disk:
     engine.install(TOOLS, progress, why="the guests of the tests are made with it")
     machine = machine_image(release, progress)
     digest = hashlib.sha256(f"{machine} {release.codename}".encode() + SETUP.read_bytes()).hexdigest()
-    folder = paths.cache_dir() / "guest"
-    folder.mkdir(parents=True, exist_ok=True)
-    disk = Disk(folder / f"{release.codename}-{digest[:16]}")
-    with file_lock.exclusive(folder / f"{release.codename}.lock"):
-        if not disk.folder.exists():
-            progress("", f"making the disk of a guest with Debian {release.version}")
-            with tempfile.TemporaryDirectory(prefix="making-", dir=folder) as scratch:
-                draft = Disk(Path(scratch) / "disk")
-                draft.folder.mkdir()
-                _make(draft, release, machine, progress)
-                draft.folder.rename(disk.folder)
-            for old in sorted(folder.glob("*-*/"), key=lambda path: path.stat().st_mtime)[:-KEPT]:
-                shutil.rmtree(old)
-    return disk
+    folder = paths.cache_dir() / "guest" / f"{release.codename}-{digest[:16]}"
+    return Disk(cached(folder, lambda draft: _make(Disk(draft), release, machine, progress)))
 
 
 def machine_image(release: Release, progress: Progress) -> str:
@@ -92,23 +79,20 @@ def machine_image(release: Release, progress: Progress) -> str:
 
 def _make(disk: Disk, release: Release, machine: str, progress: Progress) -> None:
     """Set up a container of the machine image, and copy its file system."""
-    inputs, name = disk.folder.parent / "inputs", f"utopia-guest-disk-{release.codename}"
-    _unpack_kernel(disk, release, inputs, progress)
+    progress("", f"making the disk of a guest with Debian {release.version}")
+    name = f"utopia-guest-disk-{release.codename}"
     _tool("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(disk.key))
-    shutil.copy(disk.key.with_suffix(".pub"), inputs)
-    shutil.copy(SETUP, inputs)
     with disk.image.open("wb") as file:
-        file.truncate(DISK_GIB << 30)
-    attempt("rm", "--force", name)
-    try:
-        docker(
-            "run", "--detach", f"--name={name}", *MAY_MOUNT, f"--volume={inputs}:/run/guest", machine, "sleep", "inf"
-        )
-        docker("exec", name, "sh", f"/run/guest/{SETUP.name}", timeout=MAKE_SECONDS)
-        process = docker("inspect", "--format={{.State.Pid}}", name).strip()
-        _tool("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", f"/proc/{process}/root/mnt", str(disk.image))
-    finally:
-        attempt("rm", "--force", name, timeout=120)
+        file.truncate(SIZE_GIB << 30)
+    with tempfile.TemporaryDirectory(dir=disk.folder) as scratch:
+        inputs = Path(scratch) / "inputs"
+        _unpack_kernel(disk, release, inputs, progress)
+        shutil.copy(disk.key.with_suffix(".pub"), inputs)
+        shutil.copy(SETUP, inputs)
+        with container(name, machine, inputs):
+            docker("exec", name, "sh", f"{INPUTS}/{SETUP.name}", timeout=MAKE_SECONDS)
+            root = f"/proc/{docker('inspect', '--format={{.State.Pid}}', name)}/root/mnt"
+            _tool("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", root, str(disk.image))
 
 
 def _unpack_kernel(disk: Disk, release: Release, inputs: Path, progress: Progress) -> None:

@@ -2,8 +2,7 @@
 # Turns a container of the machine image into the file system of a guest: guest_disk.py runs this in it.
 # Without the mounts of the container, the file system is at /mnt.
 set -eu
-inputs=/run/guest
-mount --bind / /mnt
+inputs=$(dirname "$0")
 install -d --mode=0700 /root/.ssh
 install --mode=0600 "$inputs/key.pub" /root/.ssh/authorized_keys
 mkdir -p /usr/lib/modules
