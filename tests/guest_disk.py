@@ -80,7 +80,7 @@ def machine_image(release: Release, progress: Progress) -> str:
 def _make(disk: Disk, release: Release, machine: str, progress: Progress) -> None:
     """Set up a container of the machine image, and copy its file system."""
     progress("", f"making the disk of a guest with Debian {release.version}")
-    name = f"utopia-guest-disk-{release.codename}"
+    name = f"utopia-guest-disk-{disk.folder.stem}"
     _tool("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(disk.key))
     with disk.image.open("wb") as file:
         file.truncate(SIZE_GIB << 30)
