@@ -98,5 +98,6 @@ def test_no_other_module_renames_files():
     ]
     found = {file.name for file in files if rename.search(file.read_text())}
     folders, downloads = {"mirror.py", "temporary.py", "tools.py", "wheelhouse.py"}, {"fetching.py"}
+    folders |= {"disk.py", "qemu.py"}
     logs = {"journal.py"}  # it sets a full file aside
     assert found - folders - downloads - logs == {"atomic.py"}
