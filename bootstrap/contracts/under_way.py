@@ -39,6 +39,7 @@ IN_LIMITS = (
 FRAMEWORK = "mesos-framework"  # the secret with which the smoke registers
 PART_DOWN = re.compile(rb"^utopia_part_up\{.*\} 0(\.0)?$", re.M)
 KEY_FRAME = 40  # characters
+PRIVATE_KEY = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END", re.DOTALL)
 INDEX_HEALTH = b"elasticsearch_cluster_health_status"  # is missing if a busy member answered its exporter too late
 
 Result = TypeVar("Result")
@@ -112,11 +113,19 @@ def _words(error: Exception) -> str:
     return (text.strip().splitlines() or [repr(error)])[0][:300]
 
 
+def secret_lines(secret: str) -> list[str]:
+    """Return the lines of a secret that no other file may have.
+
+    Certificates beside a key are public. The frame of a key and its short last line are in other files, too.
+    """
+    keys = PRIVATE_KEY.findall(secret)
+    lines = ("\n".join(keys) if keys or "-----BEGIN CERTIFICATE" in secret else secret).splitlines()
+    return [line for line in lines if len(lines) == 1 or len(line) > KEY_FRAME]
+
+
 def _hunt(cluster: Cluster, names: Collection[str], sudo_of: Callable[[str], str | None]) -> PerNode[Leaks]:
     config, secrets = ssh_config.path_of(cluster.env), Secrets(cluster.env)
-    # Each line is a pattern. Of an SSH key, the frame and the short last line would be found in other files.
-    keys = (secrets.value(name).splitlines() for name in secrets.names())
-    values = [line for lines in keys for line in lines if len(lines) == 1 or len(line) > KEY_FRAME]
+    values = [line for name in secrets.names() for line in secret_lines(secrets.value(name))]
     assert values, f"environment {cluster.env} has no secrets: it is not made"
     return at_once(names, lambda name: node_facts.hunt(name, config, values, sudo=sudo_of(name)))
 
