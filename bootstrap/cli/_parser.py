@@ -29,6 +29,8 @@ class Parser(argparse.ArgumentParser):
 def parse(parser: Parser, commands: dict[str, Parser], argv: Sequence[str] | None) -> argparse.Namespace:
     """Parse the command line. Raise UsageError with the nearest option for one that does not exist."""
     args, rest = parser.parse_known_args(argv)
+    if rest[:1] == ["--"] and "remote" in args:  # in Python 3.11, an option after NODE ends the positionals
+        args.remote, rest = [*args.remote, *rest[1:]], []
     if not rest:
         return args
     what, next_step = unexpected(commands[args.command], rest)

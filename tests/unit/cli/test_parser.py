@@ -7,6 +7,7 @@ import json
 import pytest
 
 from bootstrap import cli
+from bootstrap.cli._parser import parse
 
 
 @pytest.mark.parametrize(
@@ -37,3 +38,9 @@ def test_nothing_is_suggested_for_what_is_like_nothing(capsys: pytest.CaptureFix
 def test_a_program_gets_the_mistake_as_json(capsys: pytest.CaptureFixture[str]) -> None:
     assert cli.main(["cluster", "--evn", "local", "--json"]) == 2
     assert json.loads(capsys.readouterr().out)["status"] == 2
+
+
+@pytest.mark.parametrize("line", ["--env prod agent-1 --", "agent-1 --env prod --", "--env prod -- agent-1"])
+def test_ssh_takes_its_options_before_or_after_the_node(line: str) -> None:
+    args = parse(*cli.parsers(), f"ssh {line} ls -l --env".split())
+    assert (args.env, args.node, args.remote) == ("prod", "agent-1", ["ls", "-l", "--env"])
