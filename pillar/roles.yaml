@@ -32,6 +32,7 @@
 #               own phase, ROLE+OTHER
 #
 # Every node has the role base. The admin node has the role backup if the setting utopia-backup.destination is set.
+# Every edge has the role edge-address if the setting edge-address.address is set.
 roles:
   base:
     summary: Host baseline under every other role
@@ -169,6 +170,15 @@ roles:
         components: [bamboo]
         restart: {bamboo: "1"}
         artifacts: [bamboo]
+
+  edge-address:
+    summary: One address for all edges; one holds it, and another takes it over
+    components: [edge-address]
+    needs: [ingress]
+    ports: {report: 840/tcp}  # applications get no port below 1024
+    callers: {report: [edge-address, operator]}
+    probe: edge-address
+    restart: {edge-address: "1"}
 
   elasticsearch:
     summary: Index in which every container's log lines are found

@@ -46,11 +46,12 @@ def with_aggregators(folder: Path, settings: Mapping[str, Any] | None = None) ->
 def with_backup(folder: Path, settings: Mapping[str, Any] | None = None) -> str:
     """Write production with a destination for backups: environment `backed`. `settings`: those of utopia-backup.
 
-    Its edges use ACME, so that one more environment covers both optional parts.
+    Its edges use ACME and have a common address, so that one more environment covers these optional parts.
     """
     own = settings or {"destination": "s3:https://s3.example.com/backups/prod", "log_index": True}
     router = {"acme": {"server": "https://acme.example.com/directory"}}
-    return _write(folder, "backed", _production() | {"settings": {"utopia-backup": dict(own), "utopia-router": router}})
+    every = {"utopia-backup": dict(own), "utopia-router": router, "edge-address": {"address": "10.20.0.30"}}
+    return _write(folder, "backed", _production() | {"settings": every})
 
 
 def with_settings(folder: Path, settings: Mapping[str, Any]) -> str:

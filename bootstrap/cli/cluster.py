@@ -148,13 +148,15 @@ def show_next_steps(plan: Plan, report: Report) -> None:
 def next_steps(plan: Plan) -> list[tuple[str, str]]:
     """Return what to open and to run next, and what for."""
     from bootstrap.smoke import sample
-    from bootstrap.topology import config
+    from bootstrap.topology import config, edge_address
 
+    common = edge_address.given(plan.cluster.settings)
     name = config.env_option(plan.cluster)
     env = "" if name == "local" else f" --env {name}"
     hello = sample.url(plan.cluster) if any(phase.kind == "smoke" for phase in plan.phases) else ""
     bootstrap = _program("bootstrap")
     return [
+        *([(common, f"the address of all edges: point *.{plan.cluster.domain} at it in your DNS")] if common else []),
         *([(hello, "the sample application")] if hello else []),
         (f"{bootstrap} status{env}", "what runs, and what needs attention"),
         (f"{bootstrap} nodes{env}", "addresses and logins of all services"),

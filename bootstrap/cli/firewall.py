@@ -19,7 +19,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.topology import config, firewall
 
     cluster = config.load(args.env)
-    found = firewall.of(cluster)
+    found = (*firewall.of(cluster), *firewall.protocols(cluster))
     report.table(
         ["to nodes with role", "port", "what", "from"],
         [(rule.role, f"{rule.ports}/{rule.protocol}", rule.what, ", ".join(rule.callers)) for rule in found],

@@ -20,7 +20,7 @@ from bootstrap.base.events import READY
 from bootstrap.base.parallel import Steps
 from bootstrap.base.process import Progress
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
-from bootstrap.topology import backup, config, debian
+from bootstrap.topology import backup, config, debian, edge_address
 from bootstrap.topology.model import Cluster, Role
 
 if TYPE_CHECKING:
@@ -90,12 +90,12 @@ def roles_in_use(cluster: Cluster) -> list[Role]:
 def image_roles(cluster: Cluster) -> list[Role]:
     """Return the roles in the image: those in use and, with driver.image_of, those of that environment.
 
-    So a small environment needs no image of its own. Nor does a destination for backups: it adds little, to one node.
+    So a small environment needs no image of its own. Nor do the roles that a setting adds: they install little.
     """
     other = str(cluster.driver_settings.get("image_of") or "")
     rows = {role.name: role for role in roles_in_use(config.load(other))} if other else {}
     rows |= {role.name: role for role in roles_in_use(cluster)}
-    return [rows[name] for name in cluster.roles if name in rows and name != backup.ROLE]
+    return [rows[name] for name in cluster.roles if name in rows and name not in (backup.ROLE, edge_address.ROLE)]
 
 
 def component_order(roles: Iterable[Role]) -> tuple[str, ...]:

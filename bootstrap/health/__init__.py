@@ -82,6 +82,7 @@ def checks() -> dict[str, Check]:
         alerts,
         backup,
         base,
+        edge_address,
         elasticsearch,
         ingress,
         log_aggregator,
@@ -100,6 +101,7 @@ def checks() -> dict[str, Check]:
         "mesos-master": mesos.check,  # also queries the leader about all agents
         "marathon": marathon.check,
         "ingress": ingress.check,
+        "edge-address": edge_address.check,
         "console": sites.check_of("console"),
         "registry": sites.check_of("registry"),
         "backup": backup.check,

@@ -9,6 +9,7 @@ from typing import Any
 from bootstrap.base.errors import RefusedError, SaltError
 from bootstrap.phases import Context, role_states
 from bootstrap.phases.roll import roll
+from bootstrap.topology import edge_address
 from bootstrap.topology.plan import Phase
 
 REFRESH_SECONDS = 120  # until every minion has the current pillar; the master renders one after another
@@ -31,7 +32,7 @@ class Restart:
 
     def run(self, marked: Sequence[str], at_once: str, unready: Collection[str]) -> dict[str, int]:
         """Restart the service on the `marked` nodes. Return the changes per node."""
-        has_leader = bool(self.members) or self.role.name == _ELECTED
+        has_leader = bool(self.members) or self.role.name in (_ELECTED, edge_address.ROLE)
         answers = self._first_answers(marked) if has_leader else {}
         down = [node for node in marked if node in unready and self._is_down(answers.get(node, {}))]
         # They serve no one, and each may need the others to become ready.

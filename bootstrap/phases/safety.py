@@ -8,6 +8,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
 from bootstrap.phases import Context
 from bootstrap.phases.node import index, last_copies, members
+from bootstrap.topology import edge_address
 from bootstrap.topology.sites import INGRESS
 
 MASTER = "mesos-master"
@@ -33,6 +34,8 @@ def refuse_loss(
         every = [node.name for node in context.cluster.with_role(role)]
         if not set(every).isdisjoint(nodes):
             serving = members.serving(context, role)
+            if role == INGRESS:  # while the common address works, users reach only the edges that can take it
+                serving = members.serving(context, edge_address.ROLE) or serving
             lines += judge(role, every, serving, nodes, for_good=for_good, accepted=accepted)
             if role == index.ROLE and serving and len(every) > 1 and not for_good and role not in accepted:
                 lines += _unserved_shards(context, nodes)

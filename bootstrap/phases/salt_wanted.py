@@ -14,7 +14,7 @@ from bootstrap.salt import files as salt_files
 from bootstrap.salt import keys as salt_keys
 from bootstrap.salt.files import Files
 from bootstrap.state import lineage, rotation, secrets_key
-from bootstrap.topology import backup
+from bootstrap.topology import backup, edge_address
 from bootstrap.topology.model import ADMIN_ROLE
 
 
@@ -104,8 +104,10 @@ def _certificate(context: Context, node: str) -> dict[str, Any]:
     names = context.plan.certificates.get(node)
     if not names:
         return {}
-    address = next(str(each.address) for each in context.cluster.nodes if each.name == node)
+    own = next(each for each in context.cluster.nodes if each.name == node)
+    common = [edge_address.given(context.cluster.settings)] if edge_address.ROLE in own.roles else []
+    addresses = [str(own.address), *common]
     # The admin node already has one with other names, for Salt's API and the artifact server.
     admin = context.cluster.with_role(ADMIN_ROLE)[0].name
-    certificate, key = context.authority.issue(f"{node}-roles" if node == admin else node, names, [address])
+    certificate, key = context.authority.issue(f"{node}-roles" if node == admin else node, names, addresses)
     return {"certificate": certificate.decode() + context.authority.issuer_pem.decode(), "key": key.decode()}

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from bootstrap.topology import component_settings, sites
+from bootstrap.topology import component_settings, edge_address, sites
 from bootstrap.topology.model import BASE_ROLE, CALLERS, Cluster, Node, Role
 
 COMPONENT = "firewall"
@@ -80,6 +80,12 @@ def of(cluster: Cluster) -> tuple[Rule, ...]:
     known = {name: role for name, role in cluster.roles.items() if name in used}
     found = (*rules(known, tasks), *_drivers(cluster, known))
     return tuple(replace(rule, callers=tuple(c for c in rule.callers if c in used or c in CALLERS)) for rule in found)
+
+
+def protocols(cluster: Cluster) -> tuple[Rule, ...]:
+    """Return the rules for protocols without ports. In their `ports` is the number of the IP protocol."""
+    role = edge_address.ROLE
+    return (Rule(role, "vrrp", "112", "ip", (role,)),) if cluster.with_role(role) else ()
 
 
 def filtered(cluster: Cluster) -> tuple[str, ...]:

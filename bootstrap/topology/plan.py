@@ -15,6 +15,7 @@ from bootstrap.topology import (
     backup,
     component_settings,
     console,
+    edge_address,
     edge_certificates,
     firewall,
     logins,
@@ -344,6 +345,8 @@ def _node_pillar(
             pillars[node.name]["alerts"] = server
         if backup.ROLE in node.roles:
             pillars[node.name]["backup"] = backup.of(cluster)
+        if edge_address.ROLE in node.roles:
+            pillars[node.name]["edge_address"] = edge_address.of(cluster, node)
         if own := [state for state in cluster.states if node.name in state.nodes]:
             pillars[node.name]["components"] = [*kinds[node.roles][0], *(state.component for state in own)]
             pillars[node.name][OWN_STATES] = {state.name: state.settings for state in own}

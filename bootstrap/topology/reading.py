@@ -7,11 +7,12 @@ from dataclasses import replace
 from ipaddress import AddressValueError, IPv4Address, IPv4Network
 from typing import Any
 
-from bootstrap.topology import backup, ranges
+from bootstrap.topology import backup, edge_address, ranges
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, unknown
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Role
+from bootstrap.topology.sites import INGRESS
 from utopia.suggestions import nearest
 
 _TOP = (
@@ -38,7 +39,9 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
     everywhere = _known(top, "everywhere", roles)
     entries, complete = _entries(top, roles, everywhere)
     if backup.ROLE in roles and backup.destination(top.raw.get("settings")):
-        entries = tuple(replace(e, roles=(*e.roles, backup.ROLE)) if ADMIN_ROLE in e.roles else e for e in entries)
+        entries = _with_role(entries, backup.ROLE, beside=ADMIN_ROLE)
+    if edge_address.ROLE in roles and edge_address.given(top.raw.get("settings")):
+        entries = _with_role(entries, edge_address.ROLE, beside=INGRESS)
     return Draft(
         env=env,
         file=file,
@@ -57,6 +60,10 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
         states=top.section("states"),
         complete=complete,
     )
+
+
+def _with_role(entries: tuple[Entry, ...], role: str, *, beside: str) -> tuple[Entry, ...]:
+    return tuple(replace(entry, roles=(*entry.roles, role)) if beside in entry.roles else entry for entry in entries)
 
 
 def _driver(top: Fields) -> tuple[str | None, Mapping[str, Any]]:
@@ -183,10 +190,13 @@ def _known(fields: Fields, key: str, table: Mapping[str, Role]) -> tuple[str, ..
         elif role == backup.ROLE:
             fix = f"leave it out, and write settings: {{{backup.COMPONENT}: {{destination: ...}}}}"
             fields.add(key, role, "the admin node has the role backup when the backup has a destination", fix)
+        elif role == edge_address.ROLE:
+            fix = f"leave it out, and write settings: {{{edge_address.COMPONENT}: {{address: ...}}}}"
+            fields.add(key, role, f"every edge has the role {role} when the edges have a common address", fix)
         elif role in table:
             kept.append(role)
         else:
-            names = [name for name in table if name not in (BASE_ROLE, backup.ROLE)]
+            names = [name for name in table if name not in (BASE_ROLE, backup.ROLE, edge_address.ROLE)]
             fields.findings.append(unknown(fields.file, (*fields.keys, key), role, names, kind="role"))
             kept.append(nearest(role, names))
     return tuple(dict.fromkeys(role for role in kept if role))

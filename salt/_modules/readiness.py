@@ -243,6 +243,17 @@ def _ingress():
     return _haproxy()
 
 
+def _edge_address():
+    """Return ready if the edge could hold the address, or still waits to take part: that must not stop a repair."""
+    with socket.create_connection((_address(), __pillar__["edge_address"]["port"]), TIMEOUT) as connection:
+        line = b"".join(iter(lambda: connection.recv(65536), b""))
+    if not line:
+        raise NotReadyError("sends no report")
+    report = json.loads(line)
+    mode, does = ("leader", "holds the address") if report["holds"] else ("follower", "stands by")
+    return _answer(not report["problem"] or report["waits"], report["problem"] or does, mode)
+
+
 def _elasticsearch():
     """Return ready if the member's cluster has a master and, if requested, all primary shards."""
     health = __salt__["elasticsearch.call"]("GET", "/_cluster/health")
@@ -454,6 +465,7 @@ PROBES = {
     "marathon": _marathon,
     "haproxy": _haproxy,
     "ingress": _ingress,
+    "edge-address": _edge_address,
     "elasticsearch": _elasticsearch,
     "logs": _logs,
     "log-aggregator": _log_aggregator,

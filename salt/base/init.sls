@@ -7,3 +7,6 @@ include:
 {%- else %}
   - base.kernel
 {%- endif %}
+{%- if 'edge-address' not in pillar.node.roles %}
+  - base.no-edge-address
+{%- endif %}

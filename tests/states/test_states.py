@@ -125,6 +125,7 @@ REREAD = {"/etc/elasticsearch/users", "/etc/elasticsearch/users_roles", "/etc/el
 REREAD |= {"/etc/prometheus/web.yml", "/etc/alertmanager/web.yml"}
 REREAD |= {"/etc/apt/sources.list.d/newrelic-infra.sources"}  # apt is asked, not the agent
 REREAD |= {"/usr/lib/utopia/restart/docker", "/usr/lib/utopia/restart/haproxy"}  # only a restart runs them
+REREAD |= {"/etc/systemd/system/haproxy.service.d/edge-address.conf"}  # only a stop runs it
 REREAD |= {"/etc/utopia-scheduler/mesos-secret"}  # for each request
 REREAD |= {"/usr/lib/utopia/take-executor-key"}  # only a start runs it
 REREAD |= {"/usr/lib/utopia/zookeeper-drop-empty-log"}  # only a start runs it
@@ -160,6 +161,7 @@ def test_a_unit_that_changes_is_read_again(rendered):
         known |= {"/etc/systemd/system/utopia-hosts.service"}  # once per boot
         known |= {"/etc/systemd/system/utopia-data@.service"}  # for each connection
         written = {c["name"] for c in chunks if c["fun"] == "managed" and c["name"].startswith("/etc/systemd/system/")}
+        written = {path for path in written if path in marked or path.partition(".d/")[0] not in known}
         assert {path for path in written if path not in marked | known} == set(), node
 
 

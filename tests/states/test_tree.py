@@ -66,7 +66,8 @@ def test_ports_are_those_of_the_role_table():
 
 def test_first_boots_enable_no_service_of_a_role():
     preset = (paths.SALT / "base/files/utopia.preset").read_text(encoding="utf-8")
-    units = {path.name for path in paths.SALT.glob("*/files/*.service") if path.parts[-3] != "base"}
+    exempt = ("base", "edge-address")  # the latter is in no image, and its units are written after the first boot
+    units = {path.name for path in paths.SALT.glob("*/files/*.service") if path.parts[-3] not in exempt}
     units |= {"docker.service", "nginx.service"}
     assert {unit for unit in units if f"disable {unit}" not in preset} == set()
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 
 from bootstrap.base import many
-from bootstrap.health import elasticsearch, marathon, mesos, zookeeper
+from bootstrap.health import edge_address, elasticsearch, marathon, mesos, zookeeper
 from bootstrap.health.net import Login, UnansweredError, get, open_ports
 from bootstrap.health.tls import ca_of
 from bootstrap.phases import Context
+from bootstrap.topology.edge_address import ROLE as EDGE_ADDRESS
 from bootstrap.topology.model import Node
 from bootstrap.topology.sites import INGRESS
 
@@ -24,7 +25,7 @@ def serving(context: Context, role: str) -> dict[str, bool]:
 
 
 def leaders(context: Context) -> set[str]:
-    """Return the nodes that lead ZooKeeper, the masters, the schedulers or the index."""
+    """Return the nodes that lead ZooKeeper, the masters, the schedulers or the index, or hold the edges' address."""
     return {name for role in _LEADS if role != INGRESS for name, leads in serving(context, role).items() if leads}
 
 
@@ -71,6 +72,13 @@ def _edge(context: Context, address: str) -> bool:
     return False
 
 
+def _edge_address(context: Context, address: str) -> bool:
+    found = edge_address.report(context.cluster, address, SECONDS)
+    if found.problem:
+        raise UnansweredError(found.problem)
+    return found.holds
+
+
 # Each raises UnansweredError if the member does not serve.
 _LEADS: Mapping[str, Callable[[Context, str], bool]] = {
     zookeeper.ROLE: _zookeeper,
@@ -78,4 +86,5 @@ _LEADS: Mapping[str, Callable[[Context, str], bool]] = {
     marathon.ROLE: _scheduler,
     elasticsearch.ROLE: _index,
     INGRESS: _edge,
+    EDGE_ADDRESS: _edge_address,
 }

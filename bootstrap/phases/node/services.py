@@ -8,6 +8,7 @@ from functools import partial
 from bootstrap.base.errors import SaltError
 from bootstrap.phases import Context
 from bootstrap.phases.node import waiting
+from bootstrap.topology import edge_address
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.sites import INGRESS
 
@@ -29,6 +30,8 @@ def leaving(cluster: Cluster, node: Node) -> str:
     script = "".join(_stop(cluster.roles[role].unit) for role in _LEADING if role in node.roles)
     if INGRESS in node.roles:  # the router first: its reloads would open the ports again
         script = _stop(cluster.roles[INGRESS].unit) + _FINISH_REQUESTS + _stop("haproxy") + script
+    if edge_address.ROLE in node.roles:  # keepalived resigns, and another edge takes the address at once
+        script = _stop(cluster.roles[edge_address.ROLE].unit) + script
     return script
 
 

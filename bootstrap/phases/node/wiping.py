@@ -25,6 +25,7 @@ _EVERYWHERE = (
 _SECRETS: Mapping[str, tuple[str, ...]] = {
     "alertmanager": ("/etc/alertmanager",),
     "bamboo": ("/var/bamboo/production.json", "/var/bamboo/haproxy.cfg.tmpl"),
+    "edge-address": ("/var/lib/edge-address",),  # no secret: it says that the edge has routes
     "elasticsearch": ("/etc/elasticsearch",),
     "elasticsearch-exporter": ("/etc/elasticsearch-exporter",),
     "elasticsearch-retention": ("/etc/elasticsearch-retention",),

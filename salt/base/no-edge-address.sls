@@ -1,0 +1,19 @@
+# This node has lost the role edge-address, or never had it. Unlike other former services, this one must not run on:
+# it would hear no other edge, and take the address.
+give up the common address of the edges:
+  units.stopped:
+    - name: edge-address
+
+remove the files of edge-address:
+  file.absent:
+    - names:
+      - /etc/systemd/system/edge-address.service
+      - /etc/systemd/system/edge-address-watch.service
+      - /etc/systemd/system/haproxy.service.d/edge-address.conf
+      - /etc/edge-address
+      - /usr/lib/utopia/edge-address
+      - /var/lib/edge-address
+      - /var/lib/utopia/last-ready/edge-address.files
+      - /var/lib/utopia/restart-needed/edge-address
+    - require:
+      - units: give up the common address of the edges

@@ -1,0 +1,4 @@
+include:
+  - edge-address.install
+  - edge-address.config
+  - edge-address.service
