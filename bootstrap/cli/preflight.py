@@ -33,7 +33,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     started = time.monotonic()
     cluster = config.load(args.env)
     whose_machines.refuse(cluster)
-    findings = [*preflight.given_secrets(cluster), *preflight.check(cluster)]
+    findings = [*preflight.given_secrets(cluster), *preflight.aged_certificates(cluster), *preflight.check(cluster)]
     machines = _machines(cluster, report)
     if machines:
         with Hosts(cluster.env, machines) as hosts:

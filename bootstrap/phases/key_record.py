@@ -9,10 +9,10 @@ from bootstrap.base.errors import OperatorError, SaltError
 from bootstrap.phases import Context
 from bootstrap.salt import whose_machines
 from bootstrap.salt.files import Files
-from bootstrap.state import lineage, secrets_key, shared_files
+from bootstrap.state import accepted_certificates, lineage, secrets_key, shared_files
 from bootstrap.state.secrets import Secrets
 from bootstrap.state.secrets_key import LostKeyError
-from bootstrap.topology import backup
+from bootstrap.topology import backup, edge_certificates
 from bootstrap.topology.model import ADMIN_ROLE
 from services.common.secret_keys import key_id
 
@@ -23,12 +23,15 @@ _HAS_KEY = f"if [ -e {FILE} ] || [ -e {secrets_key.ON_SCHEDULER} ]; then echo ye
 def create_first_key(context: Context) -> None:
     """Create the key and the passwords that the environment has never had. Nothing else creates a secret.
 
+    Record the company's certificates as accepted. Raise NotGivenError for a new one that is not valid.
     Raise LostKeyError if only the state folder lacks the key.
     """
     _create_key(context)
     env, wanted = context.cluster.env, {name for names in context.plan.secrets.values() for name in names}
     had = shared_files.known(env)
     Secrets(env).create(name for name in wanted if f"secrets/{name}" not in had)
+    certificates = (name for name in wanted if name.startswith(edge_certificates.SECRET))
+    accepted_certificates.keep(env, Secrets(env).values(certificates).values())
     if context.cluster.with_role(backup.ROLE):
         lineage.create(env)
 

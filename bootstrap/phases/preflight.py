@@ -22,7 +22,7 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     """
     context.secrets.require(sorted({name for names in context.plan.secrets.values() for name in names}))
     cluster, machines = context.cluster, context.machines
-    findings = list(preflight.check(cluster))
+    findings = [*preflight.aged_certificates(cluster), *preflight.check(cluster)]
     asked = context.present(record.unknown(cluster, machines))
     inspection = Inspection((), {}, ())
     if asked:

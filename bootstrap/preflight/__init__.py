@@ -6,6 +6,16 @@ checks them. Rules are functions of facts, so they can be tested without such a 
 
 from bootstrap.preflight.controller import EDGE_CONNECTIONS, check, require
 from bootstrap.preflight.finding import ERROR, WAIVED, WARNING, HostFinding
-from bootstrap.preflight.operator_secrets import given_secrets
+from bootstrap.preflight.operator_secrets import aged_certificates, given_secrets
 
-__all__ = ["EDGE_CONNECTIONS", "ERROR", "WAIVED", "WARNING", "HostFinding", "check", "given_secrets", "require"]
+__all__ = [
+    "EDGE_CONNECTIONS",
+    "ERROR",
+    "WAIVED",
+    "WARNING",
+    "HostFinding",
+    "aged_certificates",
+    "check",
+    "given_secrets",
+    "require",
+]

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bootstrap.preflight.finding import ERROR, HostFinding
+from bootstrap.preflight.finding import ERROR, WARNING, HostFinding
+from bootstrap.state import accepted_certificates
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import plan
+from bootstrap.topology import edge_certificates, plan
 from bootstrap.topology.model import Cluster
 
 RULE = "given-secrets"
@@ -20,3 +21,20 @@ def given_secrets(cluster: Cluster) -> Iterator[HostFinding]:
         yield HostFinding(
             ERROR, "", f"the secret {lack.path} {lack.message}", f"{lack.file}, mode 0600", why, lack.fix, RULE
         )
+
+
+def aged_certificates(cluster: Cluster) -> Iterator[HostFinding]:
+    """Warn about certificates that the environment has accepted, and would refuse today."""
+    for name in edge_certificates.names(cluster):
+        secrets, secret = Secrets(cluster.env), edge_certificates.SECRET + name
+        if not secrets.not_given([secret]) and (fault := accepted_certificates.fault(secrets.value(secret))):
+            yield HostFinding(
+                WARNING,
+                "",
+                f"that {fault}",
+                f"a valid certificate in the secret {secret}",
+                "the edges keep it, and browsers reject the names that no valid one covers",
+                f"put a new one into {secrets.path(secret)}, or take {name} out of the setting "
+                f"{edge_certificates.COMPONENT}.certificates; then: bootstrap cluster",
+                RULE,
+            )

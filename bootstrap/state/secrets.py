@@ -8,14 +8,13 @@ from __future__ import annotations
 
 import re
 import secrets as random
-import time
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
-from bootstrap.state import secrets_key
+from bootstrap.state import accepted_certificates, secrets_key
 from bootstrap.topology import backup, edge_certificates, other_registries
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
@@ -118,7 +117,7 @@ class Secrets:
     def not_given(self, names: Iterable[str]) -> tuple[FileFinding, ...]:
         """Return the problems of the given secrets among `names`: missing, empty, or readable by others."""
         given = (name for name in sorted(set(names)) if name.startswith(GIVEN))
-        return tuple(finding for name in given if (finding := _look_at(self._folder / name)))
+        return tuple(finding for name in given if (finding := _look_at(self._env, self._folder / name)))
 
 
 def is_password(name: str) -> bool:
@@ -136,7 +135,7 @@ def user_of(name: str, password: str) -> str:
     return name + SECOND if password.endswith(SECOND) else name
 
 
-def _look_at(path: Path) -> FileFinding | None:
+def _look_at(env: str, path: Path) -> FileFinding | None:
     """Check that a given secret exists, is not empty, and is readable only by its owner."""
     file, keys, put = str(path), (path.name,), f"(umask 077; cat >{path})"
     if not path.is_file():
@@ -146,13 +145,13 @@ def _look_at(path: Path) -> FileFinding | None:
         return FileFinding(file, keys, f"mode {mode:04o}", "can be read by others", f"chmod 600 {path}")
     if not (text := path.read_text(errors="replace").strip()):
         return FileFinding(file, keys, None, "is empty, and only you can supply it", put)
-    return FileFinding(file, keys, None, problem, put) if (problem := _misshapen(path.name, text)) else None
+    return FileFinding(file, keys, None, problem, put) if (problem := _misshapen(env, path.name, text)) else None
 
 
-def _misshapen(name: str, text: str) -> str:
+def _misshapen(env: str, name: str, text: str) -> str:
     """Return why a service could not use a secret, or ""."""
     if name.startswith(edge_certificates.SECRET):
-        return _against_certificate(text)
+        return _against_certificate(env, text)
     if name.startswith(other_registries.PREFIX) and "\ufffd" in text:
         return "must be text in UTF-8"
     if name == backup.PASSWORD and (len(text) < _SHORTEST or not text.isprintable() or "\ufffd" in text):
@@ -167,14 +166,9 @@ def _misshapen(name: str, text: str) -> str:
     return ""
 
 
-def _against_certificate(text: str) -> str:
-    from services.common import certificates
-
-    try:
-        certificates.check(text, time.time())
-    except certificates.CertificateError as error:
-        return f"is refused: {error}"
-    return ""
+def _against_certificate(env: str, text: str) -> str:
+    fault = "" if accepted_certificates.has(env, text) else accepted_certificates.fault(text)
+    return fault and f"is refused: {fault}"
 
 
 def _is_open_key(text: str) -> bool:

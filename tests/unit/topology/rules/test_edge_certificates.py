@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import time
+from types import SimpleNamespace
+
 import backup_lab
 import pytest
 from company_ca import CA, issue
 
+from bootstrap import preflight
 from bootstrap.artifacts import mirror
-from bootstrap.state.secrets import Secrets
+from bootstrap.phases import key_record
+from bootstrap.state import accepted_certificates, restored_folder, secrets_key, shared_files
+from bootstrap.state.secrets import NotGivenError, Secrets
 from bootstrap.topology import config, plan
 from utopia import atomic
 
@@ -44,6 +50,31 @@ def test_the_content_is_checked():
     assert "the chain is incomplete" in finding.message
     atomic.write(secrets.path(SECRET), issued.pem)
     assert secrets.value(SECRET) == issued.pem.strip()
+
+
+def test_an_expired_one_is_refused_if_it_is_new_and_a_warning_if_it_has_aged(checked, monkeypatch):
+    cluster, secrets = checked(certificates=["company"]).cluster, Secrets("slim")
+    atomic.write(secrets.path(SECRET), issue(CA, "*.example").pem)
+    secrets_key.create("slim")
+    run = SimpleNamespace(cluster=cluster, plan=plan.make(cluster))
+    key_record.create_first_key(run)
+    assert list(preflight.aged_certificates(cluster)) == []
+    saved = shared_files.Snapshot(shared_files.after(()), shared_files.read("slim"))
+
+    monkeypatch.setattr(accepted_certificates, "time", SimpleNamespace(time=lambda: time.time() + 40 * 86400))
+    assert list(preflight.given_secrets(cluster)) == []
+    (warning,) = preflight.aged_certificates(cluster)
+    assert (warning.severity, "expired on" in warning.found) == ("warning", True)
+    assert str(secrets.path(SECRET)) in warning.fix
+
+    restored_folder.write("restored", restored_folder.for_new_machines(saved, ()))
+    assert Secrets("restored").value(SECRET) == secrets.value(SECRET)
+
+    atomic.write(secrets.path(SECRET), issue(CA, "*.example").pem)
+    assert list(preflight.aged_certificates(cluster)) == []
+    with pytest.raises(NotGivenError) as refused:
+        key_record.create_first_key(run)
+    assert "expired on" in refused.value.lines[0]
 
 
 def test_acme_needs_only_a_server_and_costs_others_nothing(checked):
