@@ -10,7 +10,7 @@ from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
-from services.common.rights import ANYONE, WHERE, Denied, Login
+from services.common.rights import ANYONE, HIDDEN, WHERE, Denied, Login
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.group import Group
 
@@ -60,7 +60,11 @@ def sees(app_id: str) -> bool:
 
 def shown(app: App) -> App:
     """Return the application as the login may see it."""
-    return app if sees(app.id) else replace(app, env=_login.get().variables(app.id, app.env))
+    if sees(app.id):
+        return app
+    # Texts instead of references to secrets: Bamboo rejects the whole list of applications for one object in `env`.
+    env = {**_login.get().variables(app.id, app.env), **dict.fromkeys(app.secret_variables, HIDDEN)}
+    return replace(app, env=env, secret_variables={})
 
 
 def shown_event(document: dict[str, Any]) -> dict[str, Any]:
@@ -69,7 +73,7 @@ def shown_event(document: dict[str, Any]) -> dict[str, Any]:
     if "env" not in definition or sees(definition["id"]):
         return document
     texts = {name: value for name, value in definition["env"].items() if isinstance(value, str)}  # others name a secret
-    env = {**definition["env"], **_login.get().variables(definition["id"], texts)}
+    env = {**dict.fromkeys(definition["env"], HIDDEN), **_login.get().variables(definition["id"], texts)}
     return {**document, "appDefinition": {**definition, "env": env}}
 
 

@@ -155,3 +155,19 @@ def test_a_scheduler_without_a_key() -> None:
             assert (answer.status, "secrets_key_file is missing" in answer.text) == (501, True)
 
     with_vault(body, None)
+
+
+def test_others_see_only_texts_in_env(tmp_path: Path) -> None:
+    """Bamboo reads no application at all if one of them has an object there."""
+
+    def as_user(name: str) -> dict[str, str]:
+        return {"Authorization": "Basic " + base64.b64encode(f"{name}:secret".encode()).decode()}
+
+    async def body(api: Api) -> None:
+        await api.ask("PATCH", PATH, setting(DB=b"hush", KEY=b"x"), headers=as_user("shop"))
+        assert (await api.ask("POST", "/v2/apps", CART, headers=as_user("shop"))).status == 201
+        for name, env in {"bank": dict.fromkeys(CART["env"], "(hidden)"), "reader": CART["env"]}.items():
+            (app,) = (await api.ask("GET", "/v2/apps", headers=as_user(name))).json()["apps"]
+            assert app["env"] == env
+
+    with_vault(body, tmp_path, logins=dict.fromkeys(LOGINS, "secret"), rights=LOGINS)
