@@ -129,11 +129,13 @@ def test_api(node: Node, ports: Mapping[str, int], login: Login | None, ca: Path
 
 
 @settles
-def test_view(node: Node, ports: Mapping[str, int], login: Login | None, ca: Path | None) -> None:
+def test_view(node: Node, ports: Mapping[str, int], cluster: Cluster, login: Login | None, ca: Path | None) -> None:
     """HAProxy serves Marathon's current tasks, if the provider can report that"""
     state = ingress.facts(str(node.address), ports["api"], login, ca=ca, seconds=SECONDS)
     if state is None:
-        return  # Bamboo reports nothing; the sample application below shows it
+        if cluster.with_role(marathon.ROLE):
+            ingress.require_sight(str(node.address), ports["api"], seconds=SECONDS)
+        return  # it reports no more; the sample application below shows the rest
     assert state["applied"], f"HAProxy does not have the current routes: {state['last_error']}"
     assert state["view_age_seconds"] is not None, "has not read Marathon yet"
     assert state["view_age_seconds"] < ingress.OLD_SECONDS

@@ -49,6 +49,12 @@ def facts(
     return None
 
 
+def require_sight(address: str, port: int, *, seconds: float) -> None:
+    """Raise UnansweredError if Bamboo cannot read the applications or the rules. Its /status still says OK."""
+    if get(address, port, "/api/state", seconds=seconds).body.strip() == b"null":
+        raise UnansweredError("cannot read the applications or the rules")
+
+
 def _node(view: View, node: Node) -> Health:
     address, unit = str(node.address), view.unit(ROLE)
     try:
@@ -58,6 +64,8 @@ def _node(view: View, node: Node) -> Health:
     try:
         port, ca = view.cluster.port(ROLE, "api"), ca_of(view.cluster, ROLE, "api")
         state = facts(address, port, view.logins.get(SECRET), ca=ca, seconds=view.seconds / 2)
+        if state is None:
+            require_sight(address, port, seconds=view.seconds / 2)
     except UnansweredError as error:
         text = f"HAProxy serves, but its routes are not updated: {unit} {error}"
         return Health(ROLE, node.name, "degraded", text, view.journal(node.name, unit))

@@ -108,4 +108,6 @@ def test_a_login_that_is_refused(check) -> None:
 
 def test_a_provider_that_only_says_that_it_runs(check) -> None:
     assert check({(8000, "/status"): (200, "OK")})[:2] == ("ok", "HAProxy serves, utopia-router runs")
+    state, detail, _ = check({(8000, "/status"): (200, "OK"), (8000, "/api/state"): (200, "null")})
+    assert (state, detail.endswith("cannot read the applications or the rules")) == ("degraded", True)
     assert "answers 404 to /status" in check({})[1]
