@@ -46,6 +46,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         help="restart these services even if their cluster is not healthy (elasticsearch, zookeeper, mesos-master)",
     )
     _downtime.add_argument(parser)
+    parser.add_argument(
+        "--accept-switch",
+        type=_names,
+        default=[],
+        metavar="ROLE[,ROLE]",
+        help="let these roles change their provider, with the effects that a run without this option lists",
+    )
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -53,7 +60,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.base import paths
     from bootstrap.cli import _address, _chosen_nodes, _login
     from bootstrap.cli.verify import known
-    from bootstrap.phases import Context, custody, focus, machines, upgrade
+    from bootstrap.phases import Context, custody, focus, machines, switch, upgrade
     from bootstrap.phases.execute import exclusive, execute, select
     from bootstrap.state import state_folder
     from bootstrap.state.journal import Journal
@@ -65,9 +72,11 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     made = plan.make(checked.cluster)
     phases = select(made, only=args.only, start=args.start, skip=args.skip)
     known("service", args.restart_anyway, services(made.cluster), f"bootstrap plan --env {args.env}")
+    known("role", args.accept_switch, list(switch.ROLES), "bootstrap cluster --help")
     left_out = _chosen_nodes.left_out(made.cluster, args.node)
     context = Context(made, report.progress, restart_anyway=args.restart_anyway, absent=left_out)
     context.accept_downtime = tuple(args.accept_downtime)
+    context.accept_switch = tuple(args.accept_switch)
     context.has_few_nodes = bool(left_out) and len(made.cluster.nodes) - len(left_out) <= focus.NODES
     context.skips_dead = True
     context.changes_nodes = any(phase.kind in upgrade.CHANGING for phase in phases)

@@ -73,6 +73,7 @@ class Context:
         self.skips_dead = False  # whether phase machines looks for dead nodes, and goes on without them
         self.changes_nodes = True  # whether phases follow that absent nodes can make unsafe
         self.accept_downtime: tuple[str, ...] = ()  # applications and roles that may stop for a while
+        self.accept_switch: tuple[str, ...] = ()  # roles that may get another provider
         self.has_few_nodes = False  # whether the command has chosen so few that phase salt looks for a focus
         self.focus: frozenset[str] | None = None  # the only phases of roles with work, if phase salt found out
         self.restores = False  # whether this run may continue an unfinished restore

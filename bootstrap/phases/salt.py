@@ -16,7 +16,7 @@ from typing import Any
 from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError
 from bootstrap.base.process import Result
-from bootstrap.phases import Context, PhaseResult, focus, key_record, salt_wanted, upgrade
+from bootstrap.phases import Context, PhaseResult, focus, key_record, salt_wanted, switch, upgrade
 from bootstrap.phases.salt_wanted import Wanted
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import install as salt_install
@@ -64,6 +64,8 @@ class _Bootstrap:
             found = pool.submit(self._look_at_master, wanted)
             prints, seen = asked.result(), found.result()
         self._refuse_other_state(wanted, seen)
+        if any(path.startswith(salt_files.PILLAR) for path in salt_master.difference(wanted.served, seen).files):
+            self.warnings += switch.begin(self.context)  # no provider changes without a new pillar
         self.context.share_state()  # first, so that no interruption loses a secret that a node has
         upgrade.begin(self.context)
         upgrading = bool(self.context.cluster.upgrade_from)  # a fingerprint does not show an older Salt

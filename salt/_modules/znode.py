@@ -66,6 +66,23 @@ def protection(owner):
     return sorted([*((ALL, "digest", digest(owner, password)) for password in _passwords(owner)), readers])
 
 
+def share(path, owner, change=True):
+    """Make the children of `path` fit its new `owner`: open all for "", else close those that everyone may change.
+
+    Everyone can still read a closed one, so the previous owner goes on until it is stopped. Return how many differed.
+    """
+    wanted = protection(owner)
+    with _session(SUPER) as session:
+        children, wrong = session.children([path]), []
+        for start in range(0, len(children), _AT_ONCE):
+            found = session.acls(children[start : start + _AT_ONCE])
+            some = [each for each, entries in found.items() if (entries == protection("")) == bool(owner)]
+            if change:
+                session.set_acls(dict.fromkeys(some, wanted))
+            wrong += some
+    return len(wrong)
+
+
 def rekey(path, owner, change=True):
     """Give the accepted passwords of `owner` its rights on every node of a tree, and take them from its others.
 

@@ -21,8 +21,8 @@ def running(name):
 
 
 def stopped(name):
-    """Stop our service `name`, and disable it. Where its file does not exist, this asks systemd nothing."""
-    if not (OURS / f"{name}.service").exists():
+    """Stop our unit `name`, and disable it. Where its file does not exist, this asks systemd nothing."""
+    if not (OURS / (name if "." in name else f"{name}.service")).exists():
         return _result(name, True, "is not installed")
     if __opts__["test"]:
         return _result(name, None, "would be stopped")

@@ -21,11 +21,20 @@ def protected(name, owner):
     return {**ret, "changes": {"before": before, "after": whose}}
 
 
+def shared(name, owner):
+    """Give the children of `name` to its `owner` if they are from the time of another one; "": to everyone."""
+    return _many("share", name, owner, f"its children fit {owner or 'a provider without a login'}")
+
+
 def rekeyed(name, owner):
     """Let exactly the accepted passwords of the login `owner` use the tree `name`, on every node of it."""
-    ret = {"name": name, "result": True, "comment": f"has the accepted passwords of {owner}", "changes": {}}
+    return _many("rekey", name, owner, f"has the accepted passwords of {owner}")
+
+
+def _many(function, name, owner, comment):
+    ret = {"name": name, "result": True, "comment": comment, "changes": {}}
     try:
-        count = __salt__["znode.rekey"](name, owner, change=not __opts__["test"])
+        count = __salt__[f"znode.{function}"](name, owner, change=not __opts__["test"])
     except OSError as error:
         return {**ret, "result": None if __opts__["test"] else False, "comment": f"{name}: {error}"}
     if count and __opts__["test"]:

@@ -27,6 +27,6 @@ write the template of bamboo:
     - user: haproxy-admin
     - mode: '0600'
     - show_changes: False
-    - context: {{ {'haproxy': haproxy} | json }}
+    - context: {{ {'haproxy': haproxy, 'bamboo': bamboo} | json }}
     - require:
       - file: create the folders of bamboo

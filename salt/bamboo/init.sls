@@ -1,5 +1,6 @@
 include:
   - bamboo.install
   - bamboo.config
+  - bamboo.switch
   - bamboo.reload
   - bamboo.service

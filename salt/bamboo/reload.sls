@@ -4,6 +4,7 @@ write {{ unit }}:
   file.managed:
     - name: /etc/systemd/system/{{ unit }}
     - source: salt://bamboo/files/{{ unit }}
+    - template: jinja
     - require_in:
       - units: reload the units of bamboo-reload
       - units: watch the files of bamboo

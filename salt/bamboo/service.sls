@@ -15,6 +15,7 @@ mark bamboo for a restart when it runs with old files:
       - /var/bamboo/production.json
       - /var/bamboo/haproxy.cfg.tmpl
       - /var/lib/utopia/bamboo-release
+      - /etc/utopia/ca.crt
 {%- for path in ['service', 'path', 'timer'] %}
       - /etc/systemd/system/bamboo-reload.{{ path }}
 {%- endfor %}

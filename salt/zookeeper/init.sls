@@ -2,3 +2,4 @@ include:
   - zookeeper.install
   - zookeeper.config
   - zookeeper.service
+  - zookeeper.trees

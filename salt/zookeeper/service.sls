@@ -37,18 +37,6 @@ wait until zookeeper is ready:
     - require:
       - restart: join a single zookeeper to the others
 
-# The owner of a tree can change everything below it: the masters that agents obey, the definitions of applications with
-# their passwords, and where requests go.
-{%- for node in pillar.zookeeper.trees %}
-
-protect {{ node.path }} in zookeeper:
-  znode.protected:
-    - name: {{ node.path }}
-    - owner: {{ node.owner | json }}
-    - require:
-      - readiness: wait until zookeeper is ready
-{%- endfor %}
-
 report whether zookeeper waits for a restart:
   restart.pending:
     - name: zookeeper

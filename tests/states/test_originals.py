@@ -3,8 +3,14 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
+import yaml
+
+from bootstrap.base import paths
+
+PROVIDERS = ("bamboo", "utopia-router", "marathon", "utopia-scheduler")
 
 
 @pytest.fixture(scope="module")
@@ -15,13 +21,49 @@ def template(rendered) -> str:
 
 def test_variables_are_looked_up_by_index(template: str) -> None:
     """Bamboo's hasKey knows nothing but its own table of rules."""
-    assert '{{ if index $app.Env "BAMBOO_TCP_PORT" }}' in template
+    assert 'index $app.Env "BAMBOO_TCP_PORT"' in template
     assert "hasKey $app" not in template
 
 
-def test_a_new_task_is_listed_before_the_old_ones_stop(template: str) -> None:
-    assert '{{ if or $task.Alive (and $app.HealthCheckPath (eq $task.State "TASK_RUNNING")) }}' in template
-    assert '{{ if or $task.Alive (eq $task.State "TASK_RUNNING") }}' in template
+def test_allowed_networks_hold_on_both_ways(template: str) -> None:
+    """tests/services/bamboo runs the template, before a release."""
+    assert "http-request deny unless allowed\n" in template
+    assert "tcp-request content reject unless allowed\n" in template
+
+
+def test_bamboo_verifies_our_scheduler(render, minions, tmp_path) -> None:
+    topology = tmp_path / "bamboo/cluster.yaml"
+    topology.parent.mkdir()
+    production = yaml.safe_load((paths.PILLAR / "env/prod/cluster.yaml").read_text())
+    topology.write_text(yaml.safe_dump(production | {"providers": {"ingress": "bamboo"}}))
+    nodes = minions(str(topology))
+    answers = render(paths.SALT, {name: nodes[f"bamboo/{name}"] for name in ("edge-1", "control-1")})
+    edge, control = answers["edge-1"]["files"], answers["control-1"]["files"]
+    endpoints = json.loads(edge["/var/bamboo/production.json"])["Marathon"]["Endpoint"].split(",")
+    assert {endpoint.partition(":")[0] for endpoint in endpoints} == {"https"}
+    assert "Environment=SSL_CERT_FILE=/etc/utopia/ca.crt\n" in edge["/etc/systemd/system/bamboo.service"]
+    assert json.loads(control["/etc/utopia-scheduler/config.json"])["disable_http"] is True
+
+
+def test_the_timer_makes_bamboo_read_the_rules(rendered) -> None:
+    unit = rendered["originals/edge-1"]["files"]["/etc/systemd/system/bamboo-reload.service"]
+    assert re.search(r"^ExecStartPre=-\S*curl .* http://[\d.]+:8000/api/marathon/event_callback$", unit, re.MULTILINE)
+
+
+@pytest.mark.parametrize(
+    ("node", "other"),
+    [("originals/edge-1", "prod/edge-1"), ("prod/edge-1", "originals/edge-1")],
+)
+def test_a_provider_stops_all_units_of_the_other_one(rendered, node: str, other: str) -> None:
+    def units(name: str) -> set[str]:
+        own = (chunk for chunk in rendered[name]["chunks"] if chunk["__sls__"].partition(".")[0] in PROVIDERS)
+        return {chunk["name"] for chunk in own if chunk["fun"] == "managed" and "/systemd/" in chunk["name"]}
+
+    def named(function: str) -> set[str]:
+        return {chunk["name"] for chunk in rendered[node]["chunks"] if chunk["fun"] == function}
+
+    assert units(other)
+    assert units(other) <= {f"/etc/systemd/system/{unit}" for unit in named("stopped")} & named("absent")
 
 
 def test_a_path_is_that_of_one_application(template: str) -> None:

@@ -8,17 +8,21 @@ from services.console.rules.finding import Finding, Proposal
 from utopia.definition import Edge, routes
 
 _BAMBOO = "its edges run Bamboo, which only knows host names and would ignore this"
+_UNCONFIRMED = "its edges run Bamboo, which cannot confirm new settings"
 _SWITCH = "ask an operator for the provider utopia-router"
 
 
 def has_router(proposal: Proposal) -> Iterator[Finding]:
-    """Refuse what Bamboo would ignore: an application with `allow` would be open to all."""
+    """Refuse routes that Bamboo ignores, and a new `edge`: Bamboo cannot confirm that it applies `allow`.
+
+    An application keeps the `edge` that it had before the switch. Otherwise, its next release would have to open it.
+    """
     if not proposal.around.only_host_names:
         return
     app, environment = proposal.spec.application, proposal.around.environment
-    if app.edge != Edge():
-        steps = (f"remove `edge` from utopia.yaml, or {_SWITCH}",)
-        yield Finding("edge", f"`edge` cannot work on {environment}", _BAMBOO, steps)
+    if app.edge not in (Edge(), proposal.before and proposal.before.application.edge):
+        steps = (f"undo the change of `edge` in utopia.yaml, or {_SWITCH}",)
+        yield Finding("edge", f"`edge` cannot work on {environment}", _UNCONFIRMED, steps)
     if special := [route for route in app.routes if not routes.is_plain(route)]:
         steps = (f"use whole host names in `routes`, or {_SWITCH}",)
         yield Finding("routes", f"{', '.join(special)} cannot work on {environment}", _BAMBOO, steps)

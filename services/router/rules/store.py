@@ -19,7 +19,7 @@ from kazoo.exceptions import BadVersionError, KazooException, NodeExistsError, N
 from kazoo.handlers.threading import KazooTimeoutError
 from kazoo.protocol.states import KazooState
 from kazoo.retry import KazooRetry
-from kazoo.security import CREATOR_ALL_ACL
+from kazoo.security import CREATOR_ALL_ACL, OPEN_ACL_UNSAFE
 
 from services.common.zookeeper import client, restore_mark
 from services.router.rules.codec import Rule, app_id, decode, decode_owners, encode, encode_owners, node_name
@@ -246,7 +246,9 @@ class RuleStore:
         node, data = self._join(node_name(rule.app)), encode(rule)
         self._get(self._client.ensure_path_async(self._path))
         try:
-            self._get(self._client.create_async(node, data))
+            # The tree opens while this router still runs, for a switch to Bamboo. That fails on a rule it cannot read.
+            is_open = self._get(self._client.get_acls_async(self._path))[0] == OPEN_ACL_UNSAFE
+            self._get(self._client.create_async(node, data, acl=OPEN_ACL_UNSAFE if is_open else None))
         except NodeExistsError:
             if self._get(self._client.get_async(node))[0] == data:
                 return  # the node's time is the age of this claim

@@ -14,6 +14,7 @@ import yaml
 from free_ports import free_port, listens
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
+from kazoo.security import CREATOR_ALL_ACL
 from more_topologies import with_originals
 from salt_module import load
 from small_zookeeper import HOST, ZooKeeper
@@ -136,6 +137,35 @@ def test_another_provider_changes_the_owner(znode: ModuleType, connect: Connect,
     assert changed == ["/marathon-haproxy", "/marathon-haproxy/state"]
     with connect() as bamboo:
         assert may_write(bamboo, "/marathon-haproxy/state")
+
+
+def test_the_rules_follow_the_provider(znode: ModuleType, connect: Connect) -> None:
+    rules, key = "/switch/state", "/switch/state-certificates"
+    shared = load("_states/znode", salt={"znode.share": znode.share}).shared
+
+    def switch(owner: str) -> object:
+        apply(znode, {"/switch": owner, rules: owner})
+        changes = shared(rules, owner)["changes"]
+        assert shared(rules, owner)["changes"] == {}
+        return changes
+
+    switch("router")
+    with connect("router") as router, connect() as bamboo:
+        for path in (key, *(f"{rules}/{number}" for number in range(250))):
+            router.create(path, b"ours", acl=CREATOR_ALL_ACL)
+        assert switch("router") == {}
+        assert switch("") == {"nodes": 250}
+        assert bamboo.get(f"{rules}/249")[0] == b"ours"
+        bamboo.set(f"{rules}/0", b"changed")
+        bamboo.create(f"{rules}/new", b"theirs")
+        with pytest.raises(NoAuthError):
+            bamboo.get(key)
+        assert switch("router") == {"nodes": 251}
+        assert bamboo.get(f"{rules}/new")[0] == b"theirs", "it reads until it is stopped"
+        with pytest.raises(NoAuthError):
+            bamboo.set(f"{rules}/new", b"")
+        router.set(f"{rules}/new", b"")
+        assert router.get(f"{rules}/0")[0] == b"changed"
 
 
 def test_our_services_use_tls(server: ZooKeeper, znode: ModuleType, certificate: Path, secure_port: int) -> None:

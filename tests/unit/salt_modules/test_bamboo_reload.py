@@ -24,7 +24,8 @@ def step(tmp_path: Path) -> Callable[[], int]:
     (tmp_path / "step").write_text(text)
     (tmp_path / "bin").mkdir()
     for name, body in {
-        "haproxy": f'! grep -q broken "$4" && echo check >>{tmp_path}/calls',
+        "haproxy": f'! grep -q broken "$3" && echo check >>{tmp_path}/calls',
+        "ss": "true",
         "systemctl": f"test ! -e {tmp_path}/stuck && echo reload >>{tmp_path}/calls",
     }.items():
         (tmp_path / "bin" / name).write_text(f"#!/bin/sh\n{body}\n")

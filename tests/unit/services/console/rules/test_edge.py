@@ -47,7 +47,12 @@ def test_the_plan_names_each_change(platform):
 def test_bamboo_refuses_what_it_would_ignore(platform, more):
     asyncio.run(platform.deploy(**more))
     del platform.answers["/api/problems"], platform.answers["/api/routes"]
-    assert "cannot work on" in refusal(platform.deploy(**more, memory=64))
+    if "edge" in more:
+        assert "cannot work on" in refusal(platform.deploy(edge={"allow": "10.0.0.0/9"}))
+        asyncio.run(platform.deploy(**more, memory=64))
+        assert platform.live["labels"][ALLOW] == "10.0.0.0/8"
+    else:
+        assert "cannot work on" in refusal(platform.deploy(**more, memory=64))
     asyncio.run(platform.deploy(routes="a.example"))
     assert "cannot work on" in refusal(platform.do("rollback"))
 

@@ -1,0 +1,210 @@
+"""Run Bamboo's template with Go's own engine, and its result through bamboo-reload into a real HAProxy."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import os
+import subprocess
+import threading
+from collections.abc import Iterator
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+import jinja2
+import pytest
+import self_signed
+from free_ports import free_port, listens
+from waiting import eventually
+
+from bootstrap.base import engine, paths
+from bootstrap.phases.switch import routes
+from bootstrap.topology import component_settings
+from utopia.definition import labels
+
+pytestmark = [pytest.mark.services, pytest.mark.release]  # it installs Go
+
+HOST, FRIEND = "127.0.0.1", "127.0.0.2"
+FILES = paths.SALT / "bamboo/files"
+SETTINGS = component_settings.defaults("bamboo")
+OURS = {labels.ROUTES: "", labels.OWN_VARIABLES: labels.ON}
+CLOSING = ("HAPROXY_0_AUTH", "HAPROXY_0_ENABLED", "HAPROXY_0_BACKEND_HEAD", "haproxy_0_auth", "HAPROXY_0_A\nB")
+HARMLESS = ("HAPROXY_0_VHOST", "HAPROXY_1_AUTH", "HAPROXY_DEPLOYMENT_GROUP", "HAPROXY", "MY_HAPROXY_0_AUTH")
+
+
+class Task(BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *args: object) -> None:
+        """Log nothing."""
+
+
+@dataclass
+class Edge:
+    state: dict[str, Any]
+    ports: dict[str, int]
+    live: str
+    journal: str
+
+    def status(self, host: str, path: str = "/", *, port: str = "http", source: str = HOST) -> int:
+        connection = http.client.HTTPConnection(HOST, self.ports[port], timeout=60, source_address=(source, 0))
+        try:
+            connection.request("GET", path, headers={"Host": host})
+            return connection.getresponse().status
+        finally:
+            connection.close()
+
+
+def applications(task: int, ports: dict[str, int]) -> dict[str, Any]:
+    """Return /api/state. The rule of /t/NAME is the host NAME."""
+
+    def one(state: str = "TASK_RUNNING", port: int = task, alive: bool = True) -> dict[str, Any]:
+        return {"Host": HOST, "Port": port, "Ports": [port], "State": state, "Alive": alive}
+
+    def tcp(value: object) -> dict[str, Any]:
+        return {"Env": {"BAMBOO_TCP_PORT": str(value)}}
+
+    allow = {labels.ALLOW: " ".join([*(f"10.{number}.0.0/16" for number in range(99)), FRIEND])}
+    injected = "\n    stats admin if TRUE"
+    states = [one("TASK_KILLING", 1), one("TASK_STAGING", 2), one(port=3, alive=False), one("TASK_UNREACHABLE", 4)]
+    apps: dict[str, dict[str, Any]] = {
+        "plain": {},
+        "private": {"Labels": OURS | allow},
+        "private-path": {"Labels": allow},
+        "private-tcp": {"Labels": OURS | allow, **tcp(ports["private"])},
+        "no-networks": {"Labels": {labels.ALLOW: ""}},
+        "wrong-networks": {"Labels": {labels.ALLOW: f"localhost{injected}"}},
+        "secure": {"Labels": OURS | {labels.HTTPS_ONLY: labels.ON, labels.TIMEOUT: "300"}},
+        "grpc": {"Labels": OURS | {labels.HTTP2: labels.ON}},
+        "quoted": {"HealthCheckPath": f"/it's $HOME#?a=%41{injected}"},
+        "states": {"HealthCheckPath": "/", "Tasks": states},
+        "tcp-word": tcp("abc"),
+        "tcp-line": tcp(f"1{injected}"),
+        "tcp-large": tcp("9" * 30),
+        "tcp-edge": tcp(ports["http"]),
+        "tcp-busy": tcp(task),
+        "tcp-second": tcp(ports["private"]),
+        "wrong-rule": {},
+        **{f"closing-{at}": {"Labels": {name: "false"}} for at, name in enumerate(CLOSING)},
+        **{f"harmless-{at}": {"Labels": {name: "false"}} for at, name in enumerate(HARMLESS)},
+    }
+    rules = {f"/t/{name}": {"Acl": f"hdr(host) -i {name} {name}.t"} for name in apps if "private-" not in name}
+    listed = [
+        {"Id": f"/t/{name}", "EscapedId": f"::t::{name}", "SplitId": ["", "t", name], "Tasks": [one()]}
+        | {"Labels": None, "Env": None, **more}
+        for name, more in sorted(apps.items())
+    ]
+    return {"Apps": listed, "Services": rules | {"/t/wrong-rule": {"Acl": f"nonsense(x) 1{injected}"}}}
+
+
+def template(folder: Path, ports: dict[str, int]) -> Path:
+    """Write the template as Salt does, with our ports and folders."""
+    (folder / "edge.pem").write_bytes(self_signed.certificate("edge"))
+    haproxy = {"certificates": folder / "edge.pem", "stats_port": free_port(), "max_connections": 100}
+    own = {name: ports[name] for name in ("http", "https")}
+    jinja = jinja2.Environment(undefined=jinja2.StrictUndefined, keep_trailing_newline=True)
+    jinja.filters["json"] = json.dumps
+    text = jinja.from_string((FILES / "haproxy.cfg.tmpl").read_text()).render(
+        bamboo=SETTINGS,
+        haproxy=component_settings.defaults("haproxy") | haproxy,
+        pillar={
+            "node": {"roles": []},
+            "secrets": {"haproxy-stats": "x"},
+            "ingress": {"ports": own, "fixed_routes": {}},
+        },
+    )
+    text = text.replace("/run/haproxy", str(folder)).replace("    user haproxy\n    group haproxy\n", "")
+    (folder / "template").write_text(text.replace("bind :", f"bind {HOST}:"))
+    return folder / "template"
+
+
+@pytest.fixture(scope="module")
+def edge(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Edge]:
+    wanted = {"haproxy": "haproxy", "go": "golang-go", "ss": "iproute2"}
+    engine.install(wanted, lambda _node, _text: None, why="Bamboo's template is tested with real programs")
+    folder, ports = tmp_path_factory.mktemp("bamboo"), {name: free_port() for name in ("http", "https", "private")}
+    with ThreadingHTTPServer((HOST, 0), Task) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        state = applications(server.server_port, ports)
+        command = ["go", "run", str(Path(__file__).with_name("render.go")), str(template(folder, ports))]
+        (folder / "haproxy.cfg").write_bytes(subprocess.check_output(command, input=json.dumps(state).encode()))
+        (folder / "systemctl").symlink_to("/bin/true")
+        script = (FILES / "bamboo-reload").read_text()
+        script = script.replace("/var/lib/bamboo", str(folder)).replace("/etc/haproxy", str(folder))
+        env = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}
+        done = subprocess.run(["sh", "-c", script], env=env, capture_output=True, text=True, check=False, timeout=300)
+        assert done.returncode == 0, done.stderr
+        with subprocess.Popen(["haproxy", "-db", "-f", str(folder / "edge.cfg")]) as haproxy:
+            try:
+                eventually(lambda: all(map(listens, ports.values())), 60, "HAProxy does not listen")
+                yield Edge(state, ports, (folder / "edge.cfg").read_text(), done.stderr)
+            finally:
+                haproxy.terminate()
+                server.shutdown()
+
+
+@pytest.mark.parametrize(("host", "path"), [("private", "/"), ("private.t", "/"), ("any", "/t/private-path/")])
+def test_only_allowed_networks_get_in(edge: Edge, host: str, path: str) -> None:
+    assert edge.status(host, path) == 403
+    assert edge.status(host, path, source=FRIEND) == 200
+
+
+def test_allowed_networks_hold_for_tcp(edge: Edge) -> None:
+    assert edge.status("any", port="private", source=FRIEND) == 200
+    with pytest.raises(ConnectionError):
+        edge.status("any", port="private")
+    assert edge.status("any", "/t/private-tcp/", source=FRIEND) == 404
+
+
+def test_wrong_networks_let_nobody_in(edge: Edge) -> None:
+    assert (edge.status("no-networks"), edge.status("wrong-networks")) == (403, 404)
+
+
+def test_the_switch_names_exactly_the_closed_applications(edge: Edge) -> None:
+    lines = routes.to_bamboo(edge.state, {app["Id"]: ["any"] for app in edge.state["Apps"]}, SETTINGS)
+    closed = {f"closing-{at}" for at in range(len(CLOSING))}
+    assert {line.split()[0].removeprefix("/t/") for line in lines if " is closed: " in line} == closed
+    assert {edge.status(name) for name in closed} == {403}
+    assert {edge.status(f"harmless-{at}") for at in range(len(HARMLESS))} == {200}
+
+
+def test_the_other_settings_of_edge(edge: Edge) -> None:
+    assert (edge.status("secure"), edge.status("secure.t")) == (301, 200)
+    assert "    timeout server 300s\n" in edge.live
+    assert edge.live.count(" proto h2") == 1
+
+
+def test_no_application_blocks_or_changes_the_edge(edge: Edge) -> None:
+    for name in ("plain", "quoted", "tcp-word", "tcp-line", "tcp-large", "tcp-edge", "tcp-busy", "tcp-second"):
+        assert edge.status(name) == 200, name
+    assert "stats admin" not in edge.live
+    assert "option httpchk GET /it%27s%20%24HOME%23?a=%41%0A" in edge.live
+    assert [line for line in edge.live.splitlines() if line.endswith("-tcp") and "listen" in line] == [
+        "listen ::t::private-tcp-tcp"
+    ]
+
+
+def test_the_journal_has_each_reason(edge: Edge) -> None:
+    for text in (
+        "/t/tcp-word has no port: BAMBOO_TCP_PORT is not a number",
+        "/t/tcp-second has no port: the edge or another application has",
+        "of /t/tcp-busy is left out: another program has this port",
+        "/t/closing-0 is closed: Bamboo cannot apply its label HAPROXY_0_AUTH",
+        "/t/wrong-rule is left out: [ALERT]",
+        "unknown fetch method 'nonsense'",
+    ):
+        assert text in edge.journal
+
+
+def test_a_rule_wins_over_a_path(edge: Edge) -> None:
+    assert edge.status("secure.t", "/t/private-path/") == 200
+
+
+def test_a_stopping_task_is_not_listed(edge: Edge) -> None:
+    backend = edge.live.partition("backend ::t::states-cluster\n")[2].partition("# end")[0]
+    servers = [line.split()[2:] for line in backend.splitlines() if line.startswith("    server ")]
+    assert servers == [[f"{HOST}:3", "check"], [f"{HOST}:4", "backup", "check"]]
