@@ -17,6 +17,7 @@ config:
   resync_seconds: 60  # between two complete readings of Marathon, in case an event was lost
   drain_seconds: 60  # most seconds for open requests of a removed server
   reload_seconds: 2  # least time between two reloads
+  old_processes_megabytes: null  # above it, HAProxy's oldest replaced processes end; null: a third of the memory
   spare_backends: 16  # for new applications, without a reload
   spare_slots: 8  # per backend, for new instances
   check_milliseconds: 1000

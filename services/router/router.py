@@ -84,7 +84,7 @@ class Router:
         self.targets = Targets(
             self.changed, [slot.server for section in sections for slot in section.slots if slot.server]
         )
-        self.old_processes = OldProcesses(settings.master_socket)
+        self.old_processes = OldProcesses(settings.master_socket, settings.old_processes_megabytes)
         self.verdicts = Verdicts(settings.haproxy_binary)
         self.routes: Routes | None = None
         self._routed: object = None  # the view from which the routes were computed

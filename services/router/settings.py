@@ -113,6 +113,7 @@ class Settings:
     maxconn: int = 20000
     check_milliseconds: int = 1000
     fixed_routes: dict[str, FixedRoute] = field(default_factory=dict)
+    old_processes_megabytes: int | None = None  # of all replaced processes together; None: a third of the machine's
 
     @property
     def api_address(self) -> tuple[str, int]:
@@ -203,6 +204,8 @@ def _rules(made: Settings) -> list[str]:
         if not group.startswith("/"):
             errors.append(f"domains.{domain}: must be a group of applications like /shop, found {group!r}")
     errors += _acme_rules(made)
+    if made.old_processes_megabytes == 0:
+        errors.append("old_processes_megabytes: at least 1, or null for a third of the machine's memory")
     if made.spare_slots < 1:
         errors.append("spare_slots: at least 1")
     return errors

@@ -13,7 +13,7 @@ CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
 
 def text(router: Router) -> str:
     """Return all metrics as text."""
-    status, watcher, store = router.controller.status, router.watcher, router.store
+    status, watcher, store, old = router.controller.status, router.watcher, router.store, router.old_processes
     age = time.time() - watcher.read_at if watcher.read_at is not None else float("nan")
     rows = (
         ("gauge", "view_age_seconds", "Since Marathon's applications were read", age),
@@ -22,7 +22,10 @@ def text(router: Router) -> str:
         ("gauge", "rules", "Rules", len(store.rules)),
         ("gauge", "problems", "Applications and rules with something wrong", len(router.problems())),
         ("gauge", "draining_servers", "Servers that finish their requests", router.controller.draining),
-        ("gauge", "old_processes", "Replaced processes of HAProxy with connections", router.old_processes.count),
+        ("gauge", "old_processes", "Replaced processes of HAProxy with connections", old.count),
+        ("gauge", "old_processes_bytes", "Memory of the replaced processes", old.used),
+        ("gauge", "old_processes_limit_bytes", "Above it, the oldest replaced processes end", old.limit),
+        ("counter", "cut_connections_total", "Connections closed to keep that limit", old.cut),
         ("gauge", "marathon_stream_up", "1 while Marathon's event stream is open", int(watcher.streaming)),
         ("gauge", "marathon_up", "1 when Marathon answered the last time", int(watcher.last_error is None)),
         ("gauge", "zookeeper_up", "1 while there is a session", int(store.connected)),

@@ -133,6 +133,10 @@ CASES: dict[str, tuple[Series, Series]] = {
         {"utopia_router_failed_reloads_total": growing(1)},
         {"utopia_router_failed_reloads_total": "3x120"},
     ),
+    "EdgeCutsConnections": (
+        {"utopia_router_old_processes_bytes": "90x120", "utopia_router_old_processes_limit_bytes": "100x120"},
+        {"utopia_router_old_processes_bytes": "70x120", "utopia_router_old_processes_limit_bytes": "100x120"},
+    ),
     "EdgeErrors": (
         {
             'haproxy_frontend_http_responses_total{code="5xx"}': growing(6),

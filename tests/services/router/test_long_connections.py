@@ -61,3 +61,23 @@ def test_connections_outlast_the_deployments_of_others(make_edge, marathon, task
         assert "\nutopia_router_old_processes 3\n" in edge.ask("/metrics").text
         assert all(map(answers, held))
     until(lambda: len(edge.workers()) == 1 and edge.health()["old_processes"] == 0, edge.health)
+
+
+def test_only_the_oldest_connections_end_at_the_limit_of_memory(make_edge, marathon, tasks):
+    """Every process needs more than the limit, so only that of the last reload stays."""
+    edge, port = make_edge(old_processes_megabytes=1).start(), free_port()
+    marathon.put(app("/db", [task("db", tasks.start("db"))], env={"BAMBOO_TCP_PORT": str(port)}))
+    marathon.put(vhost("/ws", "ws.example", [task("ws", tasks.start("ws"))]))
+    until(lambda: listens(port), edge.problems)
+    edge.serves("ws.example")
+    with contextlib.ExitStack() as stack:
+        held = []
+        for name in ("one", "two"):
+            edge.settled()
+            held.append([stack.enter_context(opened(each)) for each in (port, edge.http)])
+            marathon.put(vhost(f"/{name}", f"{name}.example", [task(name, tasks.start(name))], HAPROXY_0_STICKY="y"))
+            edge.serves(f"{name}.example")
+        until(lambda: "\nutopia_router_cut_connections_total 2\n" in edge.ask("/metrics").text, lambda: edge.log)
+        until(lambda: len(edge.workers()) == 2, edge.workers)
+        assert [list(map(answers, pair)) for pair in held] == [[False, False], [True, True]]
+        assert "old_processes_megabytes" in edge.problems()[0][1]
