@@ -10,18 +10,37 @@ from services.console.company.refusal import refused
 from services.console.settings import CompanyLogin
 from utopia.names import is_label
 
+PROOFS = ("email_verified", "xms_edov")  # of an e-mail address. Entra ID has only the second, as an optional claim
+
 
 def name(claims: Mapping[str, Any], settings: CompanyLogin) -> str:
     """Return the name in lower case. Of an e-mail address, it is the part before the @. Raise ConsoleError."""
     given = claims.get(settings.name_claim)
     if not isinstance(given, str):
         raise refused(f"the provider has sent no claim {settings.name_claim}, which has the name")
-    if settings.name_claim == "email" and claims.get("email_verified") in (False, "false"):
-        raise refused("the provider has not verified your e-mail address")
+    if settings.name_claim == "email":
+        _check_address(claims)
     short = given.partition("@")[0]
     if not short.isascii() or not is_name(short.lower()):  # the lower case of some other letters is ASCII
         raise refused(f"the name {short[:80]!r} does not fit: a name has up to 64 of a-z, 0-9, '.', '_' and '-'")
     return short.lower()
+
+
+def is_complete(claims: Mapping[str, Any], settings: CompanyLogin) -> bool:
+    """Return whether the claims of an ID token suffice without the user info."""
+    lacks_proof = settings.name_claim == "email" and claims.keys().isdisjoint(PROOFS)
+    return {settings.name_claim, settings.groups_claim} <= claims.keys() and not lacks_proof
+
+
+def merged(token: Mapping[str, Any], info: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the claims of the ID token, completed by the user info. A proof counts only for the address beside it."""
+    address = token.get("email", info.get("email"))
+    return {
+        key: value
+        for source in (info, token)
+        for key, value in source.items()
+        if key not in PROOFS or source.get("email") == address
+    }
 
 
 def person(claims: Mapping[str, Any], settings: CompanyLogin) -> Person:
@@ -30,6 +49,16 @@ def person(claims: Mapping[str, Any], settings: CompanyLogin) -> Person:
     groups = [each for each in (given if isinstance(given, list) else [given]) if isinstance(each, str) and each]
     teams = {team for group in groups if is_label(team := _team(group, settings))}
     return Person(name(claims, settings), tuple(sorted(teams)), settings.operators in groups)
+
+
+def _check_address(claims: Mapping[str, Any]) -> None:
+    """Many providers let people enter any address. With it, they could take a name before its owner's first login."""
+    proofs = [claims[each] for each in PROOFS if each in claims]
+    if not proofs:
+        step = "operators can set login.name_claim to preferred_username, or let the provider send one of these claims"
+        raise refused(f"the provider sends neither {' nor '.join(PROOFS)}, so your address may be anyone's", step)
+    if not all(proof in (True, "true", "1") for proof in proofs):
+        raise refused("the provider has not verified your e-mail address")
 
 
 def _team(group: str, settings: CompanyLogin) -> str:

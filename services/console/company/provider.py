@@ -15,7 +15,7 @@ from aiohttp import hdrs
 from yarl import URL
 
 from services.common.settings import secret
-from services.console.company import id_token
+from services.console.company import id_token, members
 from services.console.company.attempt import Attempt, challenge
 from services.console.company.refusal import AGAIN, OPERATOR, refused
 from services.console.errors import ConsoleError, Exit
@@ -57,14 +57,13 @@ class Provider:
             tokens = await self._tokens(session, described, attempt, code)
             keys = await _document(session, described["jwks_uri"])
             claims = id_token.verified(tokens["id_token"], keys, self.settings, attempt.nonce)
-            complete = {self.settings.name_claim, self.settings.groups_claim} <= claims.keys()
-            if complete or not is_https(described.get("userinfo_endpoint")):
+            if members.is_complete(claims, self.settings) or not is_https(described.get("userinfo_endpoint")):
                 return claims
             login = {hdrs.AUTHORIZATION: f"Bearer {tokens.get('access_token')}"}
             more = await _document(session, described["userinfo_endpoint"], headers=login)
         if more.get("sub") != claims["sub"]:
             raise refused("the provider's user info is about another person than its ID token")
-        return {**more, **claims}
+        return members.merged(claims, more)
 
     async def _tokens(self, session: aiohttp.ClientSession, described: Json, attempt: Attempt, code: str) -> Json:
         form = {

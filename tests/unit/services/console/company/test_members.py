@@ -38,14 +38,40 @@ def test_teams(changes, groups, teams, operator):
     [
         ({}, "no claim email"),
         ({"email": "dev1@example.com", "email_verified": False}, "not verified"),
-        ({"email": "shop/ci@example.com"}, "does not fit"),
-        ({"email": "\u212aim@example.com"}, "does not fit"),
+        ({"email": "dev1@example.com", "email_verified": None}, "not verified"),
+        ({"email": "dev1@example.com", "email_verified": "False"}, "not verified"),
+        ({"email": "dev1@example.com", "email_verified": True, "xms_edov": False}, "not verified"),
+        ({"email": "dev1@example.com"}, "neither email_verified nor xms_edov"),
+        ({"email": "shop/ci@example.com", "email_verified": True}, "does not fit"),
+        ({"email": "\u212aim@example.com", "email_verified": True}, "does not fit"),
     ],
 )
 def test_names_that_are_refused(claims, cause):
     with pytest.raises(ConsoleError) as caught:
         members.name(claims, replace(LOGIN, name_claim="email"))
     assert cause in caught.value.cause
+
+
+@pytest.mark.parametrize(
+    ("claim", "proof"),
+    [
+        ("email", {"email_verified": True}),
+        ("email", {"email_verified": "true"}),
+        ("email", {"xms_edov": True}),
+        ("preferred_username", {}),
+    ],
+)
+def test_only_an_address_needs_a_proof(claim, proof):
+    claims, login = {claim: "dev1@example.com", "groups": []}, replace(LOGIN, name_claim=claim)
+    assert members.name(claims | proof, login) == "dev1"
+    assert (members.is_complete(claims | proof, login), members.is_complete(claims, login)) == (True, not proof)
+
+
+def test_a_proof_counts_only_for_its_own_address():
+    one, other = {"email": "one@example.com"}, {"email": "other@example.com"}
+    proof = {"email_verified": True}
+    assert members.merged(one, one | proof) == members.merged({}, one | proof) == one | proof
+    assert members.merged(one, other | proof) == members.merged(proof, one) == one
 
 
 ANYTHING = st.recursive(st.none() | st.integers() | st.text("team-shop/.@É\n", max_size=9), st.lists, max_leaves=4)
