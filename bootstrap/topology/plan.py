@@ -264,6 +264,7 @@ def _ingress(cluster: Cluster) -> dict[str, Any]:
         "api_scheme": cluster.scheme(sites.INGRESS, "api"),
         "edges": [str(node.address) for node in cluster.with_role(sites.INGRESS)],
         "fixed_routes": sites.routes(cluster),
+        "redirect_ports": sites.redirect_ports(cluster),
         **logins.of_router(cluster),
         **edge_certificates.of(cluster),
     }

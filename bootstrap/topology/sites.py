@@ -47,10 +47,24 @@ def url(cluster: Cluster, name: str, *, scheme: str = "https") -> str:
 
 def published(cluster: Cluster, role: str, port: str) -> int | None:
     """Return the loopback port of the operator's machine that leads to a port of the role, if a lab publishes it."""
+    found = (_outside(cluster, node.name, cluster.port(role, port)) for node in cluster.with_role(role))
+    return next(filter(None, found), None)
+
+
+def redirect_ports(cluster: Cluster) -> dict[str, int]:
+    """Return the published HTTP ports of the edges, each with the HTTPS port to which it redirects a browser."""
+    found = {}
+    for node in cluster.with_role(INGRESS):
+        http, https = (_outside(cluster, node.name, cluster.port(INGRESS, name)) for name in ("http", "https"))
+        if http and (https := https or published(cluster, INGRESS, "https")):
+            found[str(http)] = https
+    return found
+
+
+def _outside(cluster: Cluster, node: str, port: int) -> int | None:
     mappings: Mapping[str, Sequence[str]] = cluster.driver_settings.get("publish") or {}
-    for node in cluster.with_role(role):
-        for mapping in mappings.get(node.name, ()):
-            _, outside, inside = mapping.partition("/")[0].split(":")
-            if int(inside) == cluster.port(role, port) and outside:
-                return int(outside)
+    for mapping in mappings.get(node, ()):
+        _, outside, inside = mapping.partition("/")[0].split(":")
+        if int(inside) == port and outside:
+            return int(outside)
     return None

@@ -114,6 +114,7 @@ class Settings:
     check_milliseconds: int = 1000
     fixed_routes: dict[str, FixedRoute] = field(default_factory=dict)
     old_processes_megabytes: int | None = None  # of all replaced processes together; None: a third of the machine's
+    redirect_ports: dict[str, int] = field(default_factory=dict)  # behind forwarded ports: HTTP's -> that of HTTPS
 
     @property
     def api_address(self) -> tuple[str, int]:
@@ -192,6 +193,9 @@ def _rules(made: Settings) -> list[str]:
         port = 0
     if not 0 < port < 65536:
         errors.append(f"bind: must be HOST:PORT, found {made.bind!r}")
+    for http, https in made.redirect_ports.items():
+        if not (re.fullmatch(r"[1-9][0-9]{0,4}", http) and 0 < https < 65536 and int(http) < 65536):
+            errors.append(f"redirect_ports: must lead from port to port, like 8080: 8443, found {http!r}: {https}")
     ports = [made.http_port, made.stats_port, *([made.https_port] if made.certificates_dir else [])]
     errors += [f"port {port}: must be 1 to 65535" for port in ports if not 0 < port < 65536]
     if len(set(ports)) != len(ports):

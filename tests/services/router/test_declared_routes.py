@@ -34,6 +34,7 @@ def settings(tmp_path_factory, zookeeper):
     return {
         "certificates_dir": str(folder),
         "https_port": free_port(),
+        "redirect_ports": {"10080": 10443},
         "service_ports": True,
         "zookeeper_hosts": [zookeeper.address],
         "zookeeper_path": "/declared/state",
@@ -125,6 +126,7 @@ def test_https_only_spares_other_applications(edge, deploy, tasks, settings):
     read, _ = deploy("shop/safe", tasks.start("safe"), routes=["safe.example/a"], edge={"https_only": True})
     answer, port = edge.get("safe.example", "/a?b=1"), settings["https_port"]
     assert (answer.status, answer.headers["location"]) == (301, f"https://safe.example:{port}/a?b=1")
+    assert edge.get("safe.example:10080", "/a?b=1").headers["location"] == "https://safe.example:10443/a?b=1"
     assert status(port, "safe.example", "/a", tls=True) == 200
     assert edge.name("safe.shop") == "safe"
     served = tasks.served["safe"]

@@ -181,6 +181,7 @@ def test_pillar_of_the_cluster(made):
             "api_scheme": "http",
             "edges": [],
             "fixed_routes": {},
+            "redirect_ports": {},
             "acme": None,
             "acme_packages": [],
             "logins": {"operator": OPERATOR},

@@ -46,6 +46,11 @@ def test_where_people_reach_the_platform(env: str, hosts: list[str], url: str, a
     assert registry.of(cluster)["push"] == push
 
 
+@pytest.mark.parametrize(("env", "ports"), [("local", {"10080": 10443}), ("prod", {})])
+def test_a_published_port_redirects_to_a_published_one(env: str, ports: dict[str, int]) -> None:
+    assert plan.make(config.load(env)).pillar["ingress"]["redirect_ports"] == ports
+
+
 def test_servers_have_the_names_of_their_certificates() -> None:
     made = plan.make(config.load("prod"))
     for route in made.pillar["ingress"]["fixed_routes"].values():

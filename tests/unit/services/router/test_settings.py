@@ -29,6 +29,8 @@ def test_lists_may_be_texts_with_commas():
     [
         ([], ["expected an object"]),
         ({}, ["marathon_endpoints: is missing"]),
+        ({**LEAST, "redirect_ports": {"80 }": 443, "81": 0}}, ["found '80 }': 443", "found '81': 0"]),
+        ({**LEAST, "old_processes_megabytes": 0}, ["old_processes_megabytes: at least 1"]),
         ({**LEAST, "bindd": "x"}, ["bindd: no such setting, did you mean bind?"]),
         (
             {**LEAST, "http_port": True, "bind": 1, "groups": [1]},
