@@ -9,3 +9,8 @@ __version__ = "0.3.0"
 SHIPPED = Path(__file__).resolve().with_name("_shipped")
 if SHIPPED.is_dir():
     sys.path.insert(0, str(SHIPPED))
+
+from bootstrap.base.moved import MOVED  # noqa: E402 - after the path is known
+from services.common.old_paths import OldPaths  # noqa: E402
+
+OldPaths(MOVED).install()

@@ -16,6 +16,7 @@ from bootstrap.phases import Context, PhaseResult, role_states, role_undo
 from bootstrap.phases.node import identity
 from bootstrap.phases.recovery import marks
 from bootstrap.phases.role_restart import Restart
+from bootstrap.phases.roll import batch_size as batch_size  # noqa: PLC0414 - 0.2.0 has it here
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology import ensemble_record
 from bootstrap.topology.plan import Phase

@@ -1,7 +1,6 @@
 """Serve developers: deploy, explain and roll back applications for `utopia`, and keep their releases in ZooKeeper."""
 
-import sys
+from services.common.old_paths import OldPaths
+from services.console.moved import MOVED
 
-from services.console.moved import OldPaths
-
-sys.meta_path.append(OldPaths())
+OldPaths(MOVED).install()

@@ -1,12 +1,9 @@
-"""Keep the module paths of 0.2.0 importable. An old path gives the same module as the new one."""
+"""Keep the module paths, functions and classes of 0.2.0. Nothing of them is loaded until it is asked for."""
 
 from __future__ import annotations
 
-import importlib
-import sys
-from importlib.abc import Loader, MetaPathFinder
-from importlib.machinery import ModuleSpec
-from types import ModuleType
+import pkgutil
+from collections.abc import Callable
 
 _RECORDS = (
     *("changes", "compare", "documents", "facts", "failures"),
@@ -18,19 +15,33 @@ MOVED = {
         *((f"releases.{name}", f"records.{name}") for name in _RECORDS),
         ("api.errors", "failed_requests"),
         ("api.login", "login"),
-        ("api.pages", "pages.start"),
+        ("api.pages", "older.plain_pages"),
         ("api.server", "server"),
         ("context", "platform.context"),
         ("explain.phrases", "phrases"),
     )
 }
+_DAY = "older.last_day"
+NAMES = {
+    f"{__package__}.{module}.{old}": f"{__package__}.{new}"
+    for module, old, new in (
+        ("api.about", "install", "pages.start:install"),
+        ("api.welcome", "form", "pages.start:invitation"),
+        ("api.welcome", "submitted", "pages.start:accepted"),
+        ("explain.reports", "day", f"{_DAY}:day"),
+        *(("explain.trends", name, f"{_DAY}:{name}") for name in ("STEP", "Trend", "of_day")),
+        *(("pages.charts", name, f"{_DAY}:{name}") for name in ("HEIGHT", "WIDTH", "BARS", "Bar", "bars", "limit")),
+        *(("platform.metrics", name, f"{_DAY}:{name}") for name in ("Point", "series")),
+    )
+}
 
 
-class OldPaths(MetaPathFinder, Loader):
-    """Imports a moved module when its old path is asked for, so nothing is loaded in advance."""
+def names_of(module: str) -> Callable[[str], object]:
+    """Return the `__getattr__` of a module that has lost names. Hide it from mypy, which would accept any name."""
 
-    def find_spec(self, fullname: str, *_: object, **__: object) -> ModuleSpec | None:
-        return ModuleSpec(fullname, self) if fullname in MOVED else None
+    def found(name: str) -> object:
+        if f"{module}.{name}" not in NAMES:
+            raise AttributeError(f"module {module!r} has no attribute {name!r}")
+        return pkgutil.resolve_name(NAMES[f"{module}.{name}"])
 
-    def exec_module(self, module: ModuleType) -> None:
-        sys.modules[module.__name__] = importlib.import_module(MOVED[module.__name__])
+    return found

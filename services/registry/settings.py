@@ -25,9 +25,9 @@ class Settings:
     quiet_seconds: float = 60  # after its last request, a push is over; docker waits up to 25 s before it repeats one
     zookeeper_path: str = "/utopia"
     zookeeper_ca_file: str | None = None  # for TLS
+    offers: dict[str, str] = field(default_factory=dict)  # images that are always here: NAME:TAG -> file
     backup_login_file: str | None = None  # user:password of the backup service, which may push for every team
     private_teams: bool = False  # people and CI tokens pull only the images of their teams, and base/
-    offers: dict[str, str] = field(default_factory=dict)  # images that are always here: NAME:TAG -> file
 
 
 def load(path: str | Path) -> Settings:

@@ -83,8 +83,6 @@ class Settings:
     http_port: int = 80
     https_port: int = 443
     certificates_dir: str | None = None
-    topology_certificates_dir: str | None = None  # like certificates_dir, but Salt removes what it does not know there
-    acme: Acme | None = None
     haproxy_binary: str = "/usr/sbin/haproxy"
     haproxy_config: str = "/etc/haproxy/haproxy.cfg"
     haproxy_user: str | None = "haproxy"
@@ -99,7 +97,6 @@ class Settings:
     template: str = str(TEMPLATE)
     resync_seconds: float = 60
     hard_stop_after: int = 600
-    cut_old_connections: bool = False  # `hard_stop_after` after a reload, whichever application caused it
     drain_seconds: float = 60
     coalesce_milliseconds: int = 75
     reload_seconds: float = 2  # at most one reload in so many
@@ -113,6 +110,9 @@ class Settings:
     maxconn: int = 20000
     check_milliseconds: int = 1000
     fixed_routes: dict[str, FixedRoute] = field(default_factory=dict)
+    topology_certificates_dir: str | None = None  # like certificates_dir, but Salt removes what it does not know there
+    acme: Acme | None = None
+    cut_old_connections: bool = False  # `hard_stop_after` after a reload, whichever application caused it
     old_processes_megabytes: int | None = None  # of all replaced processes together; None: a third of the machine's
     redirect_ports: dict[str, int] = field(default_factory=dict)  # behind forwarded ports: HTTP's -> that of HTTPS
 
@@ -175,6 +175,14 @@ def _acme_rules(made: Settings) -> list[str]:
     return errors
 
 
+def _redirect_rules(made: Settings) -> list[str]:
+    return [
+        f"redirect_ports: must lead from port to port, like 8080: 8443, found {http!r}: {https}"
+        for http, https in made.redirect_ports.items()
+        if not (re.fullmatch(r"[1-9][0-9]{0,4}", http) and 0 < https < 65536 and int(http) < 65536)
+    ]
+
+
 def _rules(made: Settings) -> list[str]:
     errors = list(rights.problems(made.logins))
     if not made.marathon_endpoints or not all(
@@ -193,9 +201,7 @@ def _rules(made: Settings) -> list[str]:
         port = 0
     if not 0 < port < 65536:
         errors.append(f"bind: must be HOST:PORT, found {made.bind!r}")
-    for http, https in made.redirect_ports.items():
-        if not (re.fullmatch(r"[1-9][0-9]{0,4}", http) and 0 < https < 65536 and int(http) < 65536):
-            errors.append(f"redirect_ports: must lead from port to port, like 8080: 8443, found {http!r}: {https}")
+    errors += _redirect_rules(made)
     ports = [made.http_port, made.stats_port, *([made.https_port] if made.certificates_dir else [])]
     errors += [f"port {port}: must be 1 to 65535" for port in ports if not 0 < port < 65536]
     if len(set(ports)) != len(ports):
@@ -208,8 +214,5 @@ def _rules(made: Settings) -> list[str]:
         if not group.startswith("/"):
             errors.append(f"domains.{domain}: must be a group of applications like /shop, found {group!r}")
     errors += _acme_rules(made)
-    if made.old_processes_megabytes == 0:
-        errors.append("old_processes_megabytes: at least 1, or null for a third of the machine's memory")
-    if made.spare_slots < 1:
-        errors.append("spare_slots: at least 1")
-    return errors
+    least = {"spare_slots": made.spare_slots, "old_processes_megabytes": made.old_processes_megabytes}
+    return errors + [f"{key}: at least 1" for key, value in least.items() if value is not None and value < 1]

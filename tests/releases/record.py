@@ -23,7 +23,7 @@ def main() -> None:
     sys.dont_write_bytecode = True
     sys.path[:1] = [str(options.release.resolve()), str(Path(__file__).resolve().parents[1])]
     from releases import files
-    from releases.probes import commands, declared, developers, marathon, settings, state_folder
+    from releases.probes import commands, declared, developers, marathon, python, settings, state_folder
 
     accepted = settings.accepted()
     stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
@@ -35,6 +35,7 @@ def main() -> None:
     stored = state_folder.story(accepted["topologies"]["small"])
     files.write(options.version, "state-folder", {"stored": stored, "answers": state_folder.answers(stored)})
     files.write(options.version, "settings", accepted)
+    files.write(options.version, "python", python.offered())
     files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
 
 

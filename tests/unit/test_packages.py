@@ -43,7 +43,7 @@ CONSOLE = paths.CHECKOUT / "services" / "console"
 # Packages and single modules, from the top to the bottom.
 CONSOLE_LAYERS = (
     *("__init__", "__main__", "program", "server", "failed_requests", "login"),
-    *("pages", "api", "company", "exec", "data", "releases", "config", "explain", "rules", "webhooks", "runs"),
+    *("older", "pages", "api", "company", "exec", "data", "releases", "config", "explain", "rules", "webhooks", "runs"),
     *("logs", "records", "platform", "state"),
     *("audit", "defects", "errors", "phrases", "settings", "webhook_addresses", "moved"),
 )

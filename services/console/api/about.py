@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from dataclasses import asdict
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from aiohttp import web
 
 import services
 import utopia
+from services.console import moved
 from services.console.api.requests import CONSOLE
 from services.console.errors import ConsoleError, Exit
 
@@ -65,3 +67,7 @@ ROUTES = (
     web.get("/v1/about", about),
     web.get("/utopia{version:.*}.whl", wheel),
 )
+
+
+if not TYPE_CHECKING:
+    __getattr__ = moved.names_of(__name__)

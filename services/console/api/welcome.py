@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from aiohttp import web
 
 from services.common.accounts.accounts import Login
-from services.console import audit
+from services.console import audit, moved
 from services.console.api.people import ACCOUNTS, answer
 from services.console.api.requests import body, source
 from services.console.errors import ConsoleError, Exit
@@ -55,3 +56,7 @@ def too_late() -> ConsoleError:
 
 
 ROUTES = (web.post("/v1/welcome/{code}", accepted),)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = moved.names_of(__name__)

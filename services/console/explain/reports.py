@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from services.console import moved
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import (
     certificates,
@@ -191,3 +192,7 @@ async def _spec(console: Console, name: str, number: int) -> Spec:
         what = f"{name} has no release {number}" if release is None else f"release {number} is too old to compare"
         raise ConsoleError(what, status=Exit.INVALID, http=404, next_steps=("utopia releases",))
     return found
+
+
+if not TYPE_CHECKING:
+    __getattr__ = moved.names_of(__name__)

@@ -5,14 +5,15 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
+from services.console import moved
 from services.console.explain import queries
 from services.console.explain.usage import cpu_limit
 from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.platform.metrics import Point
+from services.console.platform.metrics import Sample
 from services.console.records import history, recent
 from services.console.records.documents import Release
 from utopia.definition import Application
@@ -71,11 +72,11 @@ CPU = Metric("cpu", "CPU", " cores", 0.02, queries.cpu)
 METRICS = (REQUESTS, FAILED, RESPONSE_TIME, MEMORY, CPU)
 
 
-class Trend(NamedTuple):
+class Curve(NamedTuple):
     """The known values of a metric, the oldest first. `limit` has their unit, and is 0 if there is none."""
 
     metric: Metric
-    points: Sequence[Point]
+    points: Sequence[Sample]
     limit: float = 0.0
 
 
@@ -83,7 +84,7 @@ class Past(NamedTuple):
     """An application in a window, with the releases that began in it, the newest first."""
 
     window: Window
-    trends: list[Trend]
+    trends: list[Curve]
     releases: list[Release]
 
 
@@ -95,36 +96,36 @@ async def of_app(console: Console, app: App, settings: Application, period: Peri
         _releases(console, name.partition(".")[0], window.start),  # a process has the releases of its application
     )
     limits = {MEMORY: 100.0, CPU: cpu_limit(app, settings) if settings.cpu_capped else 0.0}
-    trends = [Trend(each, its.get(name, ()), limits.get(each, 0.0)) for each, its in zip(METRICS, found, strict=True)]
+    trends = [Curve(each, its.get(name, ()), limits.get(each, 0.0)) for each, its in zip(METRICS, found, strict=True)]
     return Past(window, trends, releases)
 
 
-async def of_apps(console: Console, names: Sequence[str]) -> tuple[Window, dict[str, tuple[Trend, Sequence[Point]]]]:
+async def of_apps(console: Console, names: Sequence[str]) -> tuple[Window, dict[str, tuple[Curve, Sequence[Sample]]]]:
     """Return the last hour of each TEAM/NAME with four queries. Raise AwayError.
 
     That is its requests with those that failed, or its CPU if it had no requests.
     """
     window = _until_now(_SMALL)
     requests, failed, cpu = await read(console, (REQUESTS, FAILED, CPU), names, window)
-    found: dict[str, tuple[Trend, Sequence[Point]]] = {}
+    found: dict[str, tuple[Curve, Sequence[Sample]]] = {}
     for name in names:
         if any(value for _, value in requests.get(name, ())):
-            found[name] = Trend(REQUESTS, requests[name]), failed.get(name, ())
+            found[name] = Curve(REQUESTS, requests[name]), failed.get(name, ())
         elif cpu.get(name):
-            found[name] = Trend(CPU, cpu[name]), ()
+            found[name] = Curve(CPU, cpu[name]), ()
     return window, found
 
 
 async def read(
     console: Console, wanted: Sequence[Metric], names: Sequence[str], window: Window
-) -> list[dict[str, list[Point]]]:
+) -> list[dict[str, list[Sample]]]:
     """Return the points of each metric by TEAM/NAME. Raise AwayError."""
     if not names:
         return [{} for _ in wanted]
     spares = await metrics.by_label(console, queries.spares(names, window.start, window.end), "proxy")
     scope, step = queries.Scope(names, sorted(spares)), window.period.step
     found = await asyncio.gather(
-        *(metrics.series(console, each.query(scope, step), window.start + step, window.end, step) for each in wanted)
+        *(metrics.by_app(console, each.query(scope, step), window.start + step, window.end, step) for each in wanted)
     )
     return [{app.strip("/"): points for app, points in each.items()} for each in found]
 
@@ -138,3 +139,7 @@ async def _releases(console: Console, name: str, since: float) -> list[Release]:
     if len(found) == recent.NUMBER and found[-1].at > since:
         found = await history.latest(console.store, name)
     return [release for release in found if release.at >= since]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = moved.names_of(__name__)

@@ -10,10 +10,11 @@ import time
 from collections.abc import Sequence
 from itertools import pairwise
 from operator import itemgetter
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from services.console.explain.trends import FAILED, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Past, Trend, Window
-from services.console.platform.metrics import Point
+from services.console import moved
+from services.console.explain.trends import FAILED, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Curve, Past, Window
+from services.console.platform.metrics import Sample
 
 _TOPS = (1, 2, 3, 4, 5, 6, 8, 10)  # of an axis, times a power of ten. Their halves are round too
 _VALUE = itemgetter(1, 0)  # of a point. The later one of two equal values counts as the highest
@@ -81,7 +82,7 @@ def graphs(past: Past) -> Graphs:
     return Graphs([_chart(window, trend) for trend in past.trends], _times(window), _marks(past), step)
 
 
-def spark(window: Window, trend: Trend, failed: Sequence[Point]) -> Spark:
+def spark(window: Window, trend: Curve, failed: Sequence[Sample]) -> Spark:
     """Return a small graph. `failed` has the same scale."""
     highest = max(trend.points, key=_VALUE)[1]
     top = max(highest, trend.metric.least)
@@ -108,7 +109,7 @@ def axis_top(value: float) -> float:
     return next(each * power for each in _TOPS if each * power >= value * (1 - 1e-9))
 
 
-def _chart(window: Window, trend: Trend) -> Chart:
+def _chart(window: Window, trend: Curve) -> Chart:
     metric, points, step = trend.metric, trend.points, window.period.step
     peak = max(points, key=_VALUE, default=None)
     top = axis_top(max(metric.least, trend.limit, peak[1] if peak else 0))
@@ -124,7 +125,7 @@ def _chart(window: Window, trend: Trend) -> Chart:
     )
 
 
-def _summary(window: Window, trend: Trend, peak: Point | None) -> str:
+def _summary(window: Window, trend: Curve, peak: Sample | None) -> str:
     """Return what a graph says, also for those who cannot see it."""
     if peak is None:
         return "no request was measured" if trend.metric == RESPONSE_TIME else "nothing was measured"
@@ -135,7 +136,7 @@ def _summary(window: Window, trend: Trend, peak: Point | None) -> str:
     return f"at most {_text(trend, value)}{limit}, at {_when(window, at)}"
 
 
-def _shape(window: Window, points: Sequence[Point], top: float) -> Shape:
+def _shape(window: Window, points: Sequence[Sample], top: float) -> Shape:
     """Return lines through the middles of the steps. They end where a value is missing."""
     step = window.period.step
     gaps = [index for index, (one, other) in enumerate(pairwise(points), 1) if other[0] - one[0] > 1.5 * step]
@@ -169,7 +170,7 @@ def _marks(past: Past) -> list[Mark]:
     return marks
 
 
-def _text(trend: Trend, value: float) -> str:
+def _text(trend: Curve, value: float) -> str:
     return number(value) + trend.metric.unit
 
 
@@ -183,3 +184,7 @@ def _x(window: Window, at: float) -> float:
 
 def _y(value: float, top: float) -> float:
     return round(100 - 100 * value / top, 1)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = moved.names_of(__name__)

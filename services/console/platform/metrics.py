@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from services.console import moved
 from services.console.errors import AwayError
 from services.console.platform.context import Console
 
 SECONDS = 2.0
 _NO_NUMBER = frozenset({"NaN", "+Inf", "-Inf"})  # results of a division by zero
-Point = tuple[float, float]  # seconds since 1970, and the value. A page reads thousands
+Sample = tuple[float, float]  # seconds since 1970, and the value. A page reads thousands
 
 
 async def value(console: Console, query: str) -> float | None:
@@ -27,7 +28,7 @@ async def by_label(console: Console, query: str, label: str) -> dict[str, float]
     return {each["metric"][label]: float(each["value"][1]) for each in result if label in each["metric"]}
 
 
-async def series(console: Console, query: str, start: int, end: int, step: int) -> dict[str, list[Point]]:
+async def by_app(console: Console, query: str, start: int, end: int, step: int) -> dict[str, list[Sample]]:
     """Return the known values from `start` to `end`, one per `step`, by their label `app`. Raise AwayError."""
     span = {"start": str(start), "end": str(end), "step": str(step)}
     result = await _result(console, "/api/v1/query_range", {"query": query, **span})
@@ -48,3 +49,7 @@ async def _result(console: Console, path: str, question: dict[str, str]) -> list
     if answer.status != 200 or not isinstance(answer.document, dict):
         raise AwayError(metrics.name, f"it answered with status {answer.status}")
     return list(answer.document["data"]["result"])
+
+
+if not TYPE_CHECKING:
+    __getattr__ = moved.names_of(__name__)

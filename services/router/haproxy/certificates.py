@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import hashlib
 import ssl
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from services.common import certificates
 from services.router.tls.choice import Offer
+from utopia import atomic
 
 NAMES = (".pem", ".crt", ".cert")
 OWN = "edge.pem"  # of the environment's CA; Salt writes it into the first folder
@@ -22,13 +23,14 @@ class Certificates:
     """
 
     fingerprint: str = ""
-    default: str = ""
-    offers: tuple[Offer, ...] = ()
+    files: tuple[str, ...] = ()  # all that can be used
     problems: dict[str, str] = field(default_factory=dict)
     seen: str = ""
+    default: str = ""
+    offers: tuple[Offer, ...] = ()
 
 
-def look(known: Certificates, *folders: str | None) -> Certificates:
+def look_into(known: Certificates, *folders: str | None) -> Certificates:
     """Return the certificates of the folders. Read the files only if one of them changed. Raises OSError."""
     paths = [path for folder in folders if folder for path in sorted(Path(folder).glob("*"))]
     stats = {path: path.stat() for path in paths if path.suffix in NAMES and path.is_file()}
@@ -48,7 +50,33 @@ def look(known: Certificates, *folders: str | None) -> Certificates:
     if default is None:
         return Certificates(problems=problems, seen=seen)
     offers = tuple(Offer("operator", path.name, found) for path, found in usable.items() if path != own)
-    return Certificates(digest((str(default), usable[default].pem)), str(default), offers, problems, seen)
+    fingerprint = digest((str(default), usable[default].pem))
+    return Certificates(fingerprint, tuple(map(str, usable)), problems, seen, str(default), offers)
+
+
+def look(folder: str | None, known: Certificates) -> Certificates:
+    """Return the certificates of one folder for `write_list`: the fingerprint is that of all files. Raises OSError."""
+    found = look_into(known, folder)
+    return found if found is known or not found.files else replace(found, fingerprint=found.seen)
+
+
+def write_list(maps_dir: str, certificates: Certificates) -> None:
+    """Write a list of all files for HAProxy, which then chooses among them itself. The router uses `Served`."""
+    if certificates.fingerprint:
+        path = Path(maps_dir) / list_name(certificates.fingerprint)
+        atomic.write(path, "".join(f"{file}\n" for file in certificates.files), mode=0o640)
+
+
+def remove_lists(maps_dir: str, used: str) -> None:
+    """Remove the lists of other fingerprints."""
+    for path in Path(maps_dir).glob(list_name("*")):
+        if path.name != list_name(used):
+            path.unlink(missing_ok=True)
+
+
+def list_name(fingerprint: str) -> str:
+    """Return the file name of a list."""
+    return f"certificates-{fingerprint}.list"
 
 
 def digest(value: object) -> str:

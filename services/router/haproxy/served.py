@@ -64,7 +64,7 @@ class Served:
     async def look(self) -> None:
         """Read the operators' folders. Raises OSError."""
         folders = self._settings.certificates_dir, self._settings.topology_certificates_dir
-        self.found = await asyncio.to_thread(certificates.look, self.found, *folders)
+        self.found = await asyncio.to_thread(certificates.look_into, self.found, *folders)
 
     def forget(self) -> None:
         """Ask HAProxy again what it has: it is another process, or an answer was lost."""
@@ -158,12 +158,12 @@ class Served:
 
     def _replace_files(self) -> None:
         self.write()
-        _remove(path for path in self._maps.glob("certificates-*.list") if path != self._list)
+        certificates.remove_lists(str(self._maps), self.fingerprint)
         _remove(path for path in self._folder.iterdir() if str(path) not in self._entries)
 
     @property
     def _list(self) -> Path:
-        return self._maps / f"certificates-{self.fingerprint}.list"
+        return self._maps / certificates.list_name(self.fingerprint)
 
 
 def _is_large(entry: Entry) -> bool:

@@ -8,22 +8,22 @@ from collections.abc import Mapping
 
 import pytest
 
-from services.console.explain.trends import CPU, DAY, FAILED, HOUR, PERIODS, REQUESTS, WEEK, Metric, Past, Trend, Window
+from services.console.explain.trends import CPU, DAY, FAILED, HOUR, PERIODS, REQUESTS, WEEK, Curve, Metric, Past, Window
 from services.console.pages import charts
-from services.console.platform.metrics import Point
+from services.console.platform.metrics import Sample
 from services.console.records.documents import LIVE, Release
 
 NOON = 1797595200  # of a Friday
 WINDOW = Window(HOUR, NOON)
 
 
-def points(values: Mapping[int, float]) -> list[Point]:
+def points(values: Mapping[int, float]) -> list[Sample]:
     """Return points. The keys are minutes before noon."""
     return sorted((NOON - ago * 60, value) for ago, value in values.items())
 
 
 def chart(values: Mapping[int, float], metric: Metric = REQUESTS, limit: float = 0.0) -> charts.Chart:
-    return charts.graphs(Past(WINDOW, [Trend(metric, points(values), limit)], [])).charts[0]
+    return charts.graphs(Past(WINDOW, [Curve(metric, points(values), limit)], [])).charts[0]
 
 
 def test_a_line_ends_at_a_gap_and_a_single_value_is_as_wide_as_its_step() -> None:
@@ -72,7 +72,7 @@ def test_each_release_has_a_mark_and_numbers_do_not_overlap() -> None:
 
 
 def test_a_small_graph_shows_failures_only_where_there_were_some() -> None:
-    requests = Trend(REQUESTS, points({1: 10, 0: 20}))
+    requests = Curve(REQUESTS, points({1: 10, 0: 20}))
     assert charts.spark(WINDOW, requests, points({1: 0, 0: 0}))[2:] == ("", "at most 20/min")
     found = charts.spark(WINDOW, requests, points({1: 0, 0: 5}))
     assert found[2:] == ("M98.33,75.0 99.2,75.0 100.0,75.0", "at most 20/min, some failed")

@@ -9,24 +9,35 @@ from services.router.haproxy.certificates import Certificates
 
 
 def test_no_folder_and_no_certificates(tmp_path):
-    assert certificates.look(Certificates(), None) == Certificates()
-    assert certificates.look(Certificates(), str(tmp_path / "none")) == Certificates()
+    assert certificates.look_into(Certificates(), None) == Certificates()
+    assert certificates.look_into(Certificates(), str(tmp_path / "none")) == Certificates()
     (tmp_path / "notes.txt").write_text("x")
-    assert certificates.look(Certificates(), str(tmp_path)).offers == ()
+    assert certificates.look_into(Certificates(), str(tmp_path)).offers == ()
 
 
 def test_files_that_are_none_are_named_and_not_used(tmp_path):
     (tmp_path / "a.pem").write_text("x")
     (tmp_path / "empty.pem").write_text("")
-    found = certificates.look(Certificates(), str(tmp_path))
+    found = certificates.look_into(Certificates(), str(tmp_path))
     assert (found.fingerprint, found.offers) == ("", ())
     assert sorted(found.problems) == ["a.pem", "empty.pem"]
 
 
 def test_ours_is_the_default_and_no_offer(tmp_path):
     (tmp_path / "edge.pem").write_text(issue(CA, "*.example").pem)
-    alone = certificates.look(Certificates(), str(tmp_path))
+    alone = certificates.look_into(Certificates(), str(tmp_path))
     (tmp_path / "cart.pem").write_text(issue(CA).pem)
-    found = certificates.look(alone, str(tmp_path))
+    found = certificates.look_into(alone, str(tmp_path))
     assert (found.default, found.fingerprint) == (str(tmp_path / "edge.pem"), alone.fingerprint)
     assert [offer.certificate.names for offer in found.offers] == [("bare.example",)]  # its common name, as in HAProxy
+
+
+def test_a_list_of_all_files_as_in_0_2_0(tmp_path):
+    found = Certificates()
+    for name in ("a", "b"):
+        (tmp_path / f"{name}.pem").write_text(issue(CA, f"{name}.example").pem)
+        before, found = found, certificates.look(str(tmp_path), found)
+        assert found.fingerprint != before.fingerprint
+        certificates.write_list(str(tmp_path), found)
+    certificates.remove_lists(str(tmp_path), found.fingerprint)
+    assert [path.read_text() for path in tmp_path.glob("*.list")] == [f"{tmp_path}/a.pem\n{tmp_path}/b.pem\n"]

@@ -1,0 +1,30 @@
+"""Keep the paths of moved modules importable. An old path gives the same module as the new one."""
+
+from __future__ import annotations
+
+import importlib
+import sys
+from collections.abc import Mapping
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+
+
+class OldPaths:
+    """Imports a moved module when its old path is asked for, so nothing is loaded in advance. `moved`: old -> new."""
+
+    def __init__(self, moved: Mapping[str, str]) -> None:
+        self._moved = moved
+
+    def install(self) -> None:
+        """Come before Python's own search, which would load the modules of a moved package a second time."""
+        sys.meta_path.insert(0, self)
+
+    def find_spec(self, fullname: str, *_: object, **__: object) -> ModuleSpec | None:
+        # importlib.abc.Loader is no base class, because its import would slow the start of each command.
+        return ModuleSpec(fullname, self) if fullname in self._moved else None  # type: ignore[arg-type]
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        """Let Python create the module that `exec_module` replaces."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        sys.modules[module.__name__] = importlib.import_module(self._moved[module.__name__])
