@@ -52,6 +52,14 @@ class Board:
         elif event.text != READY:
             phase.items[event.node] = event.text
 
+    def steps(self) -> dict[str, str]:
+        """Return one line for every running phase: its step, and those of its latest nodes or artifacts."""
+        found = {}
+        for name, phase in self._running.items():
+            items = [f"{item}: {text}" for item, text in phase.items.items()][-_MOST_ITEMS:]
+            found[name] = _cut("; ".join(filter(None, [phase.step(), *items])), 2 * MOST_COLUMNS)
+        return found
+
     def lines(self, now: float, width: int, height: int) -> list[str]:
         """Return the lines to show: at most MOST_LINES, and never more than fit."""
         width = min(width - _ROOM_FOR_ECHO, MOST_COLUMNS)

@@ -1,7 +1,8 @@
 """Print everything that operators see. Only this module prints.
 
 Results go to standard output: tables, or one JSON document with `--json`. Progress goes to standard error. On a
-terminal, a run (`run`) is shown in place. Elsewhere, each phase and each changed node gets one line.
+terminal, a run (`run`) is shown in place. Elsewhere, each phase and each changed node gets one line, and
+in a pipe, long steps repeat what they are doing.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ from bootstrap.base.events import Event, Kind
 from bootstrap.base.run_log import RunLog
 
 if TYPE_CHECKING:
+    from bootstrap.base.pulse import Pulse
     from bootstrap.base.screen import Screen
 
 _BOLD, _RED, _DIM, _PLAIN = "\x1b[1m", "\x1b[31m", "\x1b[2m", "\x1b[0m"
@@ -38,6 +40,7 @@ class Report:
         self._lock = threading.Lock()
         self._log: RunLog | None = None  # of the current run
         self._screen: Screen | None = None
+        self._pulse: Pulse | None = None
         self._stopped = False  # the run was stopped; its threads may still report
 
     def json(self, document: Any) -> None:
@@ -79,7 +82,7 @@ class Report:
                 print(f"log: {log}", file=sys.stderr, flush=True)
                 raise
             finally:
-                self._log = self._screen = None
+                self._log = self._screen = self._pulse = None
 
     def progress(self, phase: str, text: str, *, node: str = "", kind: Kind = Kind.STEP) -> None:
         """Report an event of a phase, or of one of its nodes or artifacts."""
@@ -89,13 +92,18 @@ class Report:
         event = Event(phase, text, node, kind)
         if self._log is not None:
             self._log.write(event)
+        if (pulse := self._pulse) is not None:
+            pulse.hear(event, time.monotonic(), printed=self._is_shown(event))
         if self._screen is not None:
             self._screen.hear(event)
         elif self._is_shown(event):
-            elapsed = f"{time.monotonic() - self._started:6.1f}s"
-            label = f"[{phase}]" + (f" {node}:" if node else "")
-            with self._lock:
-                print(f"{_styled(elapsed, _DIM, sys.stderr)} {label} {text}", file=sys.stderr, flush=True)
+            self._print_step(phase, text, node)
+
+    def _print_step(self, phase: str, text: str, node: str = "") -> None:
+        elapsed = f"{time.monotonic() - self._started:6.1f}s"
+        label = f"[{phase}]" + (f" {node}:" if node else "")
+        with self._lock:
+            print(f"{_styled(elapsed, _DIM, sys.stderr)} {label} {text}", file=sys.stderr, flush=True)
 
     @contextmanager
     def _silent_once_stopped(self) -> Iterator[None]:
@@ -107,6 +115,13 @@ class Report:
 
     @contextmanager
     def _display(self, title: str, phases: int) -> Iterator[None]:
+        if not sys.stderr.isatty():
+            from bootstrap.base.pulse import Pulse
+
+            self._pulse = Pulse(self._print_step)
+            with self._pulse.beating():
+                yield
+            return
         if self.verbose or not _draws(sys.stderr):
             yield
             return

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import datetime
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -59,7 +59,7 @@ def _store(args: argparse.Namespace, report: Report) -> ExitStatus:
         args.names, versions = _needed(args.env)
         store = Store(entries=catalogue.chosen(store.entries, versions))
     if args.action == "fetch":
-        found = store.ensure(args.names, lambda name, text: report.progress("artifacts", text, node=name))
+        found = store.ensure(args.names, _progress(report, "artifacts"))
         entries = catalogue.pick(store.entries, list(found))
     else:
         entries = catalogue.pick(store.entries, args.names or sorted(store.entries))
@@ -88,9 +88,7 @@ def _mirror(args: argparse.Namespace, report: Report) -> ExitStatus:
 
     if args.to is None or args.names:
         raise UsageError("a mirror needs a place", next_step="bootstrap artifacts mirror --env ENV --to DIR|FILE.tar")
-    made = mirror.make(
-        plan.make(config.load(args.env)), args.to, lambda name, text: report.progress("mirror", text, node=name)
-    )
+    made = mirror.make(plan.make(config.load(args.env)), args.to, _progress(report, "mirror"))
     _show(made, args.to, report)
     if not report.as_json:
         report.line(f"Install bootstrap from the mirror's folder: {tools.install_command(Path(mirror.TOOLS))}")
@@ -102,7 +100,7 @@ def _tools(args: argparse.Namespace, report: Report) -> ExitStatus:
 
     if args.to is None or args.names:
         raise UsageError("the tools need a folder", next_step="bootstrap artifacts tools --to DIR")
-    tools.write(args.to, lambda name, text: report.progress("tools", text, node=name))
+    tools.write(args.to, _progress(report, "tools"))
     if report.as_json:
         report.json({"place": str(args.to), "files": sorted(path.name for path in args.to.iterdir())})
     else:
@@ -181,3 +179,8 @@ def _remarks(rows: list[dict[str, Any]]) -> list[str]:
         "past its end of life": [r["name"] for r in rows if r["end_of_life"] and r["end_of_life"] < today],
     }
     return [f"{what}: {', '.join(names)}" for what, names in lists.items() if names]
+
+
+def _progress(report: Report, phase: str) -> Callable[[str, str], None]:
+    """Return a function that prints the steps of artifacts. Unlike those of nodes, they are shown in a pipe too."""
+    return lambda name, text: report.progress(phase, f"{name}: {text}" if name else text)
