@@ -25,6 +25,10 @@ _MAVEN = {"mvn": "maven"}
 _COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy"
 _MAVEN_SECONDS = 1800.0
 _NPM = {"npm": "npm"}
+_NODE = "/usr/bin/node"
+_SMALL_CLIENT = Path("/usr/share/nodejs/package-json")
+_SMALL_CLIENT_SECONDS = 120.0
+_NPM_SCRIPT = Path(__file__).with_name("npm_fetch.mjs")
 _PIP_SCRIPT = Path(__file__).with_name("pip_fetch.py")
 
 
@@ -34,7 +38,14 @@ class SourceError(Exception):
 
 def programs() -> dict[str, str]:
     """Return the clients that downloads need (program -> package). With a mirror, they need none."""
-    return {} if os.environ.get(MIRROR_VARIABLE) else {**_MAVEN, **_NPM}
+    return {} if os.environ.get(MIRROR_VARIABLE) else {**_MAVEN, **_npm_client()}
+
+
+def _npm_client() -> dict[str, str]:
+    """Return npm if it is installed. Otherwise, Debian's small client has a tenth of its packages."""
+    if not engine.missing_packages(_NPM):
+        return _NPM
+    return {_NODE: "nodejs"} | ({} if _SMALL_CLIENT.is_dir() else {str(_SMALL_CLIENT): "node-package-json"})
 
 
 def fetch(entry: Entry, source: Source, target: Path) -> None:
@@ -107,8 +118,15 @@ def _maven(_entry: Entry, coordinates: str, target: Path) -> None:
 
 
 def _npm(_entry: Entry, package: str, target: Path) -> None:
-    """Download with the npm client and its configuration: name@version. Nothing of the package is run."""
-    engine.install(_NPM, lambda _node, _text: None, why="an artifact is an npm package")
+    """Download with an npm client and its configuration: name@version. Nothing of the package is run."""
+    why = "an artifact is an npm package"
+    if (client := _npm_client()) != _NPM:
+        engine.install(client, lambda _node, _text: None, why=why)
+        small = run([_NODE, str(_NPM_SCRIPT), package, str(target)], timeout=_SMALL_CLIENT_SECONDS)
+        if small.ok:
+            return
+        why += f", and Debian's small client, which knows no proxy, has failed: {' '.join(small.tail(1))}"
+    engine.install(_NPM, lambda _node, _text: None, why=why)
     with tempfile.TemporaryDirectory(dir=target.parent) as folder:
         words = ["--silent", "--ignore-scripts", f"--pack-destination={folder}", package]
         done = run(["npm", "pack", *words], timeout=_PIP_SECONDS)

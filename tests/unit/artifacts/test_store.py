@@ -443,8 +443,24 @@ def test_npm_has_no_such_package(tmp_path, monkeypatch):
     assert "npm error 404" in " ".join(caught.value.lines)
 
 
+@pytest.mark.parametrize(("status", "installed"), [(0, ["node-package-json"]), (1, ["node-package-json", "npm"])])
+def test_npm_is_installed_only_if_the_small_client_fails(tmp_path, monkeypatch, status, installed):
+    (tmp_path / "content").write_bytes(CONTENT)
+    node = tmp_path / "node"
+    node.write_text(f'#!/bin/sh\ntest -f "$1" -a "$2" = tool@1 && cp {tmp_path}/content "$3" && exit {status}\n')
+    node.chmod(0o755)
+    asked = []
+    monkeypatch.setattr(fetching, "_NODE", str(node))
+    monkeypatch.setattr(fetching, "_SMALL_CLIENT", tmp_path / "missing")
+    monkeypatch.setattr(fetching.engine, "missing_packages", lambda programs: {*programs.values()} - {"nodejs"})
+    monkeypatch.setattr(fetching.engine, "_install", lambda packages, *_: asked.extend(packages))
+    assert with_npm(tmp_path, monkeypatch, f'cp {tmp_path}/content "$out/tool-1.tgz"').path.read_bytes() == CONTENT
+    assert asked == installed
+
+
 def test_a_mirror_needs_no_other_clients(monkeypatch):
     monkeypatch.delenv("UTOPIA_MIRROR", raising=False)
+    monkeypatch.setattr(fetching.engine, "missing_packages", lambda _programs: [])
     assert set(fetching.programs()) == {"mvn", "npm"}
     monkeypatch.setenv("UTOPIA_MIRROR", "http://mirror.example")
     assert fetching.programs() == {}
