@@ -5,25 +5,52 @@ from __future__ import annotations
 import argparse
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
 
-from bootstrap.base.errors import ExitStatus, UsageError
+from bootstrap.base.errors import ExitStatus, OperatorError, UsageError
 from bootstrap.base.report import Report
 
 if TYPE_CHECKING:
-    from bootstrap.contracts.verdict import Check
+    from bootstrap.contracts.verdict import Check, Verdict
 
 HELP = "Run the checks of each role on its nodes"
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add --role and --node. Both can be repeated; together they select the intersection."""
+    """Add the options. --role and --node can be repeated; together they select the intersection."""
     parser.add_argument("--role", action="append", default=[], metavar="ROLE", help="only the checks of this role")
     parser.add_argument("--node", action="append", default=[], metavar="NODE", help="only the checks on this node")
+    parser.add_argument("--junit", type=Path, metavar="FILE", help="also write the result as JUnit XML, for CI systems")
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the checks. Return status 13 if one fails or if they could not run."""
+    verdict = _reported(args, report) if getattr(args, "junit", None) else _verdict(args, report)
+    if report.as_json:
+        report.json(verdict.as_json())
+        return ExitStatus.OK if verdict.ok else ExitStatus.VERIFY
+    report.table(["role", "checks", "passed", "failed"], rows(verdict.checks))
+    verdict.raise_if_failed()
+    report.line(f"{verdict.env}: {verdict.passed} checks passed in {verdict.seconds:.1f} s")
+    return ExitStatus.OK
+
+
+def _reported(args: argparse.Namespace, report: Report) -> Verdict:
+    """Return the verdict, and write it as JUnit XML. However the command ends, no earlier report stays."""
+    from bootstrap.contracts import junit
+
+    junit.write(args.junit, junit.of_error("the command did not finish"))
+    try:
+        verdict = _verdict(args, report)
+    except OperatorError as error:
+        junit.write(args.junit, junit.of_error(error.what, [*filter(None, (error.where, *error.lines, error.cause))]))
+        raise
+    junit.write(args.junit, junit.of_verdict(verdict))
+    return verdict
+
+
+def _verdict(args: argparse.Namespace, report: Report) -> Verdict:
     from bootstrap.cli import _address, _fresh
     from bootstrap.contracts import verification as verify
     from bootstrap.salt import whose_machines
@@ -38,19 +65,12 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     _address.follow(cluster)
     _fresh.ensure(cluster, report)
     whose_machines.refuse(cluster)
-    verdict = verify.verify(
+    return verify.verify(
         cluster,
         lambda node, text: report.progress("verify", text, node=node),
         roles=args.role,
         nodes=args.node,
     )
-    if report.as_json:
-        report.json(verdict.as_json())
-        return ExitStatus.OK if verdict.ok else ExitStatus.VERIFY
-    report.table(["role", "checks", "passed", "failed"], rows(verdict.checks))
-    verdict.raise_if_failed()
-    report.line(f"{verdict.env}: {verdict.passed} checks passed in {verdict.seconds:.1f} s")
-    return ExitStatus.OK
 
 
 def known(kind: str, asked: Iterable[str], names: Iterable[str], listing: str) -> None:
