@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule kvm-access bench bench-roll bench-node destroy clean
+.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule kvm-access bench bench-roll bench-node bench-first-run destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -90,8 +90,8 @@ e2e-installed: .venv/ready
 e2e-others: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "not local and not release" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_installed.py tests/e2e
 
-test-release: .venv/ready  ## before a release: rare operations that take minutes each
-	@$(BIN)/python tests/run.py test-release
+test-release: .venv/ready  ## before a release: rare operations that take minutes each; PART=release-local runs one part
+	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py test-release)
 
 release-services: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m release tests/services
@@ -138,6 +138,9 @@ bench-roll: .venv/ready  ## a roll of 10 instances against 1, on the running clu
 
 bench-node: .venv/ready  ## one setting of one agent against a second run, on the running cluster local
 	@$(BIN)/python tests/bench/bench_one_node.py
+
+bench-first-run: .venv/ready  ## `make cluster` from nothing, against 0.2.0; REMOVE=yes first removes ALL local machines and images
+	@$(BIN)/python tests/bench/bench_first_run.py $(if $(filter yes,$(REMOVE)),--remove)
 
 destroy: .venv/ready  ## remove the machines of ENV
 	@$(BIN)/bootstrap destroy --env $(ENV)

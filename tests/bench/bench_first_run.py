@@ -1,0 +1,128 @@
+"""Time `make cluster` on a fresh machine: the last commit against release 0.2.0, one after the other.
+
+Each run gets a new checkout without `.venv`, and empty caches: ours, and those of pip, Maven and npm. Docker and the
+build tools are installed before, and are not timed. The engine must have no machines or images of ours.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from typing import NamedTuple
+
+sys.path.insert(0, str(Path(__file__).parents[1]))
+
+import clean_machine
+from older_release import COMMITS
+
+from bootstrap.base import engine, paths
+from bootstrap.drivers import image
+from bootstrap.drivers.docker_cli import docker
+
+OLDER = COMMITS["0.2.0"]
+GOAL = 0.7
+COMMAND = ("make", "cluster")
+_OF_THE_CALLER = ("ENV", "MAKEFLAGS", "MAKELEVEL", "MFLAGS", "PYTHONPATH", "VIRTUAL_ENV")
+
+
+class Timing(NamedTuple):
+    """One run. `cpu`: seconds of the whole machine."""
+
+    commit: str
+    status: int
+    seconds: float
+    cpu: float
+
+
+def ours() -> list[str]:
+    """Return the containers, networks and images that `clean` would remove."""
+    listings = {"container": ("--all", "--format={{.Names}}"), "network": ("--format={{.Name}}",)}
+    listings["image"] = ("--format={{.Repository}}:{{.Tag}}",)
+    found = {
+        f"{kind} {name}"
+        for kind, options in listings.items()
+        for label in clean_machine.LABELS
+        for name in docker(kind, "ls", *options, f"--filter=label={label}").split()
+    }
+    return sorted(found)
+
+
+def clean() -> None:
+    """Remove all that `ours` lists."""
+    for label in clean_machine.LABELS:
+        clean_machine.remove(label)
+
+
+def environment(folder: Path) -> dict[str, str]:
+    """Return the variables of a user who has never run anything."""
+    kept = {name: value for name, value in os.environ.items() if name not in _OF_THE_CALLER}
+    places = ("UTOPIA_CACHE_DIR", "UTOPIA_STATE_DIR", "XDG_CONFIG_HOME", "PIP_CACHE_DIR", "npm_config_cache")
+    return {
+        **kept,
+        **{name: str(folder / name.lower()) for name in places},
+        "MAVEN_OPTS": f"{kept.get('MAVEN_OPTS', '')} -Dmaven.repo.local={folder / 'maven'}",
+        "PATH": ":".join(part for part in kept["PATH"].split(":") if not part.endswith(".venv/bin")),
+    }
+
+
+def busy_seconds() -> float:
+    """Return the processor time of the whole machine since its boot."""
+    user, nice, system, _idle, _waiting, hard, soft = map(int, Path("/proc/stat").read_text().split()[1:8])
+    return (user + nice + system + hard + soft) / os.sysconf("SC_CLK_TCK")
+
+
+def measure(commit: str) -> Timing:
+    """Run the command in a new checkout of `commit`, and remove what it has made."""
+    print(f"--- {' '.join(COMMAND)} of {commit}, at a load of {os.getloadavg()[0]:.1f}", flush=True)
+    with tempfile.TemporaryDirectory(prefix="utopia-first-run.", dir="/var/tmp") as scratch:
+        checkout = Path(scratch) / "checkout"
+        checkout.mkdir()
+        files = subprocess.check_output(["git", "archive", commit], cwd=paths.CHECKOUT)
+        subprocess.run(["tar", "-x"], input=files, cwd=checkout, check=True)
+        os.sync()
+        try:
+            began, cpu = time.monotonic(), busy_seconds()
+            variables = environment(Path(scratch))
+            done = subprocess.run(COMMAND, cwd=checkout, env=variables, stdin=subprocess.DEVNULL, check=False)
+            timing = Timing(commit, done.returncode, time.monotonic() - began, busy_seconds() - cpu)
+            print(f"--- {line(timing)}", flush=True)
+        finally:
+            clean()
+    return timing
+
+
+def line(timing: Timing) -> str:
+    """Return the result of a run."""
+    failed = f", FAILED with status {timing.status}" if timing.status else ""
+    return f"{timing.commit}: {timing.seconds:.0f} s, {timing.cpu:.0f} CPU seconds{failed}"
+
+
+def main() -> int:
+    """Return 1 if a run has failed, and 2 if something is in the way."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--remove", action="store_true", help="first remove ALL local machines and images of ours")
+    remove = parser.parse_args().remove
+    engine.ensure(lambda _node, text: print(text), image.programs())
+    if found := ours():
+        print("removing:" if remove else "in the way:", *found, sep="\n    ", flush=True)
+        if not remove:
+            print("To remove them with their data, and then measure: make bench-first-run REMOVE=yes")
+            return 2
+        clean()
+    engine.install(image.programs(), lambda _node, text: print(text), why="both runs need it")
+    head = subprocess.check_output(["git", "rev-parse", "--short=8", "HEAD"], cwd=paths.CHECKOUT, text=True).strip()
+    new, old = measure(head), measure(OLDER)  # what the first run leaves in other caches helps the older one
+    print(f"\n{line(new)}\n{line(old)}")
+    if new.status or old.status:
+        return 1
+    print(f"{new.seconds / old.seconds:.2f} times as long; the goal is {GOAL}")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
