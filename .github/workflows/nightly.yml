@@ -1,0 +1,27 @@
+# `make test-release` takes hours, and GitHub ends a job after six. So each part has a job. See docs/ci.md.
+name: Nightly
+
+'on':
+  schedule: [{cron: '17 1 * * *'}]
+  workflow_dispatch:
+
+permissions: {contents: read}
+
+concurrency: {group: nightly}
+
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [release-others, release-local, release-guests, release-services]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          fetch-depth: 0  # the upgrades start from older commits
+      - uses: mamba-org/setup-micromamba@v2  # tests install programs from conda-forge with it
+        with: {init-shell: none}
+      - run: sudo env "PATH=$PATH" make test-release PART=${{ matrix.part }}

@@ -1,0 +1,35 @@
+# Each job calls one make target, so every failure can be repeated on your own machine. See docs/ci.md.
+name: Tests
+
+'on':
+  push: {branches: [main]}
+  pull_request:
+
+permissions: {contents: read}
+
+concurrency:
+  group: tests-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - run: sudo make check
+
+  test:
+    needs: check
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v2  # tests install programs from conda-forge with it
+        with: {init-shell: none}
+      - run: sudo env "PATH=$PATH" make test
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with: {name: test-logs, path: build/tests/, retention-days: 7}

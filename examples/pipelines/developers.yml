@@ -1,0 +1,41 @@
+# For the repository with utopia.yaml: copy this file to its .github/workflows/, and set CONSOLE. See docs/ci.md.
+name: Application
+
+'on':
+  pull_request:
+  push: {branches: [main]}
+
+permissions: {contents: read}
+
+env:
+  CONSOLE: https://utopia.example.com
+
+jobs:
+  validate:  # needs no secret
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - name: Install utopia  # a console of another release redirects to its own wheel
+        run: pipx install "$CONSOLE/utopia-0.3.0-py3-none-any.whl"
+      - run: utopia validate
+
+  deploy:
+    needs: validate
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    environment: prod  # has the secret UTOPIA_TOKEN
+    timeout-minutes: 60
+    concurrency:
+      group: deploy
+      cancel-in-progress: false
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - name: Install utopia
+        run: pipx install "$CONSOLE/utopia-0.3.0-py3-none-any.whl"
+      - name: Build, push and deploy  # fails if the release is rolled back
+        env:
+          UTOPIA_TOKEN: ${{ secrets.UTOPIA_TOKEN }}
+        run: utopia deploy -e "$CONSOLE" --tag "$GITHUB_SHA" --wait 10m

@@ -1,0 +1,81 @@
+"""Workflows call what exists, and cover everything. tests/services/workflows checks their syntax."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from pathlib import Path
+from typing import Any
+
+import pytest
+import run
+import yaml
+
+import bootstrap.cli
+import utopia.cli
+from bootstrap.base import paths
+from bootstrap.base.errors import ExitStatus
+
+OURS = paths.CHECKOUT / ".github" / "workflows"
+EXAMPLES = paths.CHECKOUT / "examples" / "pipelines"
+MAKEFILE = (paths.CHECKOUT / "Makefile").read_text()
+GITHUBS_MINUTES = 360
+
+
+def jobs(file: Path) -> dict[str, Any]:
+    return yaml.safe_load(file.read_text())["jobs"]
+
+
+def scripts(file: Path) -> list[str]:
+    return [step["run"] for job in jobs(file).values() for step in job["steps"] if "run" in step]
+
+
+def calls(file: Path, program: str) -> list[list[str]]:
+    """Return the arguments of each call of a program."""
+    lines = [line.partition("||")[0] for script in scripts(file) for line in script.splitlines()]
+    return [shlex.split(line.replace("$GITHUB_SHA", "0" * 40))[1:] for line in lines if line.startswith(f"{program} ")]
+
+
+def test_our_workflows_only_call_make_targets() -> None:
+    targets = set()
+    for script in (script for file in OURS.iterdir() for script in scripts(file)):
+        found = re.fullmatch(r'sudo (?:env "PATH=\$PATH" )?make ([a-z-]+)((?: [A-Z]+=(?:\w+|\${{ \S+ }}))*)', script)
+        assert found, script
+        assert f"\n{found[1]}:" in MAKEFILE
+        assert [name for name in re.findall(r"([A-Z]+)=", found[2]) if name not in MAKEFILE] == []
+        targets.add(found[1])
+    assert targets == {"check", "test", "molecule", "test-release"}
+
+
+def test_the_matrix_has_every_scenario() -> None:
+    scenarios = sorted(file.parent.name for file in paths.CHECKOUT.glob("molecule/*/molecule.yml"))
+    assert jobs(OURS / "molecule.yml")["scenario"]["strategy"]["matrix"]["scenario"] == scenarios
+
+
+def test_the_night_has_every_part_of_the_release_tests() -> None:
+    parts = [part for stage in run.STAGES["test-release"] for lane in stage.lanes for part in lane]
+    assert sorted(jobs(OURS / "nightly.yml")["release"]["strategy"]["matrix"]["part"]) == sorted(parts)
+
+
+@pytest.mark.parametrize("file", sorted([*OURS.iterdir(), *EXAMPLES.glob("*.yml")]), ids=lambda file: file.name)
+def test_jobs_only_read_the_repository_and_end_in_time(file: Path) -> None:
+    assert yaml.safe_load(file.read_text())["permissions"] == {"contents": "read"}
+    for job in jobs(file).values():
+        assert "permissions" not in job
+        assert job["timeout-minutes"] < GITHUBS_MINUTES
+        assert job["steps"][0]["with"]["persist-credentials"] is False
+        assert "environment" in job or "secrets." not in str(job)
+
+
+def test_the_pipeline_of_operators_has_real_commands() -> None:
+    file, parser = EXAMPLES / "operators.yml", bootstrap.cli.parsers()[0]
+    parsed = [parser.parse_args(words) for words in calls(file, "bootstrap")]
+    assert [args.command for args in parsed] == ["validate", "state", "diff", "cluster", "verify"]
+    assert {args.env for args in parsed} == {"prod"}
+    assert f"bootstrap diff --env prod || test $? = {int(ExitStatus.DRIFT)}" in scripts(file)
+
+
+def test_the_pipeline_of_developers_has_real_commands() -> None:
+    found = calls(EXAMPLES / "developers.yml", "utopia")
+    modules = [utopia.cli.parser_of(name).parse_args(words).run.__module__ for name, *words in found]
+    assert modules == ["utopia.cli.validate", "utopia.cli.deploy"]
