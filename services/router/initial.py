@@ -21,8 +21,7 @@ async def write(settings: Settings) -> bool:
     for name in map_texts(Maps()):
         if not (maps / name).exists():
             atomic.write(maps / name, "", mode=0o644)
-    ours = config.exists() and config.read_text(encoding="utf-8", errors="replace").startswith(MANAGED)
-    if ours and not await validate(settings.haproxy_binary, str(config)):
+    if _is_ours(config) and not await validate(settings.haproxy_binary, str(config)):
         return False
     worker = runtime.Runtime(settings.runtime_socket)
     found = Served(settings, worker)
@@ -41,3 +40,10 @@ async def write(settings: Settings) -> bool:
     await loader.check(text)
     loader.install(text, map_texts(first.maps), durable=True)
     return True
+
+
+def _is_ours(config: Path) -> bool:
+    try:
+        return config.read_text(encoding="utf-8", errors="replace").startswith(MANAGED)
+    except (FileNotFoundError, PermissionError):  # only root can read the one from Bamboo
+        return False
