@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from services.common import certificates
@@ -13,7 +13,7 @@ from services.router.haproxy.served import Served
 from services.router.rules.routes import Routes
 from services.router.settings import Settings
 from services.router.tls import account
-from services.router.tls.choice import Offer
+from services.router.tls.choice import Offer, choose
 from services.router.tls.renewal import Renewal, can_order
 from services.router.tls.store import Store
 from utopia.definition import internal_name
@@ -66,8 +66,26 @@ class Keeper:
             raise CertificateError(
                 f"a team can have {MOST_OF_A_TEAM} certificates, and all together {MOST}. Remove some"
             )
+        new = Offer("team", found.names[0], found, team)
+        if lost := self._lost_with(new):
+            raise CertificateError(
+                f"it would replace the certificate {new.name}, the only one for {', '.join(lost[:5])}. "
+                f"Add one for those names first, or run `utopia certificate remove {new.name}`"
+            )
         await self.store.put(key, {"pem": found.pem, "by": by})
-        return Offer("team", found.names[0], found, team)
+        return new
+
+    def _lost_with(self, new: Offer) -> list[str]:
+        """Return the team's host names that have a valid certificate now, and none after this replacement."""
+        hosts, now = {host: team for host, team in self.served.teams.items() if team == new.team}, time.time()
+        offers = (*self.served.found.offers, *self.served.offers)
+        others = [offer for offer in offers if (offer.team, offer.name) != (new.team, new.name)]
+
+        def valid(some: Iterable[Offer]) -> set[str]:
+            choice = choose(some, hosts, now)
+            return {host for host in hosts if (offer := choice.of(host)) and offer.certificate.end > now}
+
+        return sorted(valid(offers) - valid([*others, new]))
 
     async def remove(self, team: str, name: str) -> bool:
         """Remove a team's certificate. Return whether it existed. Raise StoreError."""

@@ -18,6 +18,7 @@ from tls_lab import OWN, browsers, shows, with_tls
 
 from services.backup import settings as backup_settings
 from services.backup.parts import zookeeper as part
+from utopia.definition.labels import ROUTES
 
 pytestmark = pytest.mark.services
 CART, TILL = "cart.corp.example", "till.corp.example"
@@ -98,6 +99,17 @@ def test_certificates_reach_all_edges_and_win_without_a_reload(edges, zookeeper,
     assert one.ask(f"/api/certificates/shop/{CART}", "DELETE").json() == {"removed": False}
     one.settled()
     assert not [path for path in one.folder.rglob("*") if path.is_file() and secret in path.read_text()]
+
+
+def test_a_replacement_takes_no_certificate_from_a_route(edges, zookeeper, marathon):
+    other = f"*.{CART}"
+    marathon.put({**vhost("/shop/tenants", CART, []), "labels": {ROUTES: other}})
+    edge = edges("1", zookeeper)
+    assert add(edge, issue(CA, CART, other)).json()["routes"] == [other, CART]
+    refused = add(edge, issue(CA, CART))
+    assert (refused.status, f"the only one for {other}." in refused.text) == (422, True)
+    assert add(edge, issue(CA, other)).status == 200
+    assert add(edge, issue(CA, CART)).status == 200
 
 
 @pytest.mark.release
