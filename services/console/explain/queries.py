@@ -58,6 +58,11 @@ def cpu(scope: Scope, step: int) -> str:
     return _mean(f"sum by (app) (rate(utopia_app_cpu_seconds_total{{{_apps(scope.names)}}}[SPAN]))", step)
 
 
+def mean_seconds(step: int) -> int:
+    """Return the time of which a point is the mean."""
+    return max(_RATE, step)
+
+
 def _at_edges(value: str, scope: Scope) -> str:
     """Return the sum of `value` over the backends of each application. PROXY in it stands for their choice."""
     backends = _matches("proxy", [f"::{name.replace('/', '::')}" for name in scope.names], _SUFFIX)

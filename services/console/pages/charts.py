@@ -13,7 +13,9 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.console import moved
+from services.console.explain.queries import mean_seconds
 from services.console.explain.trends import FAILED, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Curve, Past, Window
+from services.console.phrases import duration
 from services.console.platform.metrics import Sample
 
 _TOPS = (1, 2, 3, 4, 5, 6, 8, 10)  # of an axis, times a power of ten. Their halves are round too
@@ -58,12 +60,13 @@ class Chart(NamedTuple):
 
 
 class Graphs(NamedTuple):
-    """The graphs of an application, and what they have in common. `step`: the width of one."""
+    """The graphs of an application, and what they have in common. `step`: the width of one. `mean`: its time."""
 
     charts: list[Chart]
     ticks: list[Tick]
     marks: list[Mark]
     step: float
+    mean: str
 
 
 class Spark(NamedTuple):
@@ -79,7 +82,8 @@ def graphs(past: Past) -> Graphs:
     """Return a graph for each trend."""
     window = past.window
     step = round(100 * window.period.step / window.period.seconds, 2)
-    return Graphs([_chart(window, trend) for trend in past.trends], _times(window), _marks(past), step)
+    mean = duration(mean_seconds(window.period.step))
+    return Graphs([_chart(window, trend) for trend in past.trends], _times(window), _marks(past), step, mean)
 
 
 def spark(window: Window, trend: Curve, failed: Sequence[Sample]) -> Spark:

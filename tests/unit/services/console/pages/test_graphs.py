@@ -35,6 +35,8 @@ def test_periods(shop: Console, period: str, name: str, marks: int) -> None:
     assert f"Last {name} 1 hour" in page.text
     assert f'?period={period}" aria-current' in page.html
     assert page.html.count('class="release"') == 5 * marks
+    mean = {"1h": "2 minutes", "24h": "15 minutes", "7d": "2 hours"}[period]
+    assert f"Points are means of {mean};" in page.text
 
 
 def test_an_unknown_period(shop: Console) -> None:
