@@ -7,10 +7,12 @@ from typing import Any
 
 from services.common.accounts.people import Person, is_name
 from services.console.company.refusal import refused
+from services.console.errors import ConsoleError
 from services.console.settings import CompanyLogin
 from utopia.names import is_label
 
 PROOFS = ("email_verified", "xms_edov")  # of an e-mail address. Entra ID has only the second, as an optional claim
+_SHOWN = 10  # groups in an error
 
 
 def name(claims: Mapping[str, Any], settings: CompanyLogin) -> str:
@@ -45,10 +47,23 @@ def merged(token: Mapping[str, Any], info: Mapping[str, Any]) -> dict[str, Any]:
 
 def person(claims: Mapping[str, Any], settings: CompanyLogin) -> Person:
     """Return the person, who may have no team. Raise ConsoleError."""
-    given = claims.get(settings.groups_claim)
-    groups = [each for each in (given if isinstance(given, list) else [given]) if isinstance(each, str) and each]
+    groups = _groups(claims, settings)
     teams = {team for group in groups if is_label(team := _team(group, settings))}
     return Person(name(claims, settings), tuple(sorted(teams)), settings.operators in groups)
+
+
+def no_team(claims: Mapping[str, Any], settings: CompanyLogin) -> ConsoleError:
+    """Return the error for a person without a team. It names the groups, so an operator sees a wrong setting."""
+    groups = _groups(claims, settings)
+    some = ", ".join(repr(group[:80]) for group in groups[:_SHOWN]) + (", ..." if groups[_SHOWN:] else "")
+    sent = f"the provider has sent {some or 'none'} in the claim {settings.groups_claim}"
+    cause = f"no group of {name(claims, settings)} is a team of this platform: {sent}"
+    return refused(cause, "ask to join the group of your team")
+
+
+def _groups(claims: Mapping[str, Any], settings: CompanyLogin) -> list[str]:
+    given = claims.get(settings.groups_claim)
+    return [each for each in (given if isinstance(given, list) else [given]) if isinstance(each, str) and each]
 
 
 def _check_address(claims: Mapping[str, Any]) -> None:

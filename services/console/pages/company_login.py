@@ -75,7 +75,11 @@ async def _audited(request: web.Request, attempt: Attempt) -> web.Response:
         claims = await provider.claims(attempt, request.query.get("code", ""))
         person = members.person(claims, provider.settings)
         name = person.name
-        answer = await _admit(request, attempt, f"{claims['iss']} {claims['sub']}", person)
+        subject = f"{claims['iss']} {claims['sub']}"
+        if not person.teams and not person.operator:
+            await request.app[ACCOUNTS].shut_out(subject, name)
+            raise members.no_team(claims, provider.settings)
+        answer = await _admit(request, attempt, subject, person)
     except ConsoleError as error:
         if error.status == Exit.NO_PERMISSION:
             request.app[REFUSALS].failed(client)
@@ -87,9 +91,6 @@ async def _audited(request: web.Request, attempt: Attempt) -> web.Response:
 
 async def _admit(request: web.Request, attempt: Attempt, subject: str, person: Person) -> web.Response:
     accounts = request.app[ACCOUNTS]
-    if not person.teams and not person.operator:
-        await accounts.shut_out(subject, person.name)
-        raise refused(f"no group of {person.name} is a team of this platform", "ask to join the group of your team")
     try:
         if attempt.terminal:
             code = await accounts.code(subject, person, attempt.terminal)

@@ -252,7 +252,8 @@ def test_each_login_updates_the_teams_of_all_tokens(site):
     site.token("id-1")
     assert site.me(token)["teams"] == ["pay"]
     site.provider.person("id-1", "dev1", "everyone")
-    assert "no group of dev1 is a team" in refusal(site.visit("id-1"))
+    cause = refusal(site.visit("id-1"))
+    assert ("no group of dev1 is a team" in cause, "everyone" in cause) == (True, True)
     assert site.me(token) == 401
 
 
