@@ -100,6 +100,8 @@ def _read(name: str) -> str:
         raise UsageError(f"cannot read {name}: {error.strerror}; nothing was changed") from None
     if len(data) > _MOST_BYTES or b"-----BEGIN " not in data:
         what = f"{name} is not a PEM file of at most {_MOST_BYTES // 1024} KB; nothing was changed"
+        if name.lower().endswith((".cer", ".crt", ".der")):
+            raise UsageError(what, "convert it: openssl x509 -inform DER -in FILE -out certificate.pem")
         raise UsageError(what, "convert a .pfx or .p12 file: openssl pkcs12 -in FILE -noenc -out all.pem")
     return data.decode("ascii", errors="replace")
 

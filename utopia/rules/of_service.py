@@ -17,7 +17,9 @@ def health_check(subject: Subject, options: Options) -> Iterator[Breach]:
     speaks_http = app.port is not None and not app.tcp
     if speaks_http and (app.health is None or app.health.kind == "tcp"):
         value = "only the port is checked" if app.health else "not set"
-        yield Breach("health", value, "a path or a command", "health: /health")
+        # A path is requested with HTTP/1.1, which gRPC servers do not speak.
+        needs, fix = ("a command", command) if app.edge.http2 else ("a path or a command", "health: /health")
+        yield Breach("health", value, needs, fix)
     elif app.health is None and (app.port is not None or options.get("workers")):
         yield Breach("health", "not set", "a health check", command)
     for name, process in app.processes.items():

@@ -51,6 +51,12 @@ def test_the_smallest_file_gets_one_warning():
     assert verdict.lines() == ["owner-named   owner: not set; fix: owner: you@example.com"]
 
 
+def test_a_grpc_server_is_not_told_to_use_a_health_path():
+    text = "name: cart\nteam: shop\nport: 50051\nedge: {http2: true}"
+    found = judge(Book(), Subject(app=definition.read(text, "utopia.yaml", ""))).violations
+    assert [each.fix for each in found if each.rule == "health-check"] == ["health: {command: ./check}"]
+
+
 def test_a_violation_has_the_line_of_its_environment():
     text = "name: cart\nteam: shop\nmemory: 64\nenvironments:\n  prod:\n    memory: 900\n"
     book = reading.read("memory-bounds: {most: 512}\nowner-named: off", "rules.yaml")
