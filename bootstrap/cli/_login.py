@@ -7,7 +7,7 @@ import sys
 from bootstrap.base import paths
 from bootstrap.base.process import run
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import console
+from bootstrap.topology import console, registry
 from bootstrap.topology.model import Cluster
 
 OPERATOR = "operator"
@@ -35,13 +35,17 @@ def forget(env: str) -> None:
 
 
 def _is_valid(cluster: Cluster) -> bool:
-    """Return whether a saved login works. An environment that was created again has other certificates and accounts."""
+    """Return whether a saved login works. An environment that was created again has other certificates and accounts.
+
+    A login also keeps the addresses of its day, so it is renewed if the console or the registry has moved or is new.
+    """
     from utopia.console import environments
     from utopia.console.client import Console
     from utopia.errors import UtopiaError
 
     try:
         saved = environments.saved().get(cluster.env)
-        return saved is not None and saved.url == console.of(cluster)["url"] and bool(Console(saved).get("/v1/me"))
+        addresses = console.of(cluster)["url"], registry.of(cluster).get("push", "")
+        return saved is not None and (saved.url, saved.registry) == addresses and bool(Console(saved).get("/v1/me"))
     except UtopiaError:
         return False

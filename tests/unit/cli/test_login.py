@@ -16,6 +16,7 @@ from utopia.console.environments import Environment
 from utopia.errors import Exit, UtopiaError
 
 URL = "https://utopia.localhost:10443"
+REGISTRY = "127.0.0.1:10500"
 
 
 @pytest.fixture(autouse=True)
@@ -48,19 +49,27 @@ def answer(monkeypatch: pytest.MonkeyPatch, valid: bool) -> None:
 
 
 def test_a_valid_login_is_kept(calls: list[Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    environments.save(Environment("local", URL, token="t", person="dev1"))
+    environments.save(Environment("local", URL, token="t", person="dev1", registry=REGISTRY))
     answer(monkeypatch, valid=True)
     assert _login.ensure(config.load("local")) == ""
     assert calls == []
 
 
-@pytest.mark.parametrize("saved", [None, Environment("local", URL, token="old"), Environment("local", "https://other")])
+@pytest.mark.parametrize(
+    "saved",
+    [
+        None,
+        Environment("local", URL, token="old", registry=REGISTRY),
+        Environment("local", "https://other", registry=REGISTRY),
+        Environment("local", URL),  # the environment had no registry then
+    ],
+)
 def test_otherwise_the_operator_logs_in(
     calls: list[tuple[list[str], bytes]], monkeypatch: pytest.MonkeyPatch, saved: Environment | None
 ) -> None:
     if saved:
         environments.save(saved)
-    answer(monkeypatch, valid=saved is not None and saved.url != URL)
+    answer(monkeypatch, valid=saved is not None and saved.token != "old")
     assert _login.ensure(config.load("local")) == ""
     ((argv, stdin),) = calls
     assert argv[1:6] == ["-P", "-m", "bootstrap.base.developer_cli", "login", URL]
