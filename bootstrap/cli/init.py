@@ -31,6 +31,7 @@ _REQUIRED = {
     "domain": "domain of the applications, such as apps.example.com",
     "user": "SSH user: root, or a user who may use sudo",
 }
+_SHIPPERS = ("rsyslog", "fluentd")
 _JUMP = re.compile(r"(?:(?P<user>\S+)@)?(?P<address>\w[\w.-]*)(?::(?P<port>[0-9]{1,5}))?")
 
 
@@ -55,6 +56,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     add("--ssh-config", metavar="FILE", help="OpenSSH configuration to read")
     add("--sudo-password-file", metavar="FILE", help="file of mode 0600 with the password for sudo")
     add("--ask-sudo-password", action="store_true", help="ask for the password for sudo in every run")
+    add(
+        "--provider",
+        action="append",
+        default=[],
+        metavar="ROLE=NAME",
+        help="another program for a role, such as logs=fluentd; repeatable",
+    )
     add("--no-production", action="store_true", help="write production: false")
     add("--lab", action="store_true", help="the hosts are disposable containers; implies --no-production")
 
@@ -89,7 +97,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 def _ask(args: argparse.Namespace) -> None:
     """Fill in missing values at the terminal. An empty answer stops the questions."""
     missing = [name for name in _REQUIRED if not getattr(args, name)]
-    complaint = ""
+    complaint, asks = "", bool(missing)
     while missing and not args.json:
         name, problems = missing[0], list[str]()
         answer = terminal.typed(f"{complaint}{_REQUIRED[name]}: ")
@@ -106,6 +114,17 @@ def _ask(args: argparse.Namespace) -> None:
             lines=[f"--{name}: {_REQUIRED[name]}" for name in missing],
             next_step="add these options, or answer the questions at a terminal",
         )
+    if asks and not any(pair.startswith("logs=") for pair in args.provider):
+        _ask_shipper(args)
+
+
+def _ask_shipper(args: argparse.Namespace) -> None:
+    complaint = ""
+    while answer := terminal.typed(f"{complaint}log shipper, {' or '.join(_SHIPPERS)} [{_SHIPPERS[0]}]: "):
+        if answer.lower() in _SHIPPERS:
+            args.provider.append(f"logs={answer.lower()}")
+            return
+        complaint = f"{answer!r} is neither of them\n"
 
 
 def _answers(args: argparse.Namespace, folder: Path) -> Answers:
@@ -115,6 +134,7 @@ def _answers(args: argparse.Namespace, folder: Path) -> Answers:
     addresses = {group: _addresses(group, getattr(args, group), problems) for group in _GROUPS}
     names = first_topology.node_names(addresses)
     driver = _driver(args, folder, {str(address): name for address, name in names.items()}, problems)
+    providers = _providers(args.provider, problems)
     if problems:
         raise _invalid(problems)
     network = args.network or first_topology.network_of(names)
@@ -123,7 +143,19 @@ def _answers(args: argparse.Namespace, folder: Path) -> Answers:
     if not network:
         raise _invalid(["--network: is needed, because the addresses are not in one private /16"])
     production = not (args.no_production or args.lab)
-    return first_topology.Answers(args.name, addresses, args.domain, str(network), production, driver)
+    return first_topology.Answers(args.name, addresses, args.domain, str(network), production, driver, providers)
+
+
+def _providers(given: list[str], problems: list[str]) -> dict[str, str]:
+    """Return role -> provider. The rules of every topology check the names."""
+    chosen: dict[str, str] = {}
+    for pair in given:
+        role, _, name = pair.partition("=")
+        if not role or not name:
+            problems.append(f"--provider: {pair!r} is not ROLE=NAME, such as logs=fluentd")
+        elif chosen.setdefault(role, name) != name:
+            problems.append(f"--provider: {role!r} has two providers")
+    return chosen
 
 
 def _addresses(group: str, given: list[str], problems: list[str]) -> list[IPv4Address]:

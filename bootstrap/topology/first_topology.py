@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
@@ -48,6 +48,9 @@ production: {production}
 # Roles of every node, in addition to its own.
 everywhere: [logs, monitoring]
 
+# Other programs than the defaults, such as {{logs: fluentd}}
+providers: {providers}
+
 nodes:
 {nodes}
 
@@ -69,6 +72,7 @@ class Answers:
     network: str
     production: bool
     driver: Mapping[str, Any]
+    providers: Mapping[str, str] = field(default_factory=dict)
 
 
 def text(answers: Answers) -> str:
@@ -82,6 +86,7 @@ def text(answers: Answers) -> str:
         domain=_value(answers.domain),
         network=_value(answers.network),
         production=_value(answers.production),
+        providers=_value(dict(answers.providers)),
         nodes="\n".join(_nodes(answers.addresses)),
         settings=_LAB_SETTINGS if driver.get("lab") else "settings: {}",
     )

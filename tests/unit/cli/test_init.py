@@ -13,7 +13,7 @@ from bootstrap import cli
 from bootstrap.base import paths, terminal
 from bootstrap.drivers import ssh_access
 from bootstrap.state import state_folder
-from bootstrap.topology import config
+from bootstrap.topology import config, plan
 from utopia import atomic
 
 
@@ -74,10 +74,33 @@ def test_bad_values_write_nothing(folder, capsys, name, values, expected):
 
 
 def test_questions_repeat_after_a_bad_address(monkeypatch):
-    answers = iter(["10.20.0", *VALUES.values()])
+    answers = iter(["10.20.0", *VALUES.values(), ""])
     monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
     assert cli.main(["init", "stage"]) == 0
     assert len(config.load("stage").nodes) == 5
+
+
+def test_fluentd_is_offered_and_needs_no_file(monkeypatch):
+    answers = iter([*VALUES.values(), "fluent", "Fluentd"])
+    monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
+    assert [cli.main(["init", "asked"]), init("given", "--provider=logs=fluentd"), init("plain")] == [0, 0, 0]
+    plans = [plan.make(config.load(name)) for name in ("asked", "given", "plain")]
+    assert [each.pillar["logs"]["shipper"] for each in plans] == ["fluentd", "fluentd", "rsyslog"]
+    assert plans[0].artifacts == plans[1].artifacts == plans[2].artifacts
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        (["fluentd"], "is not ROLE=NAME"),
+        (["logs=fluent"], "did you mean fluentd?"),
+        (["logs=fluentd", "logs=rsyslog"], "has two providers"),
+    ],
+)
+def test_a_wrong_provider_is_reported(folder, capsys, given, said):
+    assert init("stage", *(f"--provider={each}" for each in given)) == 2
+    assert said in capsys.readouterr().err
+    assert not (folder / "stage").exists()
 
 
 def test_it_never_overwrites():
