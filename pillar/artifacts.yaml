@@ -168,7 +168,7 @@ artifacts:
     sources:
       - build: {with: open-files, from: []}
 
-  # Fluentd as its publisher packs it, for Debian 12. Its checksum is beside it, at the publisher's.
+  # Fluentd as its publisher packs it, for Debian 12. Optional: without a checksum, nodes use the publisher's repository.
   fluent-package:
     version: 6.0.4
     file: fluent-package_6.0.4-1_amd64.deb
@@ -178,7 +178,7 @@ artifacts:
     sources:
       - mirror: fluentd/fluent-package_6.0.4-1_amd64.deb
 
-  # Puts pieces of lines and traces together; the package has it not.
+  # No node takes it. It is here because an operator's artifacts.yaml may name it.
   fluent-plugin-concat:
     version: 2.5.0
     file: fluent-plugin-concat-2.5.0.gem

@@ -263,7 +263,7 @@ roles:
     probe: log-aggregator
     restart: {fluentd-aggregator: "1"}
     secrets: [elasticsearch-shipper, fluentd-shared-key]
-    artifacts: [fluent-package, fluent-plugin-concat]
+    artifacts: [fluent-package]
     certificate: ["log-aggregator.{domain}"]
     requires: {memory: 2048, disk: {fluentd-aggregator.state_dir: 10}}
     providers: [fluentd]
@@ -283,7 +283,7 @@ roles:
         components: [fluent-package, fluentd, log-canary]
         restart: {fluentd: "50%"}
         secrets: [fluentd-shared-key]
-        artifacts: [fluent-package, fluent-plugin-concat]
+        artifacts: [fluent-package]
 
   monitoring:
     summary: Publishes the metrics of its node, the services there and their containers

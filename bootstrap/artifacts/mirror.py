@@ -21,7 +21,15 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from bootstrap.artifacts import apt_sources, base_image, package_key, package_repository, tools, wheelhouse
+from bootstrap.artifacts import (
+    apt_sources,
+    base_image,
+    fluent_package,
+    package_key,
+    package_repository,
+    tools,
+    wheelhouse,
+)
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.artifacts.store import Artifact, Store, file_sha256
 from bootstrap.base import paths
@@ -95,6 +103,10 @@ def _fill(plan: Plan, draft: Path, progress: Progress) -> dict[str, Any]:
     for artifact in found.values():
         shutil.copy(artifact.path, draft / "artifacts" / artifact.file)
     own = [artifact.path for artifact in found.values() if artifact.file.endswith(".deb")]
+    name = fluent_package.NAME
+    if name not in plan.artifacts and any(name in phase.components for phase in plan.phases):
+        progress("", f"fetching {name} from its publisher")
+        own.append(fluent_package.download(plan.pillar["settings"][name], release.codename, draft / "apt"))
     with _named_as_packages(own) as files:
         package_repository.fetch(packages(plan, release.codename), release, files, draft / "apt", progress)
     progress("", "writing and signing the repository")

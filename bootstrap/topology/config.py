@@ -36,6 +36,7 @@ from bootstrap.topology.rules.nodes import is_environment_name
 from utopia import atomic
 from utopia.suggestions import nearest
 
+_FLUENT_PACKAGE = "fluent-package"
 _FILE = "cluster.yaml"
 _REMEMBERED = "zookeeper-ids.json"
 _INDEX, _OPEN_FILES = "elasticsearch", "open-files"  # a role, and the artifact that its lab setting needs
@@ -111,7 +112,8 @@ def check(
     draft.removed = removed
     overlays = overlay.read(own_folders(path))
     findings += [finding for each in overlays for finding in each.findings]
-    if overlays or draft.versions:
+    entries: Mapping[str, catalogue.Entry] = {}
+    if overlays or draft.versions or draft.providers.get("logs") == "fluentd":
         entries = overlay.applied(catalogue.load(pillar / "artifacts.yaml"), overlays, findings)
         draft.releases = lambda: {name: entry.versions for name, entry in entries.items()}
     draft.remembered_in = str(_remembered_file(name))
@@ -127,7 +129,19 @@ def check(
     if failed:
         return Checked(name, None, lined)
     cluster = replace(_cluster(draft, path), upgrade_from=record.upgrade_from, states=states, state_files=files)
-    return Checked(name, older_defaults.settings(cluster, record.first), lined)
+    return Checked(name, older_defaults.settings(_supplied_only(cluster, entries), record.first), lined)
+
+
+def _supplied_only(cluster: Cluster, entries: Mapping[str, catalogue.Entry]) -> Cluster:
+    """Return the cluster without the artifact of Fluentd, unless it has a checksum. Nodes then use its repository."""
+    entry = catalogue.chosen(entries, cluster.versions).get(_FLUENT_PACKAGE)
+    if entry and entry.sha256:
+        return cluster
+    roles = {
+        name: replace(role, artifacts=tuple(each for each in role.artifacts if each != _FLUENT_PACKAGE))
+        for name, role in cluster.roles.items()
+    }
+    return replace(cluster, roles=roles)
 
 
 def artifacts(env: str) -> dict[str, catalogue.Entry]:

@@ -23,25 +23,6 @@ def end_pattern(heads):
     return f'^\\{{"log":"({"|".join([first, *_unlike("", words), _DOTTED, _ESCAPED])})(.*\\\\n|n|)","stream":"'
 
 
-def marked(heads):
-    """Return a Ruby expression for Fluentd: the line `record["log"]` with a mark if it belongs to a trace.
-
-    One zero byte marks the first line, two mark the others. The rules are those of rsyslog's configuration.
-    """
-    words = "|".join(re.escape(head).replace("/", "\\/") for head in _checked(heads))
-    last = "[A-Za-z_][A-Za-z0-9_.]*(Error|Exception|Warning|Interrupt|Exit)(:|$)"  # of a Python traceback
-    steps = [
-        'line = record["log"]',
-        'before = (@traces ||= {})[record["origin"]].to_i',  # the marks of the previous line
-        r"more = before > 0 && line.match?(/\A([ \t]|Caused by:)/)",
-        rf"more ||= before > 1 && line.match?(/\A{last}/)",
-        rf"marks = more ? 2 : line.match?(/\A([ \t]|{words}|[a-z][a-z0-9_]*\.[a-z])/) ? 1 : 0",
-        'marks > 0 ? @traces[record["origin"]] = marks : @traces.delete(record["origin"])',
-        r'"\0" * marks + line',
-    ]
-    return "; ".join(steps)
-
-
 def _checked(heads):
     for head in heads:
         if not re.fullmatch("[A-Z][ -Z^-~]*", head):

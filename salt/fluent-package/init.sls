@@ -1,3 +1,3 @@
-# The package of Fluentd, for shippers and aggregators.
+# The package of Fluentd, for shippers and aggregators. It is not in the machine image, which knows no settings of an environment.
 include:
-  - fluent-package.install
+  - fluent-package.package

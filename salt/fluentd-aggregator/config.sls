@@ -9,7 +9,7 @@ create the folder of fluentd-aggregator:
     - user: {{ fluentd.user }}
     - mode: '0700'
     - require:
-      - pkg: install fluent-package
+      - fluent_package: install fluent-package
 
 create the folder of fluentd-aggregator's certificate:
   file.directory:

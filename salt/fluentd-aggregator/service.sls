@@ -23,7 +23,7 @@ start fluentd-aggregator:
   units.running:
     - name: fluentd-aggregator
     - require:
-      - pkg: install fluent-package
+      - fluent_package: install fluent-package
       - file: write the fluentd-aggregator unit
       - file: configure fluentd-aggregator
       - file: create the folder of fluentd-aggregator

@@ -1,3 +1,5 @@
+{%- from 'fluentd/files/plugins.jinja' import plugins %}
+{%- from 'shipper.jinja' import replaced with context %}
 {%- set fluentd = pillar.settings.fluentd %}
 {%- set elasticsearch = pillar.settings.elasticsearch %}
 {%- set mesos_agent = pillar.settings['mesos-agent'] %}
@@ -8,6 +10,7 @@
   'mesos_work_dir': mesos_agent.flags.work_dir,
   'trace_heads': rsyslog.trace_heads + fluentd.trace_heads,
 } %}
+{{ replaced('rsyslog', 'fluentd', fluentd.user, [{'fluent_package': 'install fluent-package'}]) }}
 
 create the folder of fluentd:
   file.directory:
@@ -15,7 +18,18 @@ create the folder of fluentd:
     - user: {{ fluentd.user }}
     - mode: '0700'
     - require:
-      - pkg: install fluent-package
+      - log_shipper: replace rsyslog by fluentd
+
+install the plugins of fluentd:
+  file.managed:
+    - names:
+{%- for plugin in plugins %}
+      - /etc/fluent/plugin/{{ plugin }}: [source: "salt://fluentd/files/plugin/{{ plugin }}"]
+{%- endfor %}
+    - mode: '0644'
+    - makedirs: True
+    - require:
+      - fluent_package: install fluent-package
 
 # Never install an invalid configuration. The check creates files, which must belong to the service's user.
 configure fluentd:
@@ -30,7 +44,7 @@ configure fluentd:
     - check_cmd: /usr/sbin/runuser -u {{ fluentd.user }} -- /opt/fluent/bin/fluentd --dry-run -c
     - context: {{ context | json }}
     - require:
-      - once: install the joining plugin of fluent-package
+      - file: install the plugins of fluentd
       - file: create the folder of fluentd
 
 install the preparation of fluentd:
@@ -39,3 +53,5 @@ install the preparation of fluentd:
     - source: salt://fluentd/files/prepare
     - mode: '0755'
     - makedirs: True
+    - require:
+      - log_shipper: replace rsyslog by fluentd

@@ -1,3 +1,4 @@
+{%- from 'fluentd/files/plugins.jinja' import plugins %}
 {%- set fluentd = pillar.settings.fluentd %}
 
 write the fluentd unit:
@@ -6,6 +7,8 @@ write the fluentd unit:
     - source: salt://fluentd/files/fluentd.service
     - template: jinja
     - context: {{ {'fluentd': fluentd} | json }}
+    - require:
+      - log_shipper: replace rsyslog by fluentd
 
 mark fluentd for a restart when it runs with old files:
   restart.marked:
@@ -16,12 +19,15 @@ mark fluentd for a restart when it runs with old files:
       - /etc/utopia/ca.crt
       - /usr/lib/utopia/log-shipper-prepare
       - /var/lib/dpkg/info/fluent-package.list
+{%- for plugin in plugins %}
+      - /etc/fluent/plugin/{{ plugin }}
+{%- endfor %}
 
 start fluentd:
   units.running:
     - name: fluentd
     - require:
-      - pkg: install fluent-package
+      - fluent_package: install fluent-package
       - file: write the fluentd unit
       - file: configure fluentd
       - file: install the preparation of fluentd

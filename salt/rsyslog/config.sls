@@ -1,7 +1,9 @@
+{%- from 'shipper.jinja' import replaced with context %}
 {%- set rsyslog = pillar.settings.rsyslog %}
 {%- set elasticsearch = pillar.settings.elasticsearch %}
 {%- set mesos_agent = pillar.settings['mesos-agent'] %}
 {%- set context = {'rsyslog': rsyslog, 'prefix': elasticsearch.index.prefix, 'mesos_work_dir': mesos_agent.flags.work_dir} %}
+{{ replaced('fluentd', 'rsyslog', 'log-shipper', [{'pkg': 'install rsyslog'}, {'user': 'create the user of the log shipper'}]) }}
 
 create the folder of the log shipper:
   file.directory:
@@ -9,6 +11,8 @@ create the folder of the log shipper:
     - user: log-shipper
     - group: log-shipper
     - mode: '0755'  # only the owner can read the files, but `report` needs their sizes
+    - require:
+      - log_shipper: replace fluentd by rsyslog
 
 configure rsyslog:
   file.managed:
@@ -33,3 +37,5 @@ install the preparation of the log shipper:
     - mode: '0755'
     - makedirs: True
     - context: {{ context | json }}
+    - require:
+      - log_shipper: replace fluentd by rsyslog

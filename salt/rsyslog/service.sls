@@ -6,6 +6,8 @@ write the rsyslog unit:
     - source: salt://rsyslog/files/rsyslog.service
     - template: jinja
     - context: {{ {'rsyslog': rsyslog} | json }}
+    - require:
+      - log_shipper: replace fluentd by rsyslog
 
 # Release 0.1.0 could send through a relay. Until the shipper's restart, lines wait in its buffer.
 remove the log relay:

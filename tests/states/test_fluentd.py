@@ -208,14 +208,33 @@ def test_a_name_that_cannot_be_resolved_keeps_no_shipper_from_starting(configs):
         assert ("ignore_network_errors_at_startup true" in text) == ("@type forward\n    @id forward" in text), name
 
 
-def test_every_line_arrives_as_valid_text_with_its_own_time(configs):
-    """Bytes that are not UTF-8 stop concat; a line that is not JSON, or has an odd time, would be dropped."""
+def test_lines_go_unread_to_our_plugin_with_the_pattern_of_rsyslog(configs, rendered):
     text = configs["alone/agent-01"]
     for source in re.findall(r"<source>\n  @type tail.*?</source>", text, re.DOTALL):
         assert "@type none" in source
-    assert text.index(".scrub.tr(") < text.index("@type concat")
-    assert "time_key time\n" not in text
-    assert text.count("time_key nobody.has.this.key") == 1
+    [pattern] = set(re.findall(r"^  last_line (.+)$", text, re.MULTILINE))
+    assert f"endmsg.regex={pattern})" in rendered["prod/agent-01"]["files"]["/etc/log-shipper/rsyslog.conf"]
+
+
+def test_every_plugin_is_installed_and_restarts_fluentd(answers):
+    answer = answers["alone/edge-1"]
+    [marked] = [chunk for chunk in answer["chunks"] if (chunk["fun"], chunk["name"]) == ("marked", "fluentd")]
+    for plugin in (paths.SALT / "fluentd/files/plugin").iterdir():
+        assert answer["files"][f"/etc/fluent/plugin/{plugin.name}"] == plugin.read_text()
+        assert f"/etc/fluent/plugin/{plugin.name}" in marked["files"]
+
+
+def test_the_package_is_the_operators_file_or_the_publishers(answers, render, minions, tmp_path):
+    def installation(answer):
+        [chunk] = [chunk for chunk in answer["chunks"] if chunk["state"] == "fluent_package"]
+        return chunk["fun"], chunk["name"]
+
+    assert installation(answers["alone/edge-1"]) == ("published", "fluent-package")
+    files = f"fluent-package: {{version: 6.0.4, sha256: {'b1' * 32}}}"
+    files += f", fluent-plugin-concat: {{version: 2.5.0, sha256: {'c2' * 32}}}"
+    (tmp_path / "artifacts.yaml").write_text(f"artifacts: {{{files}}}")
+    supplied = render(paths.SALT, {"edge": minions(with_originals(tmp_path))["originals/edge-1"]})["edge"]
+    assert installation(supplied) == ("supplied", "/var/cache/utopia/artifacts/fluent-package_6.0.4-1_amd64.deb")
 
 
 def test_fields_that_the_buffer_or_the_index_would_refuse_are_left_out(configs):
@@ -226,20 +245,16 @@ def test_fields_that_the_buffer_or_the_index_would_refuse_are_left_out(configs):
     assert "remove_keys none" in text
 
 
-def test_equal_lines_of_the_journal_have_ids_of_their_own(configs, rendered):
-    assert "@seen[id] += 1" in configs["alone/edge-1"]
+def test_equal_lines_of_the_journal_have_ids_of_their_own(rendered):
     assert "$/ids contains $.id" in rendered["prod/edge-1"]["files"]["/etc/log-shipper/rsyslog.conf"]
 
 
-def test_a_reload_does_not_restart_and_an_upgrade_leaves_it_to_us(answers):
+def test_systemd_sees_every_death_of_a_shipper_and_an_upgrade_leaves_restarts_to_us(answers):
     for answer in answers.values():
-        units = {
-            path: text
-            for path, text in answer["files"].items()
-            if path.endswith(("fluentd.service", "-aggregator.service"))
-        }
-        assert units
-        assert all("ExecReload=/bin/kill -HUP $MAINPID" in text for text in units.values())
+        unit = answer["files"]["/etc/systemd/system/fluentd.service"]
+        assert "fluentd --no-supervisor -c" in unit
+        assert "ExecReload=/bin/kill -TERM $MAINPID" in unit
+        assert 'test "$EXIT_CODE/$EXIT_STATUS" != exited/0 || rm -f running' in unit
         (defaults,) = [chunk for chunk in answer["chunks"] if chunk["name"] == "/etc/default/fluentd"]
         assert "FLUENT_PACKAGE_SERVICE_RESTART=manual" in defaults["contents"]
 

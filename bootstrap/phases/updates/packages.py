@@ -62,7 +62,7 @@ def reboot_reasons(cluster: Cluster, node: Node, found: Found) -> list[str]:
 
 def step(context: Context, node: str, action: str) -> Found:
     """Run one step, and return the state after it. Raise UnreachableError, DiskFullError or StateFailedError."""
-    pinned = (context.plan.pillar["settings"]["mesos"]["package"], "fluent-package")  # they come as artifacts
+    pinned = (context.plan.pillar["settings"]["mesos"]["package"], "fluent-package")  # `cluster` installs them
     command = shlex.join(["python3", "-I", "-", action, *pinned])
     program = Path(on_node.__file__).read_text(encoding="utf-8")
     done = context.hosts.run(node, command, sudo=True, stdin=program, timeout=SECONDS)

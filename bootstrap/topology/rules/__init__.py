@@ -74,6 +74,7 @@ def rules() -> tuple[Rule, ...]:
         firewall.exceptions,
         bridge.overlap,
         log_shipping.aggregators,
+        log_shipping.package,
         ensembles.spare,
     )
 

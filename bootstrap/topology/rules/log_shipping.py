@@ -1,4 +1,4 @@
-"""Check log aggregators: our own (a role) and third-party ones (a setting)."""
+"""Check the source of Fluentd, and log aggregators: our own (a role) and third-party ones (a setting)."""
 
 from __future__ import annotations
 
@@ -6,12 +6,43 @@ import re
 from collections.abc import Iterator, Mapping
 
 from bootstrap.topology.draft import Draft
-from bootstrap.topology.finding import FileFinding
+from bootstrap.topology.finding import FileFinding, Keys
 
 LOGS, AGGREGATOR, SHIPPER = "logs", "log-aggregator", "fluentd"
 _SETTING = ("settings", SHIPPER, "aggregators")
 _PLACE = re.compile(r"[A-Za-z0-9][A-Za-z0-9.-]*:([1-9][0-9]{0,4})")
 _FORWARD = 24224  # the usual port
+_PACKAGE = "fluent-package"
+# Setting -> the form of its value or of each item, what it is, and an example.
+_SOURCE = {
+    "version": (r"[0-9][A-Za-z0-9.+~-]*", "a version of a Debian package", "6.0.4-1"),
+    "repository": (
+        r"(https?://[\w.-]+(:[0-9]{1,5})?|file://(?=/))(/[!$-;=@-~]*)?",
+        "an https, http or file URL without a login",
+        "https://mirror.example.com/fluentd",
+    ),
+    "key_files": (r"\w[\w.-]*", "a plain file name", "[GPG-KEY-fluent-package]"),
+    "key_fingerprints": (r"( *[0-9A-Fa-f]){40}", "a fingerprint", "the 40 hexadecimal digits of `gpg --show-keys`"),
+}
+
+
+def package(draft: Draft) -> Iterator[FileFinding]:
+    """Report settings of the package that apt would misread. Wrong types are already reported."""
+    settings = draft.settings.get(_PACKAGE)
+    for key, (form, what, example) in _SOURCE.items():
+        value = settings.get(key) if isinstance(settings, Mapping) else None
+        keys: Keys = ("settings", _PACKAGE, key)
+        if not key.startswith("key_"):
+            texts = {keys: value}
+        elif value == []:
+            yield draft.finding(keys, None, "is empty, so no package can be verified", "remove the setting")
+            continue
+        else:
+            texts = {(*keys, index): item for index, item in enumerate(value if isinstance(value, list) else [])}
+        for place, text in texts.items():
+            if isinstance(text, str) and not re.fullmatch(form, text, re.ASCII):
+                shown = None if key == "repository" else text  # a URL may contain a password
+                yield draft.finding(place, shown, f"is not {what}", f"write something like {example}")
 
 
 def aggregators(draft: Draft) -> Iterator[FileFinding]:

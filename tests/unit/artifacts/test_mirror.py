@@ -9,6 +9,8 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from fluent_repository import publish
+from more_topologies import with_originals
 
 from bootstrap.artifacts import mirror, package_key, package_repository, tools, wheelhouse
 from bootstrap.artifacts.admin_packages import find
@@ -74,7 +76,7 @@ def prepare(folder: Path, patch: pytest.MonkeyPatch, entry: Entry, signing_key: 
     key.chmod(0o600)
 
     def fetch(_packages: object, _release: object, _files: object, folder: Path, _progress: object) -> None:
-        folder.mkdir(parents=True)
+        folder.mkdir(parents=True, exist_ok=True)
         for name in ("curl", "nginx-light"):
             deb(folder, name)
 
@@ -117,6 +119,19 @@ def test_packages_are_those_of_the_components_and_settings() -> None:
     assert len(found) == len(set(found))
     other = replace(cluster, settings={**cluster.settings, "java": {"package": "temurin-17-jre"}})
     assert "temurin-17-jre" in mirror.packages(plan.make(other), "trixie")
+
+
+def test_a_mirror_has_the_package_of_fluentd_from_its_repository(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, entry: Entry, signing_key: bytes
+) -> None:
+    prepare(tmp_path, monkeypatch, entry, signing_key)
+    key = PackageKey("small", quiet)
+    settings = {"fluent-package": publish(tmp_path / "theirs", deb(tmp_path, "fluent-package"), [key, key], key)}
+    settings["fluent-package"]["version"] = "1"
+    wanted = plan.make(config.load(with_originals(tmp_path, settings)))
+    mirror.make(replace(wanted, env="small", artifacts=()), tmp_path / "mirror", quiet)
+    assert "apt/fluent-package_1_all.deb" in mirror.verify(tmp_path / "mirror")["files"]
+    assert "Package: fluent-package\n" in (tmp_path / "mirror/apt/Packages").read_text()
 
 
 def test_a_mirror_is_whole_and_says_who_made_it(made: Path) -> None:

@@ -11,7 +11,7 @@ from more_topologies import with_originals
 from bootstrap import cli
 
 BUILT = {"base-image", "task-image", "mesos", "service-wheels", "services"}
-ORIGINALS = {"marathon", "bamboo", "elasticsearch-full", "fluent-package", "fluent-plugin-concat", "newrelic-key"}
+ORIGINALS = {"marathon", "bamboo", "elasticsearch-full", "newrelic-key"}
 
 
 @pytest.fixture

@@ -158,3 +158,18 @@ def test_a_place_without_host_or_port_is_refused(check: Check, place: str, examp
 def test_one_alone_is_reported_in_production(check: Check) -> None:
     checked = check(**{"nodes/control-1/roles": ["zookeeper", "elasticsearch", "log-aggregator"]})
     assert any("role log-aggregator has no spare" in finding.message for finding in checked.warnings)
+
+
+def test_settings_of_the_package_that_apt_would_misread_are_all_reported(check: Check) -> None:
+    wrong = {"version": "-1", "repository": "https://me:hidden@example.com", "key_files": ["../key"]}
+    checked = check(settings={"fluent-package": wrong | {"key_fingerprints": ["A" * 40, "43FA320E"]}})
+    errors = [each for each in checked.findings if each.severity == "error"]
+    places = {("version",), ("repository",), ("key_files", 0), ("key_fingerprints", 1)}
+    assert {each.keys[2:] for each in errors} == places
+    assert "hidden" not in "".join(map(str, errors))
+    assert check(settings={"fluent-package": {"key_fingerprints": []}}).cluster is None
+
+
+@pytest.mark.parametrize("place", ["http://10.0.0.1:8081/repository/fluentd/", "file:///srv/fluent"])
+def test_a_copy_of_the_repository_is_accepted(check: Check, place: str) -> None:
+    assert check(settings={"fluent-package": {"repository": place, "key_fingerprints": ["ab12 " * 9 + "ab12"]}}).cluster
