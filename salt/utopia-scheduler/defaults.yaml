@@ -7,6 +7,7 @@ config:
   failover_timeout: 604800  # seconds without a scheduler until Mesos stops all tasks
   disable_http: true  # write false for old clients of the API that do not speak TLS
   seal_variables: true  # `env` of containers is encrypted on its way to the agent, as secrets always are
+  lenient_definitions: false  # true in environments that releases up to 0.2.0 created: it accepts what they accepted
   mesos_role: '*'
   mesos_user: nobody  # of tasks without a user of their own
   # What applications may do on their hosts, by group: `/` is for all. docs/security.md explains each permission.

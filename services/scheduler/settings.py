@@ -148,6 +148,7 @@ class Settings:
     zk_ca_file: str | None = None  # for TLS with `zk` and `master`
     secrets_key_file: str | None = None  # see common/secret_keys.py; without it, there are no secrets
     framework_id_file: str | None = None  # shows that an empty store is lost; without it, that is a first start
+    lenient_definitions: bool = False  # accept what releases up to 0.2.0 accepted: definitions/rules_new.py
     seal_variables: bool = False  # with a key: `env` of containers travels like secrets, and needs our agents
 
     @property

@@ -1,4 +1,4 @@
-"""Keep the defaults of release 0.1.0 in environments that it created. A value in the topology always wins."""
+"""Keep the defaults of older releases in environments that they created. A value in the topology always wins."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 from bootstrap.topology import component_settings
 from bootstrap.topology.model import Cluster, Opening, is_lab
-from bootstrap.topology.older import FIRST
+from bootstrap.topology.older import FIRST, SECOND
 
 Path = tuple[str, ...]
 
@@ -69,6 +69,8 @@ def providers(topology: Any, first: str) -> Any:
 def settings(cluster: Cluster, first: str) -> Cluster:
     """Return a cluster with the defaults of release `first`, and with the openings that they leave."""
     cluster = _with_limit_of_connections(cluster)
+    if first in (FIRST, SECOND):  # their pipelines may send definitions that today's rules reject
+        cluster = _with_default(cluster, (*_SCHEDULER, "lenient_definitions"), value=True)
     if first != FIRST:
         return cluster
     used = {name for role in cluster.roles.values() if cluster.with_role(role.name) for name in role.components}
@@ -89,8 +91,12 @@ def _with_limit_of_connections(cluster: Cluster) -> Cluster:
     """Keep the effect of a `hard_stop_after` in the topology. Without one, our router closes no connection."""
     if "hard_stop_after" not in cluster.settings.get("haproxy", {}):
         return cluster
+    return _with_default(cluster, ("utopia-router", "config", "cut_old_connections"), value=True)
+
+
+def _with_default(cluster: Cluster, path: Path, value: Any) -> Cluster:
     kept = {name: copy.deepcopy(dict(values)) for name, values in cluster.settings.items()}
-    set_default(kept, ("utopia-router", "config", "cut_old_connections"), value=True)
+    set_default(kept, path, value)
     return replace(cluster, settings=kept)
 
 

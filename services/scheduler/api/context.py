@@ -57,6 +57,7 @@ class Context:
             default_network_name=settings.default_network_name,
             local_port_min=settings.local_port_min,
             local_port_max=settings.local_port_max,
+            lenient=settings.lenient_definitions,
         )
         self.changes = Changes(
             self.policy,

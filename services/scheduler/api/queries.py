@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import json
 from typing import Any
 
@@ -66,7 +65,7 @@ def path_id(text: str) -> str:
 
 async def body(request: web.Request) -> Any:
     """Return the JSON document. As in Marathon, ignore what follows it. Raise Refusal (400)."""
-    data = (await request.read()).removeprefix(codecs.BOM_UTF8).strip()
+    data = _as_utf8(await request.read()).strip()
     if not data:
         raise Refusal(400, "Invalid JSON", details="the body is empty, but must be a JSON document")
     try:
@@ -76,6 +75,15 @@ async def body(request: web.Request) -> Any:
         if first is None:
             raise Refusal(400, "Invalid JSON", details=str(error)) from error
         return orjson.loads(first)
+
+
+def _as_utf8(data: bytes) -> bytes:
+    """Return the text without a byte order mark. Windows PowerShell writes UTF-16. Raise Refusal (400)."""
+    encoding = json.detect_encoding(data)
+    try:
+        return data if encoding == "utf-8" else data.decode(encoding).encode()
+    except UnicodeDecodeError as error:
+        raise Refusal(400, "Invalid JSON", details=f"the body is not valid {encoding}: {error.reason}") from error
 
 
 def _first_document(data: bytes) -> bytes | None:

@@ -24,13 +24,16 @@ def _path(uri: str) -> str:
     return uri.partition("?")[0].partition("#")[0]
 
 
-def check(app: Mapping[str, Any], problems: Problems, path: str = "") -> None:
-    """Report old and new fields that contradict each other."""
+def check(app: Mapping[str, Any], problems: Problems, path: str = "", *, lenient: bool = False) -> None:
+    """Report old and new fields that contradict each other. `lenient`: empty portMappings count as missing."""
     if app.get("uris") and app.get("fetch"):
         problems.add(f"{path}/uris", "may not be set in conjunction with fetch")
     _check_networks(app, problems, path)
     _check_ports(app, problems, path)
     container = app.get("container", {})
+    has_mappings = container.get("portMappings") if lenient else "portMappings" in container
+    if has_mappings and container.get("docker", {}).get("portMappings"):
+        problems.add(f"{path}/container", "cannot specify both portMappings and docker.portMappings")
     if container.get("type") == "MESOS":
         for key in ("network", "parameters", "portMappings"):
             if container.get("docker", {}).get(key):
@@ -59,13 +62,10 @@ def _check_networks(app: Mapping[str, Any], problems: Problems, path: str) -> No
 def _check_ports(app: Mapping[str, Any], problems: Problems, path: str) -> None:
     fixed = [port for port in app.get("ports", []) if port]
     definitions = app.get("portDefinitions")
-    container = app.get("container", {})
     if len(set(fixed)) != len(fixed):
         problems.add(path, "ports must be unique")
     if app.get("ports") and definitions and app["ports"] != [each.get("port", 0) for each in definitions]:
         problems.add(path, "cannot specify both ports and port definitions")
-    if container.get("docker", {}).get("portMappings") and container.get("portMappings"):
-        problems.add(f"{path}/container", "cannot specify both portMappings and docker.portMappings")
 
 
 def canonical(app: Mapping[str, Any]) -> Document:

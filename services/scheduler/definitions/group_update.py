@@ -146,11 +146,12 @@ class _Change:
     def _app(self, document: Mapping[str, Any], app_id: str, group_id: str) -> App:
         old = self._root.app(app_id)
         new = reading.whole(
-            reading.canonical_fields({**document, "id": app_id}),
+            reading.canonical_fields({**document, "id": app_id}, lenient=self._policy.lenient),
             version=self._version,
             base=group_id,
             policy=self._policy,
             roles=reading.roles_of(app_id, self._roles, self._policy, old),
+            old=old,
         )
         return update.follow(old, new, self._version, self._policy) if old is not None else new
 

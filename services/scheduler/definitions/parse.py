@@ -33,8 +33,8 @@ def app(
     """
     if app_id is not None and isinstance(document, dict):
         document = {**document, "id": app_id}
-    clean = reading.canonical_fields(reading.shaped(document, schema.APP))
     policy = policy or Policy()
+    clean = reading.canonical_fields(reading.shaped(document, schema.APP), lenient=policy.lenient)
     roles: tuple[str, Collection[str] | None] = (policy.default_role, None)
     if root is not None:
         absolute = canonical(clean["id"], base)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from services.scheduler.definitions import build, dialects, output, rules, schema, unsupported
+from services.scheduler.definitions import build, dialects, output, rules, rules_new, schema, unsupported
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.errors import INVALID_JSON, INVALID_OBJECT, InvalidDefinition, Problems, not_valid
 from services.scheduler.definitions.group import Group
@@ -23,17 +23,23 @@ def shaped(document: object, shape: Shape) -> dict[str, Any]:
     return clean
 
 
-def canonical_fields(document: Mapping[str, Any]) -> dict[str, Any]:
+def canonical_fields(document: Mapping[str, Any], *, lenient: bool = False) -> dict[str, Any]:
     """Return the document without old fields. Raise `InvalidDefinition`."""
     problems = Problems()
     unsupported.refuse(document, problems)
-    dialects.check(document, problems)
+    dialects.check(document, problems, lenient=lenient)
     problems.raise_as(INVALID_OBJECT)
     return dialects.canonical(document)
 
 
 def whole(
-    document: Mapping[str, Any], *, version: str, base: str, policy: Policy, roles: tuple[str, Collection[str] | None]
+    document: Mapping[str, Any],
+    *,
+    version: str,
+    base: str,
+    policy: Policy,
+    roles: tuple[str, Collection[str] | None],
+    old: App | None = None,
 ) -> App:
     """Return the application of a canonical document. `roles` come from `roles_of`. Raise `InvalidDefinition`."""
     problems = Problems()
@@ -48,6 +54,8 @@ def whole(
         problems=problems,
     )
     rules.check(made, roles=roles[1], problems=problems)
+    if not policy.lenient:
+        rules_new.check(made, old, problems)
     problems.raise_as(INVALID_OBJECT)
     return made
 

@@ -31,6 +31,7 @@ class Policy:
     default_network_name: str | None = None
     local_port_min: int = 10000  # range of assigned service ports
     local_port_max: int = 20000
+    lenient: bool = False  # accept what releases up to 0.2.0 accepted
 
 
 def check(app: App, *, roles: Collection[str] | None, problems: Problems) -> None:

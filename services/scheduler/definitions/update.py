@@ -35,13 +35,13 @@ def app(
     if partial and rollback_version(document) is not None:
         raise not_valid("/version", "a former version is taken back by its number only, it cannot be changed")
     if partial:
-        clean = reading.shaped(document, schema.APP_UPDATE)
-        fields: Mapping[str, Any] = {**output.app(old), **reading.canonical_fields(clean), "id": old.id}
+        clean = reading.canonical_fields(reading.shaped(document, schema.APP_UPDATE), lenient=policy.lenient)
+        fields: Mapping[str, Any] = {**output.app(old), **clean, "id": old.id}
     else:
         named = {**document, "id": old.id} if isinstance(document, dict) else document
-        fields = reading.canonical_fields(reading.shaped(named, schema.APP))
+        fields = reading.canonical_fields(reading.shaped(named, schema.APP), lenient=policy.lenient)
     roles = (policy.default_role, None) if root is None else reading.roles_of(old.id, root, policy, old)
-    new = reading.whole(fields, version=version, base=base, policy=policy, roles=roles)
+    new = reading.whole(fields, version=version, base=base, policy=policy, roles=roles, old=old)
     return follow(old, new, version, policy)
 
 

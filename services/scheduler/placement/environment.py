@@ -128,5 +128,6 @@ def _ports(entries: Sequence[tuple[int, int, str | None]]) -> dict[str, str]:
         result[f"PORT{index}"] = str(port)
         result[f"PORT_{asked}"] = str(port)
         if name:
+            result[f"PORT_{name.upper()}"] = str(port)  # Marathon's name. A shell cannot read one with a dash
             result[f"PORT_{re.sub(r'[^a-zA-Z0-9_]', '_', name).upper()}"] = str(port)
     return result

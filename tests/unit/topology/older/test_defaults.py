@@ -36,6 +36,11 @@ def test_newer_environments_have_no_opening(load):
     assert "mesos-operator" not in plan.make(cluster).secrets["agent-1"]
 
 
+@pytest.mark.parametrize(("first", "lenient"), [("0.1.0", True), ("0.2.0", True), ("0.3.0", False)])
+def test_the_scheduler_accepts_what_it_accepted(load, first, lenient):
+    assert component_settings.of(load("small", first), "utopia-scheduler")["config"]["lenient_definitions"] is lenient
+
+
 def test_the_shown_settings_close_one_opening_each(load):
     openings = load("small", "0.1.0").openings
     assert len(openings) == 7

@@ -272,6 +272,7 @@ PORT_VARIABLES: dict[str, tuple[Json, dict[str, str]]] = {
             "PORT_31001": "31001",
             "PORT_31002": "31002",
             "PORT_HTTP_API": "31001",
+            "PORT_HTTP-API": "31001",
         },
     ),
     "bridge": (
@@ -287,6 +288,7 @@ PORT_VARIABLES: dict[str, tuple[Json, dict[str, str]]] = {
             "PORT_80": "31005",
             "PORT_81": "81",
             "PORT_HTTP_API": "31005",
+            "PORT_HTTP-API": "31005",
         },
     ),
 }
