@@ -27,7 +27,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.cli import _login
     from bootstrap.phases.execute import exclusive
     from bootstrap.ssh import config as ssh_config
-    from bootstrap.state import lineage, node_records, state_folder, unfinished_restore
+    from bootstrap.state import handover, lineage, node_records, state_folder, unfinished_restore
     from bootstrap.topology import config
 
     env, remove = _target(args, report)
@@ -40,6 +40,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
             config.forget_ids(env)
             node_records.forget(env)
             lineage.forget(env)
+            handover.forget(env)
             unfinished_restore.forget(env)
             state_folder.release(env)
             _login.forget(env)

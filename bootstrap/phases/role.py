@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.health import marathon
-from bootstrap.phases import Context, PhaseResult, role_states, role_undo
+from bootstrap.phases import Context, PhaseResult, role_states, role_undo, switch
 from bootstrap.phases.node import identity
 from bootstrap.phases.recovery import marks
 from bootstrap.phases.role_restart import Restart
@@ -28,8 +28,8 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     """Apply the role, then restart what its changes require. Raise StateFailedError with every node's failure."""
     if phase.name.rpartition(":")[2] == identity.PHASE:  # in a rotation, it has a prefix
         return identity.renewing(context, phase, lambda part: _converged(context, part))
-    if phase.name == marathon.ROLE and not context.settled:
-        marks.declare_loss(context)
+    if phase.name == marathon.ROLE:
+        return switch.around_scheduler(context, lambda: _schedulers(context, phase))
     result = PhaseResult() if context.settled else _converged(context, phase)
     if phase.role == ensemble_record.ROLE:
         ensemble_record.keep(context.cluster)
@@ -39,6 +39,13 @@ def run(context: Context, phase: Phase) -> PhaseResult:
 def apply_all(context: Context, phase: Phase, nodes: Sequence[str], sls: Sequence[str]) -> dict[str, NodeReturn]:
     """Apply states on any number of nodes. Raise StateFailedError."""
     return role_states.require_success(phase, role_states.apply(context, phase, nodes, sls))
+
+
+def _schedulers(context: Context, phase: Phase) -> PhaseResult:
+    if context.settled:
+        return PhaseResult()
+    marks.declare_loss(context)
+    return _converged(context, phase)
 
 
 def _converged(context: Context, phase: Phase) -> PhaseResult:

@@ -29,7 +29,14 @@ class Marathon:
     ca: Path | None = None
 
     def ask(self, method: str, path: str, body: Any = None, *, missing: Any = None) -> Any:
-        """Return the JSON answer, or `missing` if the object does not exist. Raise NotReadyError.
+        """Return the JSON answer, or `missing` if the object does not exist. Raise NotReadyError."""
+        answer = self.answer(method, path, body, expected=(HTTPStatus.NOT_FOUND,))
+        if answer.status == HTTPStatus.NOT_FOUND:
+            return missing
+        return answer.json() if answer.body else None
+
+    def answer(self, method: str, path: str, body: Any, *, expected: Sequence[int]) -> Answer:
+        """Return an answer that is a success or has an `expected` status. Raise NotReadyError.
 
         Wait for a leader if there is none: on a busy computer, or after a laptop has slept, its session may expire. Our
         requests can be repeated.
@@ -48,16 +55,14 @@ class Marathon:
                     next_step="bootstrap status",
                 )
             time.sleep(POLL_SECONDS)
-        if answer.status == HTTPStatus.NOT_FOUND:
-            return missing
-        if not 200 <= answer.status < 300:
+        if not 200 <= answer.status < 300 and answer.status not in expected:
             raise NotReadyError(
                 f"Marathon rejects {method} {path} with status {answer.status}",
                 where="Marathon",
                 lines=[answer.text[:1000]],
                 next_step="bootstrap status; then run the same command again",
             )
-        return answer.json() if answer.body else None
+        return answer
 
     def _first_answer(self, method: str, path: str, body: Any) -> tuple[Answer | None, list[str]]:
         """Return the answer of the first instance that has a leader, or None and what is wrong with each."""

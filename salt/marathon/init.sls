@@ -1,4 +1,5 @@
 include:
   - marathon.install
   - marathon.config
+  - marathon.switch
   - marathon.service

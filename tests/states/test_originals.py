@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from itertools import permutations
 
 import pytest
 import yaml
@@ -52,7 +53,7 @@ def test_the_timer_makes_bamboo_read_the_rules(rendered) -> None:
 
 @pytest.mark.parametrize(
     ("node", "other"),
-    [("originals/edge-1", "prod/edge-1"), ("prod/edge-1", "originals/edge-1")],
+    [pair for node in ("edge-1", "control-1") for pair in permutations((f"originals/{node}", f"prod/{node}"))],
 )
 def test_a_provider_stops_all_units_of_the_other_one(rendered, node: str, other: str) -> None:
     def units(name: str) -> set[str]:

@@ -47,6 +47,14 @@ def mark_gone(context: Context, ids: Iterable[str]) -> None:
         _ask(context, "POST", "/api/v1", call, LEADER_SECONDS)
 
 
+def tear_down(context: Context, framework: str) -> None:
+    """Remove a framework, and stop all its tasks. An unknown id does not matter."""
+    known = _ask(context, "POST", "/api/v1", {"type": "GET_FRAMEWORKS"}, LEADER_SECONDS)["get_frameworks"]
+    if any(each["framework_info"]["id"]["value"] == framework for each in known.get("frameworks", ())):
+        call = {"type": "TEARDOWN", "teardown": {"framework_id": {"value": framework}}}
+        _ask(context, "POST", "/api/v1", call, LEADER_SECONDS)
+
+
 def forget(context: Context, hosts: Collection[str]) -> list[str]:
     """Mark all identities of `hosts` as gone. Return warnings, like `forget_lost`."""
     mark_gone(context, [agent.id for agent in _all(context, LEADER_SECONDS) if agent.host in hosts])

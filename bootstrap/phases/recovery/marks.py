@@ -33,11 +33,18 @@ def declare_loss(context: Context) -> None:
     if not can_drain(context.cluster) or not _edges_serve(context):
         return
     tree = trees.path(marathon.ROLE)
-    with _session(context, tree) as client:
-        if client.exists(f"{tree}/{_OF_SCHEDULER}") or client.exists(restore_mark.path(tree)):
-            return
-        now = time.time()
-        mark = restore_mark.Mark(uuid.uuid4().hex, "", now, now, complete=False)
+    with session_of(context, tree) as client:
+        if not client.exists(f"{tree}/{_OF_SCHEDULER}") and not client.exists(restore_mark.path(tree)):
+            hold(client, tree)
+
+
+def hold(client: Any, tree: str) -> None:
+    """Mark a tree as half loaded. The scheduler then starts nothing until it is restored or starts anew."""
+    now = time.time()
+    mark = restore_mark.Mark(uuid.uuid4().hex, "", now, now, complete=False)
+    if client.exists(restore_mark.path(tree)):
+        client.set(restore_mark.path(tree), mark.encode())
+    else:
         owners = [entry for entry in client.get_acls(tree)[0] if entry.id.scheme == "digest"]
         client.create(restore_mark.path(tree), mark.encode(), acl=owners)
 
@@ -47,7 +54,7 @@ def complete(context: Context) -> None:
     for role in ("console", ingress.ROLE):
         if context.cluster.with_role(role):
             path = restore_mark.path(trees.path(role))
-            with _session(context, trees.path(role)) as client:
+            with session_of(context, trees.path(role)) as client:
                 mark = restore_mark.decode(client.get(path)[0]) if client.exists(path) else None
                 if mark and not mark.complete:
                     client.set(path, replace(mark, at=time.time(), complete=True).encode())
@@ -70,7 +77,7 @@ def _serves(context: Context, edge: Node) -> bool:
 
 
 @contextmanager
-def _session(context: Context, tree: str) -> Iterator[Any]:
+def session_of(context: Context, tree: str) -> Iterator[Any]:
     """Open a session as the owner of a tree. Raise NotReadyError."""
     from kazoo.exceptions import KazooException
     from kazoo.handlers.threading import KazooTimeoutError

@@ -5,12 +5,17 @@ A package of the phases `salt` and `role`, not a phase.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import replace
+
 from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, RefusedError
-from bootstrap.phases import Context
+from bootstrap.health import marathon
+from bootstrap.phases import Context, PhaseResult
+from bootstrap.state import handover
 from bootstrap.topology.sites import INGRESS
 
-ROLES = (INGRESS,)  # each has two providers, with units of their names
+ROLES = (INGRESS, marathon.ROLE)  # each has two providers, with units of their names
 
 
 def begin(context: Context) -> list[str]:
@@ -18,9 +23,11 @@ def begin(context: Context) -> list[str]:
     found = {role: old for role in ROLES if (old := _leaving(context, role))}
     if not found:
         return []
-    from bootstrap.phases.switch import edges  # it loads the router's code
+    from bootstrap.phases.switch import edges, schedulers  # they take long to load
 
-    lines = [f"{role}: {line}" for role, old in found.items() for line in edges.changes(context, old)]
+    lines = [f"{INGRESS}: {line}" for line in edges.changes(context, found[INGRESS])] if INGRESS in found else []
+    taken = schedulers.survey(context, found[marathon.ROLE]) if marathon.ROLE in found else None
+    lines += [f"{marathon.ROLE}: {line}" for line in schedulers.changes(taken)] if taken else []
     if not found.keys() <= set(context.accept_switch):
         roles = context.cluster.roles
         switches = " and ".join(f"{role} from {old} to {roles[role].provider}" for role, old in found.items())
@@ -31,7 +38,25 @@ def begin(context: Context) -> list[str]:
             next_step=f"read the lines and {paths.doc('providers.md')}; "
             f"to go on: bootstrap cluster --accept-switch {','.join(found)}",
         )
+    if taken:
+        handover.keep(context.cluster.env, taken)
     return lines
+
+
+def around_scheduler(context: Context, converge: Callable[[], PhaseResult]) -> PhaseResult:
+    """Run the phase of the role marathon, with the steps of an unfinished switch before and after it."""
+    found = handover.read(context.cluster.env)
+    if found is None:
+        return converge()
+    from bootstrap.phases.switch import schedulers
+
+    if found.new != context.cluster.roles[marathon.ROLE].provider:
+        # The topology went back before any node had changed, so the phase salt saw no switch.
+        found = replace(found, new=context.cluster.roles[marathon.ROLE].provider, stage=handover.CANCELLED)
+    schedulers.require_all_members(context)
+    found = schedulers.prepare(context, found)
+    result = converge()
+    return replace(result, warnings=(*result.warnings, *schedulers.finish(context, found)))
 
 
 def _leaving(context: Context, role: str) -> str:
@@ -42,9 +67,12 @@ def _leaving(context: Context, role: str) -> str:
         f"if systemctl is-active --quiet {other} || {{ systemctl is-enabled --quiet {other} && "
         f"! systemctl is-enabled --quiet {row.provider}; }} 2>/dev/null; then echo {other}; fi"
     )
-    nodes = context.present(node.name for node in context.cluster.with_role(role))
-    for result in context.hosts.run_all(command, nodes, sudo=True).values():
+    every = [node.name for node in context.cluster.with_role(role) if node.name not in context.dead]
+    # A run with --node writes the pillar of all nodes, so later runs would not look again.
+    for node, result in context.hosts.run_all(command, context.present(every) or every, sudo=True).items():
         if isinstance(result, OperatorError):
+            if node in context.absent:
+                continue
             raise result
         if other in result.out.split():
             return other

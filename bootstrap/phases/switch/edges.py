@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
+from bootstrap.base.errors import UnreachableError
 from bootstrap.health import ingress
 from bootstrap.health.net import UnansweredError, get
 from bootstrap.phases import Context
@@ -21,10 +22,10 @@ def changes(context: Context, old: str) -> list[str]:
     """Return one line for each change. Edges with different groups serve different applications, so all are asked."""
     lines = list(routes.ALWAYS_TO_ROUTER if old == BAMBOO else routes.ALWAYS_TO_BAMBOO)
     for node in context.cluster.with_role(ingress.ROLE):
-        if node.name not in context.absent:
+        if node.name not in context.dead:
             try:
                 lines += (_to_router if old == BAMBOO else _to_bamboo)(context, node)
-            except UnansweredError as error:
+            except (UnansweredError, UnreachableError) as error:
                 lines.append(f"NOT KNOWN what changes for the applications of {node.name}: {old} {error}")
     return list(dict.fromkeys(lines))
 

@@ -1,0 +1,71 @@
+"""Say what a switch of the scheduler does to applications, and give their definitions to the new one."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from bootstrap.base.events import amount
+from bootstrap.smoke.marathon import Marathon
+from utopia.definition import labels
+
+Json = dict[str, Any]
+
+AT_ONCE = 100  # applications in one deployment; a scheduler runs 100 deployments at most
+_REFUSALS = (400, 403, 409, 422)
+# What describes the tasks, and old names of other fields.
+_DROPPED = (
+    *("version", "versionInfo", "deployments", "lastTaskFailure", "readinessCheckResults", "ports", "uris"),
+    *("tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy", "taskStats", "tasksStats"),
+)
+_LEFT = "groups keep only their applications, and pods and earlier versions of definitions are not taken over"
+
+
+def of(app: Mapping[str, Any]) -> Json:
+    """Return the definition in an element of /v2/apps, without what describes its tasks."""
+    return {key: value for key, value in app.items() if key not in _DROPPED}
+
+
+def to_ours(apps: Sequence[Json]) -> list[str]:
+    """Return what happens in a switch to utopia-scheduler."""
+    return [
+        f"{amount(len(apps), 'application')} will be deployed again; their tasks serve until new ones replace them",
+        "definitions that break the policy or need unsupported features are listed afterwards; their tasks go on",
+        "secrets and runs from an earlier time with utopia-scheduler are deleted",
+        "the API needs TLS from now on, unless disable_http is false",
+        _LEFT,
+    ]
+
+
+def to_marathon(apps: Sequence[Json]) -> list[str]:
+    """Return what happens in a switch to Marathon."""
+    return [
+        f"ALL TASKS STOP; {amount(len(apps), 'application')} will be deployed again, and are down until then",
+        *(f"{app['id']} STAYS DOWN: Marathon has no secrets" for app in apps if app.get("secrets")),
+        *(f"{app['id']} loses its jobs" for app in apps if labels.JOBS in app.get("labels", {})),
+        "secrets, runs and drains end, and do not come back with utopia-scheduler",
+        "the API loses TLS, the policy, and all logins but the operator's",
+        _LEFT,
+    ]
+
+
+def give(api: Marathon, apps: Sequence[Json]) -> dict[str, str]:
+    """Create the missing applications. Return the refused ones with the reason. Raise NotReadyError."""
+    present = {app["id"] for app in api.ask("GET", "/v2/apps")["apps"]}
+    missing = [app for app in apps if app["id"] not in present]
+    # Their values stay in the old store, so such an application could never start.
+    refused = {app["id"]: "its secrets are not taken over" for app in missing if app.get("secrets")}
+    missing = [app for app in missing if app["id"] not in refused]
+    for start in range(0, len(missing), AT_ONCE):
+        refused |= _give(api, missing[start : start + AT_ONCE])
+    return refused
+
+
+def _give(api: Marathon, apps: Sequence[Json]) -> dict[str, str]:
+    """One wrong definition fails the whole request, so halve the list until it is found."""
+    answer = api.answer("PUT", "/v2/apps?partialUpdate=false", apps, expected=_REFUSALS)
+    if answer.status not in _REFUSALS:
+        return {}
+    if len(apps) == 1:
+        return {apps[0]["id"]: answer.text[:500]}
+    return _give(api, apps[: len(apps) // 2]) | _give(api, apps[len(apps) // 2 :])

@@ -1,0 +1,7 @@
+{% from 'replace.jinja' import replace %}
+{{ replace(
+  'utopia-scheduler',
+  'marathon',
+  after=[{'file': 'check that libmesos exists for marathon'}, {'file': 'configure marathon'}, {'file': 'record the release of marathon'}],
+  files=['/etc/utopia-scheduler', '/var/lib/utopia-scheduler/framework-id'],
+) }}
