@@ -153,12 +153,15 @@ def test_a_reboot_needs_an_edge_that_can_take_over(site: BackupLab) -> None:
 
 
 def test_status_reports_two_holders(site: BackupLab) -> None:
-    holder, other = settled(site)
-    site.on(other, f"nft delete element inet utopia edge-address '{{ {NET}.{31 + EDGES.index(holder)} }}'")
-    await_holder(site, other)  # its packet filter now treats the holder as a stranger
-    assert status(site)[""][0] == "failed"
-    assert f"edge-1 and edge-2 hold {ADDRESS} at once" in status(site)[""][1]
-    site.run("cluster", "--only", "firewall").expect()
+    _, other = settled(site)
+    peers = f"element inet utopia edge-address '{{ {NET}.31, {NET}.32 }}'"
+    for edge in EDGES:  # its packet filter then treats the other as a stranger
+        site.on(edge, f"nft delete {peers}")
+    await_holder(site, other)
+    state, detail = status(site)[""]
+    assert (state, detail.partition(":")[0]) == ("failed", f"edge-1 and edge-2 hold {ADDRESS} at once")
+    for edge in EDGES:
+        site.on(edge, f"nft add {peers}")
     settled(site)
 
 

@@ -190,6 +190,8 @@ def _fix(value: Any, default: Any) -> str:
         return f'put quotes around it: "{plain(value)}"'
     if isinstance(default, int | float) and isinstance(value, str) and value.lstrip("-").isdigit():
         return f"write {value} without quotes"
+    if default == "":  # it gives no example
+        return "write one value on this line, or remove the setting"
     if isinstance(default, list):
         return f"write [{plain(value)}]"
     return "write keys and values below it" if isinstance(default, dict) else f"write something like {plain(default)}"

@@ -72,13 +72,14 @@ def test_a_rehearsal_does_not_claim_it(made):
         ("edge.example.com", "is not an IPv4 address"),
         ([ADDRESS], "must be"),
         (True, "must be"),
+        (None, "write one value on this line"),
     ],
 )
 def test_wrong_addresses(tmp_path, address, message):
     checked = config.check(with_settings(tmp_path, {ROLE: {"address": address}}))
     (finding,) = checked.findings
     assert (checked.cluster, finding.path) == (None, f"settings.{ROLE}.address")
-    assert message in finding.message
+    assert message in str(finding)
 
 
 @pytest.mark.parametrize(
