@@ -22,6 +22,7 @@ jobs:
           - backup
           - base
           - console
+          - edge-address
           - elasticsearch
           - ingress
           - logs
