@@ -19,6 +19,7 @@ PLAIN = frozenset(
     {
         *("ssh", "chrony", "cron", "nginx", "salt-master", "salt-api", "salt-minion"),
         *("systemd-journald", "systemd-timesyncd", "systemd-udevd", "unattended-upgrades"),
+        "edge-address-watch",  # another edge takes the address
     }
 )
 # Their restart leaves the processes of tasks with the old files.
