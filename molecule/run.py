@@ -25,7 +25,7 @@ VENV = CHECKOUT / ".venv-molecule" / "bin"
 TITLE = "# Molecule scenarios: when each last ran\n\nWritten by molecule/run.py; do not edit. "
 TITLE += "`-dirty`: with changes that were not committed.\n\n"
 MACHINES = ("docker", "qemu")
-STEP = re.compile(r"\S+ > \S+: Execut(ing|ed)")  # lines of Molecule that are shown while it runs
+STEP = re.compile(r"\[\S+ > \S+\] Execut")  # lines of Molecule that are shown while it runs
 NEVER = "never"
 LAST_LINES = 60  # last lines of a failed run
 
