@@ -17,6 +17,7 @@ from bootstrap.contracts.node_facts import Facts, closed, missing, not_running
 from bootstrap.health.net import UnansweredError, get, send
 from bootstrap.salt import api as salt_api
 from bootstrap.salt.api import SaltApi
+from bootstrap.salt.client import HTTP_SECONDS
 from bootstrap.salt.files import ARTIFACTS
 from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
@@ -84,7 +85,7 @@ def _artifacts(host: Host, address: str, port: int, authority: Authority) -> tup
 def _login_with_a_wrong_password(address: str, port: int, authority: Authority) -> int:
     """Return the status of the answer."""
     body = {"username": salt_api.USER, "password": "wrong", "eauth": "file"}
-    return send("POST", address, port, "/login", body=body, ca=authority.ca_path, seconds=30).status
+    return send("POST", address, port, "/login", body=body, ca=authority.ca_path, seconds=HTTP_SECONDS).status
 
 
 def test_units(facts: Facts) -> None:

@@ -23,7 +23,7 @@ with warnings.catch_warnings():
 
 ssl._create_default_https_context = _verified_context
 
-_HTTP_SECONDS = 180.0  # per request; more than 60 s were seen on a slow host while many roles started
+HTTP_SECONDS = 180.0  # per request; more than 60 s were seen on a slow host while many roles started
 
 
 class Client(pepper.Pepper):  # type: ignore[misc]
@@ -43,7 +43,7 @@ class Client(pepper.Pepper):  # type: ignore[misc]
 
     def req(self, path: str, data: Any = None) -> Any:
         """Replace pepper's method, which has no timeout and knows only the system's authorities."""
-        with self.open(path, data, _HTTP_SECONDS) as answer:
+        with self.open(path, data, HTTP_SECONDS) as answer:
             return json.loads(answer.read())
 
     def open(self, path: str, data: Any, seconds: float) -> http.client.HTTPResponse:

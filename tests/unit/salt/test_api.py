@@ -60,7 +60,7 @@ def short_checks(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def short_requests(monkeypatch: pytest.MonkeyPatch) -> None:
     """For an API that never answers."""
-    monkeypatch.setattr(salt_client, "_HTTP_SECONDS", 0.5)
+    monkeypatch.setattr(salt_client, "HTTP_SECONDS", 0.5)
 
 
 @pytest.fixture
