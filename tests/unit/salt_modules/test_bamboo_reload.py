@@ -25,7 +25,7 @@ def step(tmp_path: Path) -> Callable[[], int]:
     (tmp_path / "bin").mkdir()
     for name, body in {
         "haproxy": f'! grep -q broken "$3" && echo check >>{tmp_path}/calls',
-        "ss": "true",
+        "ss": f'echo ss >>{tmp_path}/calls; case "$*" in *:22) echo sshd; esac',
         "systemctl": f"test ! -e {tmp_path}/stuck && echo reload >>{tmp_path}/calls",
     }.items():
         (tmp_path / "bin" / name).write_text(f"#!/bin/sh\n{body}\n")
@@ -104,3 +104,13 @@ def test_an_empty_list_of_applications_is_not_loaded(step: Callable[[], int], tm
     stage(tmp_path, full + "# again\n")
     assert step() == 0
     assert live(tmp_path) == full + "# again\n"
+
+
+def test_a_busy_port_is_left_out_and_a_loaded_one_is_not_looked_up(step: Callable[[], int], tmp_path: Path) -> None:
+    free, busy = (f"# begin port {port} of /a{port}\nbind :{port}\n# end\n" for port in (2000, 22))
+    stage(tmp_path, busy + free)
+    assert step() == 0
+    assert live(tmp_path) == free
+    stage(tmp_path, free + "more\n")
+    assert step() == 0
+    assert calls(tmp_path) == ["ss", "ss", "check", "reload", "check", "reload"]
