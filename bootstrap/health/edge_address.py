@@ -77,7 +77,8 @@ def _asked(view: View, edge: str) -> Report | str:
 
 def _edge(view: View, node: str, found: Report | str, address: str) -> Health:
     if isinstance(found, str):
-        return Health(ROLE, node, "failed", f"{ROLE} {found}", view.journal(node, _UNITS))
+        # Its machine may be dead, with its journal. A run starts the service, or says what to do.
+        return Health(ROLE, node, "failed", f"{ROLE} {found}", view.converge)
     if found.problem:
         return Health(ROLE, node, "degraded", f"cannot take {address}: {found.problem}", view.journal(node, _UNITS))
     return Health(ROLE, node, "ok", "holds the address" if found.holds else "stands by")
