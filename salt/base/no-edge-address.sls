@@ -4,6 +4,13 @@ give up the common address of the edges:
   units.stopped:
     - name: edge-address
 
+# It stops with keepalived, but systemctl does not wait for that. Its last step needs its folders.
+stop watching this edge:
+  units.stopped:
+    - name: edge-address-watch
+    - require:
+      - units: give up the common address of the edges
+
 remove the files of edge-address:
   file.absent:
     - names:
@@ -16,4 +23,4 @@ remove the files of edge-address:
       - /var/lib/utopia/last-ready/edge-address.files
       - /var/lib/utopia/restart-needed/edge-address
     - require:
-      - units: give up the common address of the edges
+      - units: stop watching this edge
