@@ -58,6 +58,19 @@ if ! "$python" -c 'import ensurepip' 2>/dev/null; then
 fi
 
 echo "preparing $venv" >&2
-"$python" -m venv --clear "$venv"
-quietly "$venv/bin/pip" install --disable-pip-version-check --require-hashes -r "$lock"
+"$python" -m venv --clear --without-pip "$venv"
+# Python's own pip, run from its wheel, installs the locked one. Debian has this wheel in a folder of its own.
+pip=$("$python" -c '
+import ensurepip, pathlib, sysconfig
+folders = sysconfig.get_config_var("WHEEL_PKG_DIR"), pathlib.Path(ensurepip.__file__).with_name("_bundled")
+print(next(wheel for folder in folders if folder for wheel in pathlib.Path(folder).glob("pip-*.whl")))')/pip
+
+# pip uses one processor, so two of them install half of the lock each.
+# Bytecode is left out: Python writes what it uses, and most of these files are never imported.
+for half in 0 1; do
+    awk -v half=$half '/^[a-z]/ { count++ } count % 2 == half' "$lock" >"$venv/half-$half.lock"
+done
+printf '%s\0' "$venv"/half-?.lock | quietly xargs --null --max-procs=2 --max-args=1 "$venv/bin/python" "$pip" install \
+    --disable-pip-version-check --no-compile --no-deps --ignore-installed --require-hashes --requirement
+rm "$venv"/half-?.lock
 quietly "$venv/bin/pip" install --disable-pip-version-check --no-deps --no-build-isolation --editable .

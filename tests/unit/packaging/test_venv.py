@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from packaging.specifiers import SpecifierSet
 
+from bootstrap.artifacts import wheelhouse
 from bootstrap.base import paths
 
 
@@ -21,7 +22,9 @@ def program(path: Path, script: str) -> Path:
 
 def python(folder: Path, version: str) -> Path:
     """Create a Python that reports `version`. Its virtual environments get the pip from `folder`."""
-    making = f'mkdir -p "{folder}/venv/bin" && cp "{folder}/pip" "{folder}/venv/bin/pip"'
+    making = (
+        f'mkdir -p "{folder}/venv/bin" && for name in pip python; do cp "{folder}/pip" "{folder}/venv/bin/$name"; done'
+    )
     return program(folder / "python", f'case "$*" in\n*version_info*) echo {version} ;;\n*venv*) {making} ;;\nesac')
 
 
@@ -40,7 +43,21 @@ def make(folder: Path, **environment: str) -> subprocess.CompletedProcess[str]:
 def test_warnings_of_pip_are_shown_only_if_it_fails(tmp_path: Path, status: int) -> None:
     program(tmp_path / "pip", f"echo a warning of setuptools >&2\nexit {status}")
     done = make(tmp_path, PYTHON=str(python(tmp_path, "3.11")))
-    assert (done.returncode, "a warning of setuptools" in done.stderr) == (status, bool(status))
+    assert (done.returncode != 0, "a warning of setuptools" in done.stderr) == (bool(status), bool(status))
+
+
+@pytest.mark.parametrize("failing", ["half-0", "half-1"])
+def test_both_halves_must_succeed(tmp_path: Path, failing: str) -> None:
+    program(tmp_path / "pip", f'case "$*" in *{failing}*) exit 3 ;; esac')
+    assert make(tmp_path, PYTHON=str(python(tmp_path, "3.11"))).returncode != 0
+
+
+def test_the_halves_are_the_whole_lock(tmp_path: Path) -> None:
+    program(tmp_path / "pip", f'for last; do :; done; case $last in *.lock) cp "$last" "{tmp_path}" ;; esac')
+    assert make(tmp_path, PYTHON=str(python(tmp_path, "3.11"))).returncode == 0
+    first, second = (wheelhouse._requirements(half) for half in tmp_path.glob("half-?.lock"))
+    assert first and second and not first.keys() & second.keys()
+    assert first | second == wheelhouse._requirements(paths.CHECKOUT / "requirements.lock")
 
 
 @pytest.mark.parametrize("version", ["3.9", "3.10", "3.11", "3.12", "3.13", "3.14"])
