@@ -26,6 +26,8 @@ LOCK = paths.CHECKOUT / "packaging" / "salt" / "requirements.lock"
 BUILD_CONSTRAINTS = paths.CHECKOUT / "packaging" / "salt" / "build-constraints.txt"
 INSTALLER = paths.CHECKOUT / "packaging" / "salt" / "install.sh"
 _FETCH_SECONDS = 900.0
+# Built without a download first, for which pip would set up the tools of the build a second time.
+_SOURCE_ONLY = {"salt"}
 # Debian 12 has glibc 2.36. pip knows the platforms that a wheel may name only if they are listed.
 _PLATFORMS = (*(f"manylinux_2_{minor}" for minor in range(36, 4, -1)), "manylinux2014", "manylinux2010", "manylinux1")
 
@@ -50,6 +52,9 @@ def ensure(progress: Progress, lock: Path = LOCK, pythons: Iterable[str] = debia
 def fill(folder: Path, lock: Path, stamp: str, pythons: Iterable[str] = debian.PYTHONS) -> None:
     """Write the packages of `lock` into `folder`, with checksums and the stamp. Raise ArtifactError."""
     wanted = _requirements(lock)
+    for name in _SOURCE_ONLY & wanted.keys():
+        _pip_locked("wheel", [wanted.pop(name)], folder)
+        _require_universal(name, folder)
     for python in pythons:
         _download(wanted, folder, python)
         _build(folder)
@@ -90,11 +95,15 @@ def _project(name: str) -> str:
 def _download(wanted: Mapping[str, str], folder: Path, python: str) -> None:
     """Fetch wheels for `python`, and the source of projects without wheels. pip checks every hash."""
     platforms = (f"--platform={name}_x86_64" for name in _PLATFORMS)
+    _pip_locked("download", wanted.values(), folder, f"--python-version={python}", *platforms)
+
+
+def _pip_locked(command: str, requirements: Iterable[str], folder: Path, *options: str) -> None:
     with tempfile.NamedTemporaryFile("w", suffix=".txt", encoding="utf-8") as file:
-        file.write("\n".join(wanted.values()))
+        file.write("\n".join(requirements))
         file.flush()
         _pip(
-            ["download", "--require-hashes", f"--requirement={file.name}", f"--python-version={python}", *platforms],
+            [command, "--require-hashes", f"--requirement={file.name}", *options],
             folder,
             cause="the package index does not answer or lacks a version, or a file is not what its hash says",
             next_step="`pip config list` shows the index; correct it, and run this again",
@@ -112,12 +121,16 @@ def _build(folder: Path) -> None:
     for source in [*folder.glob("*.tar.gz"), *folder.glob("*.zip")]:
         build_wheel(source, folder)
         source.unlink()
-        if not any(_project(wheel.name) == _project(source.name) for wheel in folder.glob("*-none-any.whl")):
-            raise ArtifactError(
-                f"{source.name} is published as source only, and has to be compiled",
-                cause="the nodes may have another Python than this machine",
-                next_step="lock a release that has wheels for every Python of the nodes",
-            )
+        _require_universal(source.name, folder)
+
+
+def _require_universal(name: str, folder: Path) -> None:
+    if not any(_project(wheel.name) == _project(name) for wheel in folder.glob("*-none-any.whl")):
+        raise ArtifactError(
+            f"{name} is published as source only, and has to be compiled",
+            cause="the nodes may have another Python than this machine",
+            next_step="lock a release that has wheels for every Python of the nodes",
+        )
 
 
 def _pip(words: Sequence[str], folder: Path, *, cause: str, next_step: str) -> None:

@@ -45,6 +45,8 @@ class Index:
 
     def __call__(self, argv, _on_line, **_kw):
         if "wheel" in argv:
+            if "--require-hashes" in argv:
+                self.built_from = Path(argv[argv.index("--require-hashes") + 1].partition("=")[2]).read_text()
             (Path(argv[argv.index("--wheel-dir") + 1]) / self.built).write_text("built")
             return Result(argv[0], 0, "", "")
         (requirements,) = (word.partition("=")[2] for word in argv if word.startswith("--requirement="))
@@ -81,6 +83,14 @@ def test_each_python_of_the_nodes_gets_its_wheels(lock, pip):
     }
     assert list(folder.glob("*.tar.gz")) == []
     assert pip.downloads == {"3.11": ["native-tool", "only.source", "pip", "tool"], "3.13": ["native-tool"]}
+
+
+def test_salt_is_built_from_its_locked_source_in_one_step(lock, pip):
+    lock.write_text("salt==1 --hash=sha256:04\ntool==1 --hash=sha256:00\n")
+    pip.built = "salt-1-py3-none-any.whl"
+    assert (wheelhouse.ensure(quiet, lock) / pip.built).exists()
+    assert pip.downloads["3.11"] == ["tool"]
+    assert pip.built_from == "salt==1 --hash=sha256:04"
 
 
 def test_what_would_be_compiled_for_this_machine_is_refused(lock, pip):
