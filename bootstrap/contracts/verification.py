@@ -136,13 +136,14 @@ def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests
 def _started(
     command: list[str], events: int, sudo: Sequence[int]
 ) -> contextlib.AbstractContextManager[subprocess.Popen[str]]:
-    """Start pytest, which writes its results to a file descriptor. Keep what it compiles, outside the checkout."""
+    """Start pytest, which writes its results to a file descriptor. Keep what it compiles."""
     environment = {
         **os.environ,
-        "PYTHONPYCACHEPREFIX": str(paths.cache_dir() / "bytecode"),
         "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",  # those that happen to be installed cost half a second
     }
-    environment.pop("PYTHONDONTWRITEBYTECODE", None)
+    # Only if the usual places are not for us to write: in another one, even Python's own modules are compiled anew.
+    if environment.pop("PYTHONDONTWRITEBYTECODE", None) or not os.access(TESTS, os.W_OK):
+        environment["PYTHONPYCACHEPREFIX"] = str(paths.cache_dir() / "bytecode")
     if sudo:
         environment[sudo_password.PIPE_VARIABLE] = str(sudo[0])
     return started(
