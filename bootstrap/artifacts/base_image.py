@@ -7,6 +7,8 @@ import re
 import tarfile
 import tempfile
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Any
 
@@ -50,13 +52,18 @@ def digest(image: Path) -> str:
 
 def packages(image: Path) -> list[str]:
     """Return the names and versions of the image's packages, as lines of dpkg's database."""
-    with tarfile.open(image) as archive:
-        layer = json.load(_blob(archive, _entry(archive)))["layers"][0]
-        with tarfile.open(fileobj=_blob(archive, layer), mode="r|*") as files:
-            for member in files:
-                if member.name.removeprefix("./") == _STATUS:
-                    return re.findall(r"^(?:Package|Version): .*", _file(files, member).read().decode(), re.MULTILINE)
+    with layer(image) as content, tarfile.open(fileobj=content, mode="r|*") as files:
+        for member in files:
+            if member.name.removeprefix("./") == _STATUS:
+                return re.findall(r"^(?:Package|Version): .*", _file(files, member).read().decode(), re.MULTILINE)
     raise ArtifactError(f"the image has no {_STATUS}", where=str(image))
+
+
+@contextmanager
+def layer(image: Path) -> Iterator[IO[bytes]]:
+    """Yield the image's file system, a compressed tar archive."""
+    with tarfile.open(image) as archive:
+        yield _blob(archive, json.load(_blob(archive, _entry(archive)))["layers"][0])
 
 
 def _entry(archive: tarfile.TarFile) -> Any:

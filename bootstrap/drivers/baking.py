@@ -9,13 +9,16 @@ from __future__ import annotations
 import json
 import os
 import shutil
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from bootstrap.artifacts import apt_sources
 from bootstrap.base import file_lock, paths
 from bootstrap.base.errors import MachinesError
+from bootstrap.base.events import READY
+from bootstrap.base.parallel import Steps
 from bootstrap.base.process import Progress, stream
 from bootstrap.drivers.docker_cli import attempt, docker
 from bootstrap.drivers.docker_machine import BOOT
@@ -29,7 +32,7 @@ INPUTS = "/run/utopia-bake"  # below /run, because the machines' own tmpfs hides
 APT_ENVIRONMENT = (f"--env=APT_CONFIG={INPUTS}/apt/apt.conf", "--env=DEBIAN_FRONTEND=noninteractive")
 WORK = "/var/tmp/utopia-bake"  # noqa: S108 - a folder of root inside the container
 _PREFIX = "utopia-bake-"  # of containers, and of their folders with inputs; then comes the key
-_SALT_CALL = "/opt/saltstack/salt/bin/salt-call"
+_CALL = ("/opt/saltstack/salt/bin/salt-call", "--local", f"--config-dir={INPUTS}/config", "--retcode-passthrough")
 _STEP_SECONDS = 1800.0
 
 
@@ -42,26 +45,57 @@ def bake(
     wheels: Path,
     progress: Progress,
 ) -> None:
-    """Build `reference`. The caller holds the lock of this key."""
-    name = f"{_PREFIX}{reference.partition(':')[2]}"
-    inputs = paths.cache_dir() / "image" / name
-    steps = [component for component in components if (paths.SALT / component / "install.sls").is_file()]
+    """Build `reference` from artifacts that exist. The caller holds the lock of this key."""
+    names = list(components)
+    with prepared(reference.partition(":")[2], base=base, components=names, wheels=wheels, progress=progress) as name:
+        finish(name, reference, components=names, artifacts=artifacts, progress=progress)
+
+
+@contextmanager
+def prepared(key: str, *, base: str, components: Iterable[str], wheels: Path, progress: Progress) -> Iterator[str]:
+    """Yield a container with Salt and Debian's packages. This needs no artifact. The caller holds the lock of `key`."""
+    name = f"{_PREFIX}{key}"
+    inputs = _inputs(name)
     _remove(name)
     _remove_interrupted()
     try:
-        _write_inputs(inputs, steps, artifacts)
-        _start(name, base, inputs, wheels, reference)
+        _write_inputs(inputs)
+        _start(name, base, inputs, wheels)
         codename = docker("exec", name, "sh", "-c", '. /etc/os-release; echo "$VERSION_CODENAME"').strip()
         write_apt(inputs / "apt", apt_sources.text(codename))
         _run_script(name, "prepare.sh", progress)
-        _apply(name, steps, progress)
-        _run_script(name, "clean.sh", progress)
-        progress("", "saving the image")
-        changes = [f"CMD {json.dumps([BOOT])}", f"LABEL utopia.image={reference} {BAKE_LABEL}="]
-        docker("commit", *(f"--change={change}" for change in changes), name, reference, timeout=_STEP_SECONDS)
+        with Steps() as steps:
+            steps.start(lambda: _run_script(name, "preinstall.sh", progress, *packages(components, codename)))
+            steps.start(lambda: _install_salt(name, progress))
+        yield name
     finally:
         _remove(name)
         shutil.rmtree(inputs, ignore_errors=True)
+
+
+def finish(
+    name: str, reference: str, *, components: Iterable[str], artifacts: Mapping[str, Artifact], progress: Progress
+) -> None:
+    """Run the install steps in a prepared container, and save it as `reference`."""
+    inputs, steps = _inputs(name), _with_install_step(components)
+    (inputs / "pillar/bake.sls").write_text(json.dumps(pillar(steps, artifacts)), encoding="utf-8")
+    for artifact in artifacts.values():
+        _link(artifact.path, inputs / "artifacts" / artifact.file)
+    _run_script(name, "artifacts.sh", progress)
+    _apply(name, steps, progress)
+    _run_script(name, "clean.sh", progress)
+    progress("", "saving the image")
+    changes = [f"CMD {json.dumps([BOOT])}", f"LABEL utopia.image={reference} {BAKE_LABEL}="]
+    docker("commit", *(f"--change={change}" for change in changes), name, reference, timeout=_STEP_SECONDS)
+
+
+def packages(components: Iterable[str], codename: str) -> list[str]:
+    """Return the packages that the defaults of components name. Their install steps may install more."""
+    found: set[str] = set()
+    for settings in map(component_settings.defaults, _with_install_step(components)):
+        found.update(settings.get("packages", ()), settings.get("packages_of", {}).get(codename, ()))
+        found.update([settings["package"]] if "package" in settings else ())
+    return sorted(found)
 
 
 def lock_of(key: str) -> Path:
@@ -96,7 +130,15 @@ def _first_lines(comment: object) -> str:
     return " | ".join(str(comment).strip().splitlines()[:6])
 
 
-def _write_inputs(folder: Path, components: list[str], artifacts: Mapping[str, Artifact]) -> None:
+def _with_install_step(components: Iterable[str]) -> list[str]:
+    return [component for component in components if (paths.SALT / component / "install.sls").is_file()]
+
+
+def _inputs(name: str) -> Path:
+    return paths.cache_dir() / "image" / name
+
+
+def _write_inputs(folder: Path) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     for name in ("apt/sources.list.d", "config", "pillar", "artifacts", "wheelhouse", "salt", "image", "salt-venv"):
         (folder / name).mkdir(parents=True)
@@ -109,9 +151,7 @@ def _write_inputs(folder: Path, components: list[str], artifacts: Mapping[str, A
     }
     (folder / "config/minion").write_text(json.dumps(minion), encoding="utf-8")  # JSON is YAML
     (folder / "pillar/top.sls").write_text(json.dumps({"base": {"*": ["bake"]}}), encoding="utf-8")
-    (folder / "pillar/bake.sls").write_text(json.dumps(pillar(components, artifacts)), encoding="utf-8")
-    for artifact in artifacts.values():
-        _link(artifact.path, folder / "artifacts" / artifact.file)
+    (folder / "pillar/bake.sls").write_text("{}", encoding="utf-8")
 
 
 def write_apt(folder: Path, sources: str) -> None:
@@ -141,7 +181,7 @@ def _link(source: Path, target: Path) -> None:
         shutil.copy(source, target)
 
 
-def _start(name: str, base: str, inputs: Path, wheels: Path, reference: str) -> None:
+def _start(name: str, base: str, inputs: Path, wheels: Path) -> None:
     """Start the container with the host's network and apt settings. None of that is committed."""
     checkout = paths.CHECKOUT
     mounts = {
@@ -153,7 +193,7 @@ def _start(name: str, base: str, inputs: Path, wheels: Path, reference: str) -> 
     }
     volumes = [f"--volume={source}:{target}:ro" for source, target in mounts.items()]
     volumes += apt_logins()
-    labels = [f"--label={BAKE_LABEL}={reference}"]
+    labels = [f"--label={BAKE_LABEL}={name}"]
     docker("create", f"--name={name}", *labels, "--network=host", *volumes, base, "sleep", "infinity")
     docker("start", name)
 
@@ -180,20 +220,25 @@ def _execute(name: str, command: list[str], progress: Progress, marker: str) -> 
     return done.status, done.tail(25)
 
 
-def _run_script(name: str, script: str, progress: Progress) -> None:
-    status, tail = _execute(name, ["sh", f"{INPUTS}/image/{script}"], progress, "step: ")
+def _run_script(name: str, script: str, progress: Progress, *arguments: str) -> None:
+    status, tail = _execute(name, ["sh", f"{INPUTS}/image/{script}", *arguments], progress, "step: ")
     if status:
         raise _failed(f"{script} ended with status {status}", name, list(tail))
 
 
-def _apply(name: str, components: list[str], progress: Progress) -> None:
-    call = [_SALT_CALL, "--local", f"--config-dir={INPUTS}/config", "--log-level=info", "--retcode-passthrough"]
-    status, tail = _execute(name, [*call, "--log-level=warning", "saltutil.sync_all"], progress, "\0")
+def _install_salt(name: str, progress: Progress) -> None:
+    progress("salt", "installing")
+    _run_script(name, "salt.sh", progress)
+    status, tail = _execute(name, [*_CALL, "--log-level=warning", "saltutil.sync_all"], progress, "\0")
     if status:
         raise _failed("Salt does not run in the image", name, list(tail))
+    progress("salt", READY)
+
+
+def _apply(name: str, components: list[str], progress: Progress) -> None:
     out = f"{WORK}/result.json"
     targets = ",".join(f"{component}.install" for component in components)
-    command = [*call, "--out=json", f"--out-file={out}", "state.apply", targets]
+    command = [*_CALL, "--log-level=info", "--out=json", f"--out-file={out}", "state.apply", targets]
     status, tail = _execute(name, command, progress, "Running state [")
     text = attempt("exec", name, "cat", out).out
     try:

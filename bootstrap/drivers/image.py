@@ -10,76 +10,117 @@ import hashlib
 import json
 import re
 from collections.abc import Iterable, Mapping
+from concurrent.futures import Future
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from bootstrap.artifacts import apt_sources, debian_system, wheelhouse
+from bootstrap.artifacts import apt_sources, debian_system, fetching, store, wheelhouse
+from bootstrap.artifacts.store import Artifact
 from bootstrap.base import engine, file_lock, paths
 from bootstrap.base.errors import MachinesError
 from bootstrap.base.events import READY
 from bootstrap.base.parallel import Steps
 from bootstrap.base.process import Progress
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
-from bootstrap.topology import backup, config, debian, edge_address
+from bootstrap.topology import backup, catalogue, config, debian, edge_address
 from bootstrap.topology.model import Cluster, Role
-
-if TYPE_CHECKING:
-    from bootstrap.artifacts.store import Artifact
 
 REPOSITORY = "utopia-machine"
 BASE_REPOSITORY = "utopia-base"
 IMAGE_LABEL = "utopia.image"
 SCRIPTS = paths.CHECKOUT / "packaging" / "image"
-_FORMAT = "3"  # increase this number when baking.py changes the result
+_FORMAT = "4"  # increase this number when baking.py changes the result
 _BASE_SECONDS = 1200.0
 _KEPT = 3  # images to keep, so that earlier commits need no new build
 
 
 def programs() -> dict[str, str]:
     """Return what a first image needs (program -> package). One message names all that a user must install."""
-    from bootstrap.artifacts import fetching
-
     return {**debian_system.PROGRAMS, **engine.BUILDING_PROGRAMS, **fetching.programs()}
 
 
 def ensure(cluster: Cluster, progress: Progress) -> str:
     """Return the image for `cluster`: `utopia-machine:<key>`. Build it if it is missing."""
-    from bootstrap.artifacts import store as artifacts
     from bootstrap.drivers import baking
-    from bootstrap.topology import catalogue
 
-    entries = catalogue.load()
-    roles = image_roles(cluster)
-    named = {name for role in roles for name in role.artifacts}
-    wanted = sorted(name for name in named if name not in entries or entries[name].baked)
-    components = component_order(roles)
-    given = str(cluster.driver_settings.get("base") or "")
-    if not artifacts.complete(wanted, cluster.versions):  # no image exists for them yet
-        engine.install(programs(), progress, why="the machine image is made with it")
-        with Steps() as steps:
-            steps.start(lambda: artifacts.ensure(wanted, progress, cluster.versions))
-            steps.start(lambda: _ingredients(given, progress))
-    found = artifacts.ensure(wanted, progress, cluster.versions)
-    base = _given_base(given, progress) if given else f"{BASE_REPOSITORY}:{base_key()}"
-    reference = f"{REPOSITORY}:{key(components, found, _identity(base) if given else base)}"
-    if inspect("image", [reference]):
+    build = _Build(cluster, progress)
+    if reference := build.existing():
         return reference
-    with file_lock.exclusive(baking.lock_of(reference.partition(":")[2])):
-        if not inspect("image", [reference]):
-            wheels = _ingredients(given, progress)
-            progress("", f"baking {reference} (once; a few minutes)")
-            baking.bake(reference, base=base, components=components, artifacts=found, wheels=wheels, progress=progress)
-            _prune(reference)
-    return reference
+    lock = baking.lock_of(build.draft)
+    lock.parent.mkdir(parents=True, exist_ok=True)
+    with file_lock.if_free(lock) as free:
+        if not free:
+            progress("", "waiting for the machine image that another run builds")
+    with file_lock.exclusive(lock):
+        return build.existing() or build.run()
 
 
-def _ingredients(given: str, progress: Progress) -> Path:
-    """Build the base image, unless one is given, and fetch Salt's packages at the same time. Return their folder."""
-    with Steps() as steps:
-        wheels = steps.start(lambda: wheelhouse.ensure(progress))
-        if not given:
-            steps.start(lambda: base_reference(progress))
-    return wheels.result()
+class _Build:
+    """The inputs of an image, and the order in which they are made."""
+
+    def __init__(self, cluster: Cluster, progress: Progress) -> None:
+        from bootstrap.drivers import image_base
+
+        self.progress, self.versions = progress, cluster.versions
+        entries, roles = catalogue.load(), image_roles(cluster)
+        named = {name for role in roles for name in role.artifacts}
+        self.wanted = sorted(name for name in named if name not in entries or entries[name].baked)
+        self.others = sorted({name for role in roles_in_use(cluster) for name in role.artifacts} - set(self.wanted))
+        self.downloads = [name for name in self.wanted if name in entries and entries[name].sha256]
+        self.components = component_order(roles)
+        self.given = str(cluster.driver_settings.get("base") or "")
+        self.base = _identity(_given_base(self.given, progress)) if self.given else image_base.reference()
+        self.draft = key(self.components, {}, self.base)  # the artifacts, and so the image's own key, come later
+
+    def existing(self) -> str:
+        """Return the image, or "" if it must be built."""
+        if not store.complete(self.wanted, self.versions):
+            return ""
+        reference = self._reference(self._fetch(self.wanted))
+        return reference if inspect("image", [reference]) else ""
+
+    def run(self) -> str:
+        """Build the image. Debian's packages take longest, so they start first and never wait for an artifact."""
+        from bootstrap.drivers import baking, image_base
+
+        progress, components = self.progress, self.components
+        engine.install(programs(), progress, why="the machine image is made with it")
+        progress("", "making the machine image (once; a few minutes)")
+        with Steps() as steps:
+            base = steps.start(lambda: self.given or image_base.ensure(progress))
+            wheels = steps.start(lambda: wheelhouse.ensure(progress))
+            steps.start(lambda: self._fetch(self.downloads))
+            fetched = steps.start(lambda: self._build_after(wheels))
+
+            def bake() -> None:
+                with baking.prepared(
+                    self.draft, base=base.result(), components=components, wheels=wheels.result(), progress=progress
+                ) as name:
+                    reference = self._reference(fetched.result())
+                    if not inspect("image", [reference]):  # else only the cache was lost
+                        baking.finish(
+                            name, reference, components=components, artifacts=fetched.result(), progress=progress
+                        )
+
+            steps.start(bake)
+            reference = self._reference(fetched.result())
+            steps.start(lambda: self._fetch(self.others))  # a processor is free now, and the next phase needs them
+        _prune(reference)
+        return reference
+
+    def _build_after(self, wheels: Future[Path]) -> dict[str, Artifact]:
+        """Build one artifact at a time, which leaves a processor to apt."""
+        wheels.result()
+        for name in self.wanted:
+            if name not in self.downloads:
+                self._fetch([name])
+        return self._fetch(self.wanted)
+
+    def _fetch(self, names: Iterable[str]) -> dict[str, Artifact]:
+        return store.ensure(names, self.progress, self.versions)
+
+    def _reference(self, artifacts: Mapping[str, Artifact]) -> str:
+        return f"{REPOSITORY}:{key(self.components, artifacts, self.base)}"
 
 
 def roles_in_use(cluster: Cluster) -> list[Role]:
@@ -136,7 +177,7 @@ def input_files(components: Iterable[str], checkout: Path = paths.CHECKOUT) -> l
 
 
 def base_reference(progress: Progress, release: debian.Release | None = None) -> str:
-    """Return the image with only Debian, by default the release of `ensure`. Build it if it is missing."""
+    """Return the image with only enough of Debian to boot, by default in the release of `ensure`. Build it once."""
     release = release or apt_sources.release()
     reference = f"{BASE_REPOSITORY}:{base_key(release)}"
     _make_base(reference, release, progress)
@@ -152,7 +193,7 @@ def base_key(release: debian.Release | None = None) -> str:
 
 
 def _make_base(reference: str, release: debian.Release, progress: Progress) -> None:
-    """Build an image from Debian's packages. All machine images start from it."""
+    """Build an image from Debian's packages."""
     folder = paths.cache_dir() / "image"
     with file_lock.exclusive(folder / f"{reference.replace(':', '-')}.lock"):
         if not inspect("image", [reference]):

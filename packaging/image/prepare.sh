@@ -6,23 +6,15 @@ bake=/run/utopia-bake
 
 echo "step: package lists"
 apt-get --quiet --quiet update
-# Those that a published image lacks; our own base has all.
+# Those that the base lacks.
+echo "step: systemd and sshd"
 grep -v '^#' "$bake/image/packages" | DEBIAN_FRONTEND=noninteractive xargs \
     apt-get --quiet --quiet --yes --no-install-recommends --no-upgrade install
 
 # The image leaves manual pages out; Java's packages fail where not even their folders are.
 for section in 1 2 3 4 5 6 7 8; do install -d "/usr/share/man/man$section"; done
 
-echo "step: Salt"
-sh "$bake/salt-venv/install.sh" "$bake/wheelhouse"
-/opt/saltstack/salt/bin/python -m compileall -q -j0 /opt/saltstack/salt/lib # once here, not on every machine
-
-echo "step: artifacts"
-install -d /var/cache/utopia/artifacts
-if [ -d "$bake/artifacts" ]; then cp "$bake"/artifacts/* /var/cache/utopia/artifacts/; fi
-
 # One host key of its own for each machine, made at its first boot. Ed25519 alone: an RSA key takes seconds.
-echo "step: sshd"
 install -d /etc/systemd/system/ssh.service.d /etc/ssh/sshd_config.d
 cat >/etc/systemd/system/ssh.service.d/10-host-key.conf <<'UNIT'
 [Service]
@@ -40,6 +32,5 @@ MaxSessions 64
 MaxStartups 64:30:128
 SSHD
 
-echo "step: units"
 sh "$bake/image/container.sh"
 systemctl enable --quiet ssh.service

@@ -20,6 +20,8 @@ FILE = "utopia-debian_1.tar"
 FOLDER = Path(__file__).parent
 # mmdebstrap installs usrmerge, which needs all of Perl: a quarter of the image.
 _WITHOUT_PERL = """chroot "$1" apt-get --yes purge --autoremove usrmerge perl 'perl-modules-5*' 'libperl5*'"""
+_MERGED = "--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr"  # Debian 12 then needs no usrmerge at all
+_LEVEL = 3  # of gzip: a first run waits for this image, and level 6 takes twice as long
 _OCI = "application/vnd.oci.image"
 
 
@@ -30,7 +32,8 @@ def main() -> int:
     target = parser.parse_args().output / FILE
     with tempfile.TemporaryDirectory() as scratch:
         system, layer = Path(scratch) / "debian.tar", Path(scratch) / "layer"
-        done = debian_system.write(system, FOLDER / "packages", f"--customize-hook={_WITHOUT_PERL}")
+        option = _MERGED if apt_sources.release().codename == "bookworm" else f"--customize-hook={_WITHOUT_PERL}"
+        done = debian_system.write(system, FOLDER / "packages", option)
         if not done.ok:
             print(done.err, file=sys.stderr)
             return 1
@@ -51,7 +54,7 @@ def add(archive: Path, name: str, content: bytes) -> None:
 def compress(system: Path, layer: Path) -> str:
     """Write the layer. Return the digest of the archive before its compression, which the image names."""
     plain = hashlib.sha256()
-    with system.open("rb") as source, layer.open("wb") as target, gzip.GzipFile("", "wb", 6, target, 0) as packed:
+    with system.open("rb") as source, layer.open("wb") as target, gzip.GzipFile("", "wb", _LEVEL, target, 0) as packed:
         while piece := source.read(1 << 20):
             plain.update(piece)
             packed.write(piece)

@@ -1,15 +1,17 @@
 """Test the image: its tag changes only with its input, and a failed build is reported."""
 
+import threading
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from bootstrap.artifacts import apt_sources
+from bootstrap.artifacts import apt_sources, store
 from bootstrap.artifacts.store import Artifact
 from bootstrap.base import file_lock, paths
-from bootstrap.drivers import baking, image
-from bootstrap.topology import component_settings, config, debian
+from bootstrap.drivers import baking, image, image_base
+from bootstrap.topology import catalogue, component_settings, config, debian
 
 FILES = {
     "packaging/image/base.sh": "base",
@@ -191,7 +193,7 @@ def test_another_release_comes_from_the_same_place(tmp_path, monkeypatch, source
 @pytest.mark.parametrize("sources", ["", "Types: deb\n"])
 def test_a_base_image_keeps_its_own_sources_if_this_machine_has_none_for_it(tmp_path, sources):
     (tmp_path / "sources.list.d").mkdir()
-    baking._write_apt(tmp_path, sources)
+    baking.write_apt(tmp_path, sources)
     assert ("Dir::Etc::sourceparts" in (tmp_path / "apt.conf").read_text()) is bool(sources)
 
 
@@ -216,3 +218,65 @@ def test_what_is_left_of_builds(monkeypatch, tmp_path):
         baking._remove_interrupted()
     assert removed == ["utopia-bake-ended"]
     assert [key for key, folder in folders.items() if folder.exists()] == ["runs"]
+
+
+def test_the_packages_of_all_components_are_installed_at_once():
+    assert baking.packages(["java", "docker", "mesos-agent"], "bookworm") == [
+        "default-jre-headless",
+        "docker.io",
+        "iptables",
+    ]
+    assert "docker-cli" in baking.packages(["docker"], "trixie")
+
+
+@pytest.fixture
+def builds(monkeypatch, tmp_path):
+    """Replace all that builds. Artifacts arrive only after a container is prepared. Return what happens."""
+    happened, images, stored, is_prepared = [], set(), set(), threading.Event()
+
+    def ensure(names, _progress, _versions):
+        assert is_prepared.wait(60), "the container has waited for the artifacts"
+        stored.update(names)
+        return {name: replace(ARTIFACTS["mesos"], name=name) for name in names}
+
+    @contextmanager
+    def prepared(_key, *, base, **_more):
+        happened.append(f"prepare {base}")
+        is_prepared.set()
+        yield "container"
+
+    def finish(_name, reference, *, artifacts, **_more):
+        happened.append(f"finish with mesos: {'mesos' in artifacts}, services: {'services' in artifacts}")
+        images.add(reference)
+
+    monkeypatch.setattr(paths, "cache_dir", lambda: tmp_path)
+    monkeypatch.setattr(store, "ensure", ensure)
+    monkeypatch.setattr(store, "complete", lambda names, _versions: set(names) <= stored)
+    monkeypatch.setattr(baking, "prepared", prepared)
+    monkeypatch.setattr(baking, "finish", finish)
+    monkeypatch.setattr(image_base, "ensure", lambda _progress: "debian")
+    monkeypatch.setattr(image.wheelhouse, "ensure", lambda _progress: tmp_path)
+    monkeypatch.setattr(image.engine, "install", lambda *_args, **_options: None)
+    monkeypatch.setattr(image, "inspect", lambda _kind, names: [name for name in names if name in images])
+    monkeypatch.setattr(image, "_prune", lambda _reference: None)
+    return happened, stored
+
+
+def test_debians_packages_do_not_wait_for_artifacts_and_an_image_is_saved_once(builds):
+    (happened, stored), local = builds, config.load("local")
+    reference = image.ensure(local, print)
+    assert image.ensure(local, print) == reference
+    assert happened == ["prepare debian", "finish with mesos: True, services: False"]
+    assert "services" in stored
+    stored.clear()  # the cache is lost, and the same files come again
+    assert image.ensure(local, print) == reference
+    assert happened[2:] == ["prepare debian"]
+
+
+def test_machines_never_start_from_a_base_image_that_the_operator_supplies(monkeypatch):
+    assert image_base.reference() != f"utopia-base:{image.base_key()}"
+    entries = catalogue.load()
+    own = replace(entries["base-image"], sha256="aa", sources=(catalogue.Source("url", "file:///own.tar"),))
+    monkeypatch.setattr(image, "base_reference", lambda _progress: "plain")
+    with catalogue.read_by(lambda: {**entries, "base-image": own}):
+        assert (image_base.reference(), image_base.ensure(print)) == (f"utopia-base:{image.base_key()}", "plain")
