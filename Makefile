@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule kvm-access bench bench-roll bench-node bench-first-run destroy clean
+.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule test-box kvm-access bench bench-roll bench-node bench-first-run destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -113,6 +113,9 @@ release-guests: .venv/ready
 
 molecule: .venv-molecule/ready  ## every scenario, or SCENARIO=base; MACHINES=qemu runs it on virtual machines
 	@$(BIN)/python molecule/run.py $(SCENARIO)
+
+test-box: .venv/ready  ## `vagrant up` with libvirt boots our box; slow without KVM
+	@$(BIN)/python -m pytest -v --durations=5 tests/virtual
 
 kvm-access:      ## on a throwaway CI machine: let this user open /dev/kvm, if it exists
 	@test ! -e /dev/kvm || sudo -n chown "$$(id -u)" /dev/kvm

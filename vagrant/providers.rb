@@ -4,6 +4,8 @@ require "fileutils"
 
 # What each provider makes of a machine.
 module Utopia
+  EMULATED_BOOT_SECONDS = 1200
+
   # Vagrant finds a container by its id. That changes when `bootstrap` gives the machine other arguments.
   def self.adopt(machine)
     dotfile = File.expand_path(ENV.fetch("VAGRANT_DOTFILE_PATH", ".vagrant"), ROOT)
@@ -38,6 +40,8 @@ module Utopia
     node.vm.hostname = machine["name"]
     node.vm.network "private_network", ip: machine["address"], netmask: inputs["netmask"], hostname: true
     node.vm.provision "shell", path: File.join(ROOT, "vagrant/root_key.sh"), args: [inputs["public_key"]]
+    # Vagrant restarts every interface when it sets the host name, before it has configured the private one.
+    node.vm.provision "shell", inline: "systemctl reset-failed 'ifup@*.service'"
     node.trigger.after :halt, :destroy do |trigger|
       trigger.name = "close published ports"
       trigger.ruby { FileUtils.rm_f(machine["relay"]) } # see bootstrap/drivers/relay.py
@@ -48,7 +52,34 @@ module Utopia
     end
   end
 
+  LIBVIRT = lambda do |node, machine, inputs|
+    VIRTUAL.call(node, machine, inputs)
+    node.vm.boot_timeout = EMULATED_BOOT_SECONDS if inputs["emulated"]
+    node.vm.provider "libvirt" do |libvirt|
+      libvirt.default_prefix = "utopia-#{inputs['env']}-" # by default the folder's name, which environments share
+      libvirt.graphics_type = "none" # by default VNC without a password
+      libvirt.random model: "random"
+      emulate(libvirt) if inputs["emulated"]
+    end
+  end
+
+  # The processor of bootstrap/drivers/qemu_machine.py.
+  def self.emulate(libvirt)
+    libvirt.driver = "qemu"
+    libvirt.cpu_mode = "custom"
+    libvirt.cpu_model = "qemu64"
+    %w[ssse3 sse4.1 sse4.2 popcnt aes].each { |name| libvirt.cpu_feature name: name, policy: "require" }
+  end
+
+  VIRTUALBOX = lambda do |node, machine, inputs|
+    VIRTUAL.call(node, machine, inputs)
+    node.vm.provider "virtualbox" do |virtualbox|
+      virtualbox.check_guest_additions = false # no folder is shared
+      virtualbox.customize ["modifyvm", :id, "--ioapic", "on", "--rtcuseutc", "on"] # several CPUs need the first
+    end
+  end
+
   def self.provider(name)
-    { "docker" => DOCKER, "libvirt" => VIRTUAL, "virtualbox" => VIRTUAL }.fetch(name)
+    { "docker" => DOCKER, "libvirt" => LIBVIRT, "virtualbox" => VIRTUALBOX }.fetch(name)
   end
 end

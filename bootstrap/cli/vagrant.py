@@ -12,7 +12,9 @@ HELP = "Print what the Vagrantfile reads"
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options. Without --prepare, the command creates only the environment's SSH key."""
-    parser.add_argument("--prepare", action="store_true", help="create the machine image and the network first")
+    parser.add_argument(
+        "--prepare", action="store_true", help="create the machine image or the box, and the network first"
+    )
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -32,6 +34,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         )
     created = parts.created(cluster)
     if args.prepare:
+        vagrant.refuse_other_dotfile(created)
         with exclusive(paths.state_dir(cluster.env)):
             state_folder.claim(cluster)
             document = vagrant.get(created).prepare(lambda node, text: report.progress("machines", text, node=node))

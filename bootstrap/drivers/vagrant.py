@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 import os
+import shlex
 from typing import Any
 
 from bootstrap.base import paths
+from bootstrap.base.errors import UsageError
 from bootstrap.base.process import Progress
-from bootstrap.drivers import Created, docker, docker_network, docker_refit, relay, vagrant_inputs
+from bootstrap.drivers import Created, docker, docker_network, docker_refit, libvirt, relay, vagrant_box, vagrant_inputs
 from bootstrap.drivers.docker_cli import docker as docker_command
 from bootstrap.drivers.docker_cli import inspect, remove_container
 from bootstrap.drivers.docker_machine import Action, container_name
-from bootstrap.drivers.vagrant_cli import Tool, ensure
+from bootstrap.drivers.qemu_machine import why_emulated
+from bootstrap.drivers.vagrant_cli import Tool, dotfile, dotfile_of_shell, ensure
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh.host_keys import KnownHosts
 from bootstrap.topology.config import env_option
-from bootstrap.topology.engines import vagrant_provider
+from bootstrap.topology.engines import uses_boxes, vagrant_provider
 from bootstrap.topology.model import Cluster, Machine
 
 _HOST_KEYS = "cat /etc/ssh/ssh_host_*_key.pub"
@@ -28,7 +31,7 @@ def get(cluster: Cluster) -> VagrantContainers | VagrantVirtualMachines:
 
 def inputs(cluster: Cluster, *, image: str = "") -> dict[str, Any]:
     """Return the data for the Vagrantfile. Create the environment's SSH key."""
-    return vagrant_inputs.make(
+    document = vagrant_inputs.make(
         cluster,
         os.environ,
         key=ssh_keys.ensure(cluster.env),
@@ -36,6 +39,18 @@ def inputs(cluster: Cluster, *, image: str = "") -> dict[str, Any]:
         image=image,
         cgroup_v2=docker.CGROUP_V2_MARK.exists(),
     )
+    return {**document, "emulated": document["provider"] == "libvirt" and bool(why_emulated())}
+
+
+def refuse_other_dotfile(cluster: Cluster) -> None:
+    """Reject a `vagrant up` whose virtual machines `bootstrap` would not find. It would create them a second time."""
+    ours = dotfile(cluster.env, env_option(cluster))
+    if uses_boxes(cluster) and ours.resolve() != dotfile_of_shell().resolve():
+        raise UsageError(
+            f"Vagrant would remember the machines of environment '{cluster.env}' where `bootstrap` does not look",
+            where=str(dotfile_of_shell()),
+            next_step=f"export VAGRANT_DOTFILE_PATH={shlex.quote(str(ours))}",
+        )
 
 
 def _tool(cluster: Cluster, document: dict[str, Any]) -> Tool:
@@ -98,7 +113,7 @@ class VagrantContainers(docker.DockerDriver):
 
 
 class VagrantVirtualMachines:
-    """Providers libvirt and VirtualBox: Debian's box, with the environment's key for root."""
+    """Providers libvirt and VirtualBox: our box or the operator's, with the environment's key for root."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -106,9 +121,8 @@ class VagrantVirtualMachines:
 
     def create(self, progress: Progress) -> Created:
         """Create or start machines. Running ones stay as they are."""
-        document = self.prepare(progress)
+        document, before = self._prepare(progress)
         tool = _tool(self.cluster, document)
-        before = tool.states()
         missing = {node.name for node in self.cluster.nodes if before.get(node.name) != "running"}
         if missing:
             tool.up(progress)
@@ -117,29 +131,46 @@ class VagrantVirtualMachines:
         return Created(machines, {node.name: int(node.name in missing) for node in self.cluster.nodes})
 
     def prepare(self, progress: Progress) -> dict[str, Any]:
-        """Install Vagrant and its plugin, and publish ports. Return the data for the Vagrantfile."""
+        """Prepare Vagrant, libvirt, the box and published ports. Return the data for the Vagrantfile."""
+        return self._prepare(progress)[0]
+
+    def _prepare(self, progress: Progress) -> tuple[dict[str, Any], dict[str, str]]:
+        """Also return the states of the machines."""
+        document = inputs(self.cluster)
         ensure(progress, self.provider)
+        states = self._states(_tool(self.cluster, document), progress)
+        if any(states.get(node.name, "not_created") == "not_created" for node in self.cluster.nodes):
+            if document["emulated"]:
+                progress("", f"emulating, which is slow: {why_emulated()}")
+            if document["box"] == vagrant_inputs.NO_BOX:  # only new machines need it, and it takes minutes
+                document["box"] = vagrant_box.ensure(self.cluster, self.provider, progress)
         self._stop_relays(keep={node.name for node in self.cluster.nodes})
         for node in self.cluster.nodes:
             ports = vagrant_inputs.published(self.cluster, node)
             relay.ensure(relay.folder(self.cluster.env) / node.name, str(node.address), ports)
-        return inputs(self.cluster)
+        return document, states
 
     def machines(self) -> tuple[Machine, ...]:
         """Return the machines that run according to Vagrant."""
         tool = _tool(self.cluster, inputs(self.cluster))
-        states = tool.states()
+        states = self._states(tool)
         running = [node for node in self.cluster.nodes if states.get(node.name) == "running"]
         return tuple(self._machine(tool, node.name, str(node.address), set()) for node in running)
 
     def destroy(self, node: str | None = None) -> tuple[str, ...]:
         """Remove the machines that Vagrant created for this environment."""
         tool = _tool(self.cluster, inputs(self.cluster))
-        names = [name for name, state in tool.states().items() if state != "not_created" and node in (None, name)]
+        states = self._states(tool)
+        names = [name for name, state in states.items() if state != "not_created" and node in (None, name)]
         if names:
             tool.destroy(node)
         self._stop_relays(keep={each.name for each in self.cluster.nodes if node not in (None, each.name)})
         return tuple(sorted(names))
+
+    def _states(self, tool: Tool, progress: Progress = lambda _node, _text: None) -> dict[str, str]:
+        if self.provider == "libvirt":
+            libvirt.ensure(progress)
+        return tool.states()
 
     def _stop_relays(self, keep: set[str]) -> None:
         for file in relay.folder(self.cluster.env).glob("*"):

@@ -30,6 +30,18 @@ def ensure(progress: Progress, provider: str) -> None:
         engine.install({"": "vagrant-libvirt"}, progress, why="Vagrant's provider libvirt is a plugin")
 
 
+def dotfile(env: str, spec: str) -> Path:
+    """Return the folder in which Vagrant remembers the machines of an environment."""
+    if paths.INSTALLED or spec != "vagrant":  # .vagrant in the checkout belongs to the environment `vagrant`
+        return paths.state_dir(env) / "dot-vagrant"
+    return dotfile_of_shell()
+
+
+def dotfile_of_shell() -> Path:
+    """Return the folder that `vagrant` uses when a person runs it."""
+    return paths.CHECKOUT / Path(os.environ.get("VAGRANT_DOTFILE_PATH") or ".vagrant").expanduser()
+
+
 def _has_plugin() -> bool:
     with tempfile.TemporaryDirectory() as folder:  # next to a Vagrantfile, Vagrant may create .vagrant
         return any(plugin.name == "vagrant-libvirt" for plugin in vagrant.Vagrant(root=folder).plugin_list())
@@ -44,8 +56,7 @@ class Tool:
         atomic.write(file, json.dumps(inputs, indent=2) + "\n")
         environment = {**os.environ, "UTOPIA_VAGRANT_INPUTS": str(file)}
         environment["VAGRANT_DEFAULT_PROVIDER"] = inputs["provider"]
-        if paths.INSTALLED or spec != "vagrant":  # .vagrant in the checkout belongs to the environment `vagrant`
-            environment["VAGRANT_DOTFILE_PATH"] = str(folder / "dot-vagrant")
+        environment["VAGRANT_DOTFILE_PATH"] = str(dotfile(env, spec))
         self._log = folder / "vagrant.log"
         self._vagrant = vagrant.Vagrant(root=str(paths.CHECKOUT), env=environment, err_cm=self._errors)
 

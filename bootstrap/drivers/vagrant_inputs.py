@@ -13,8 +13,8 @@ from bootstrap.topology.config import env_option
 from bootstrap.topology.engines import vagrant_provider
 from bootstrap.topology.model import VAGRANT_PROVIDERS, Cluster, Node
 
-BOX = "debian/bookworm64"
 NO_IMAGE = "utopia-machine:not-baked"  # for commands of Vagrant that create no machine
+NO_BOX = "utopia-not-built"  # likewise
 _SIZES = {"memory": "UTOPIA_VAGRANT_MEMORY", "cpus": "UTOPIA_VAGRANT_CPUS"}
 _BOOT = f'umask 077; mkdir -p /root/.ssh; printf "%s\\n" "$1" >/root/.ssh/authorized_keys; umask 022; exec {BOOT}'
 
@@ -35,7 +35,7 @@ def make(
         "env": cluster.env,
         "spec": env_option(cluster),
         "provider": provider,
-        "box": cluster.driver_settings.get("box") or BOX,
+        "box": cluster.driver_settings.get("box") or NO_BOX,
         "netmask": str(cluster.network.netmask),
         "memory": memory or max(size.memory for size in sizes.values()),
         "cpus": cpus or max(size.cpus for size in sizes.values()),

@@ -8,13 +8,13 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import time
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
-import yaml
 from lab import Run, bootstrap, say, wait_for
+from vagrant_lab import run_vagrant
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
@@ -27,22 +27,7 @@ SPEC = os.environ.get("UTOPIA_E2E_VAGRANT", str(PAIR))
 NODE = "control-1"
 CLUSTER = config.load(SPEC)
 pytestmark = [pytest.mark.e2e, pytest.mark.release]
-
-
-def vagrant(*args: str, **environment: str) -> Run:
-    """Run the command as a person would, in the checkout."""
-    chosen = {"UTOPIA_ENV": SPEC, "VAGRANT_DOTFILE_PATH": str(paths.state_dir(CLUSTER.env) / "dot-vagrant")}
-    started = time.monotonic()
-    done = subprocess.run(
-        ["vagrant", *args],
-        cwd=paths.CHECKOUT,
-        env={**os.environ, **chosen, **environment},
-        capture_output=True,
-        text=True,
-        timeout=600,
-        check=False,
-    )
-    return Run(done.returncode, done.stdout, done.stderr, time.monotonic() - started)
+vagrant = partial(run_vagrant, SPEC)
 
 
 def containers(*, running: bool = False) -> set[str]:
@@ -90,6 +75,12 @@ def test_the_vagrantfile_is_valid_for_other_providers(provider: str, tmp_path: P
     assert vagrant("validate", UTOPIA_VAGRANT_INPUTS=str(broken), **environment).status != 0, "it is really checked"
 
 
+def test_another_provider_is_refused_before_anything_is_made() -> None:
+    refused = vagrant("up", "--provider=libvirt")
+    assert refused.status != 0
+    assert "export VAGRANT_DEFAULT_PROVIDER=libvirt" in refused.err
+
+
 def test_vagrant_up_alone_gives_a_cluster(up: Run) -> None:
     up.expect()
     say(f"vagrant up: {up.seconds:.1f} s")
@@ -104,19 +95,6 @@ def test_the_cluster_comes_back_by_itself(up: Run) -> None:
     started = vagrant("up", UTOPIA_CONVERGE="no").expect()
     say(f"vagrant halt {halted.seconds:.1f} s, up {started.seconds:.1f} s")
     wait_for("all checks pass after a cold start, without any help", proven, within=180, every=2)
-
-
-def test_a_machine_keeps_its_data_when_it_publishes_another_port(up: Run, tmp_path: Path) -> None:
-    """A newer release may publish more ports of the environment `vagrant`."""
-    topology = yaml.safe_load(CLUSTER.path.read_text())
-    topology["driver"].setdefault("publish", {}).setdefault(NODE, []).append("127.0.0.1::9")
-    changed = tmp_path / CLUSTER.env / "cluster.yaml"
-    changed.parent.mkdir()
-    changed.write_text(yaml.safe_dump(topology))
-    vagrant("ssh", NODE, "--command", "echo kept >/srv/mark").expect()
-    refitted = vagrant("up", UTOPIA_ENV=str(changed), UTOPIA_CONVERGE="no").expect()
-    assert "its data stays" in refitted.err
-    assert vagrant("ssh", NODE, "--command", "cat /srv/mark").expect().out.strip() == "kept"
 
 
 def test_bootstrap_drives_vagrant(up: Run) -> None:

@@ -13,7 +13,7 @@ import pytest
 from bootstrap import drivers
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import EngineError, MachinesError, UsageError
-from bootstrap.drivers import vagrant, vagrant_cli, vagrant_inputs
+from bootstrap.drivers import libvirt, vagrant, vagrant_box, vagrant_cli, vagrant_inputs
 from bootstrap.topology import config, engines, plan
 from bootstrap.topology.model import VAGRANT_PROVIDERS, Cluster, Node
 
@@ -60,6 +60,8 @@ def program(tmp_path, monkeypatch):
     monkeypatch.setattr("vagrant.get_vagrant_executable", lambda: str(path))
     monkeypatch.setattr(vagrant_cli, "ensure", lambda *_: None)
     monkeypatch.setattr(vagrant, "ensure", lambda *_: None)
+    monkeypatch.setattr(libvirt, "ensure", lambda *_: None)
+    monkeypatch.setattr(vagrant_box, "ensure", lambda *_: "utopia-built")
     return path
 
 
@@ -162,6 +164,33 @@ def test_virtual_machines_are_made_once_and_their_host_keys_recorded(program):
     assert [machine.host_keys for machine in driver.machines()] == [("ssh-ed25519 AAAAold",)]
     created = driver.create(lambda *_: None)
     assert {machine.host_keys for machine in created.machines} == {("ssh-ed25519 AAAAold",)}
+
+
+@pytest.mark.parametrize(
+    ("named", "state", "box"),
+    [("", "not_created", "utopia-built"), ("", "shutoff", vagrant_inputs.NO_BOX), ("my/box", "not_created", "my/box")],
+)
+def test_our_box_is_built_only_for_new_machines_without_a_named_box(program, named, state, box):
+    states(program, admin_1="running", agent_1=state)
+    cluster = replace(VIRTUAL, driver_settings={"provider": "libvirt", "box": named})
+    assert vagrant.get(cluster).prepare(lambda *_: None)["box"] == box
+
+
+@pytest.mark.parametrize(("why", "emulated"), [("", False), ("there is no /dev/kvm", True)])
+def test_libvirt_emulates_only_without_kvm(monkeypatch, why, emulated):
+    monkeypatch.setattr(vagrant, "why_emulated", lambda: why)
+    assert vagrant.inputs(VIRTUAL)["emulated"] is emulated
+
+
+def test_vagrant_must_remember_virtual_machines_where_bootstrap_looks(monkeypatch):
+    ours = paths.state_dir("test") / "dot-vagrant"
+    monkeypatch.delenv("VAGRANT_DOTFILE_PATH", raising=False)
+    vagrant.refuse_other_dotfile(CLUSTER)  # containers are found by their labels
+    with pytest.raises(UsageError) as failure:
+        vagrant.refuse_other_dotfile(VIRTUAL)
+    assert failure.value.next_step == f"export VAGRANT_DOTFILE_PATH={ours}"
+    monkeypatch.setenv("VAGRANT_DOTFILE_PATH", str(ours))
+    vagrant.refuse_other_dotfile(VIRTUAL)
 
 
 def test_only_what_vagrant_made_is_removed(program):
