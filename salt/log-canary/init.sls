@@ -2,6 +2,8 @@
 {%- set shipper = pillar.logs.shipper %}
 {#- rsyslog writes its counters into a file; Fluentd publishes them on loopback. #}
 {%- set group = 'log-shipper' if shipper == 'rsyslog' else '' %}
+{#- If a switch fails, the old shipper keeps its report. #}
+{%- set replaced = 'replace fluentd by rsyslog' if shipper == 'rsyslog' else 'replace rsyslog by fluentd' %}
 {%- for kind in ['service', 'timer'] %}
 
 write the {{ kind }} of the log canary:
@@ -10,6 +12,8 @@ write the {{ kind }} of the log canary:
     - source: salt://log-canary/files/log-canary.{{ kind }}
     - template: jinja
     - context: {{ {'seconds': log_canary.seconds, 'group': group} | json }}
+    - require:
+      - log_shipper: {{ replaced }}
 {%- endfor %}
 
 reload the units of the log canary:
@@ -26,6 +30,8 @@ install the report of the log canary:
     - source: salt://{{ shipper }}/files/report
     - mode: '0755'
     - makedirs: True
+    - require:
+      - log_shipper: {{ replaced }}
 
 start the log canary:
   units.running:

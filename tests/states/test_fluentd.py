@@ -224,6 +224,14 @@ def test_every_plugin_is_installed_and_restarts_fluentd(answers):
         assert f"/etc/fluent/plugin/{plugin.name}" in marked["files"]
 
 
+def test_what_both_shippers_use_changes_only_after_the_old_one_is_gone(answers, rendered):
+    programs = (f"/usr/lib/utopia/log-shipper-{name}" for name in ("prepare", "report"))
+    shared = {"/var/lib/log-shipper", "/etc/systemd/system/log-canary.service", *programs}
+    for answer in (answers["alone/edge-1"], rendered["prod/edge-1"]):
+        chunks = [chunk for chunk in answer["chunks"] if chunk["name"] in shared]
+        assert [list(chunk["require"][0]) for chunk in chunks] == [["log_shipper"]] * len(shared)
+
+
 def test_the_package_is_the_operators_file_or_the_publishers(answers, render, minions, tmp_path):
     def installation(answer):
         [chunk] = [chunk for chunk in answer["chunks"] if chunk["state"] == "fluent_package"]
