@@ -26,6 +26,7 @@ from marathon_api import IMAGE
 
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.base.errors import ExitStatus
+from bootstrap.cli import _login
 from bootstrap.drivers.docker_cli import docker
 from bootstrap.topology import config
 
@@ -117,6 +118,7 @@ def switch(env: BackupLab, old: str, new: str) -> None:
 def test_to_fluentd_and_back(env: BackupLab) -> None:
     settings = {"name": "count", "team": "shop", "image": IMAGE, "command": ["sh", "-c", TRACES], "memory": 32}
     (env.folder / "utopia.yaml").write_text(yaml.safe_dump(settings | {"update": {"watch": 0}}))
+    assert _login.ensure(config.load(env.spec)) == ""  # only a complete run of `cluster` logs in
     utopia(env, "deploy")
     env.on(ADMIN, f"cat >/run/count <<'END'\n{ENTRIES}\nEND")
     env.on(ADMIN, f"systemd-run --unit={UNIT} sh /run/count")
