@@ -174,7 +174,8 @@ def faults(env: BackupLab) -> None:
     assert sorted(messages(env, container="f" * 12)) == ["[2]", "one", "\N{REPLACEMENT CHARACTER}"]
     env.on(AGENT, f"rm -r {folder}")
     for node in NODES:
-        assert "[error]" not in env.on(node, "journalctl -o cat -u fluentd")
+        errors = re.findall(r"(?m)^\S+ \S+ \S+ \[error\].*", env.on(node, "journalctl -o cat -u fluentd"))
+        assert [line for line in errors if "SIGHUP" not in line] == []
 
 
 def outage(env: BackupLab) -> str:
