@@ -278,6 +278,15 @@ groups:
       runbook: "bootstrap ssh --env local {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last valid configuration"
     expr: >-
       increase(utopia_router_failed_reloads_total[10m]) > 0
+  - alert: EdgeCutsConnections
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the replaced processes of HAProxy on {{ $labels.node }} are near a limit, at which the oldest long connections are closed"
+      runbook: "GET /api/problems of the router has the numbers; add memory, or restart the clients of old connections at a good time"
+    expr: >-
+      utopia_router_old_processes_bytes > 0.8 * utopia_router_old_processes_limit_bytes or utopia_router_old_processes > 120
+      or increase(utopia_router_cut_connections_total[1h]) > 0
   - alert: EdgeErrors
     for: 10s
     labels: {severity: critical}
