@@ -26,11 +26,12 @@ from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
 from bootstrap.ssh import file_tree
 from bootstrap.state import state_folder
-from bootstrap.topology.model import CA_FILE
+from bootstrap.topology.model import CA_FILE, CREATING_DRIVERS
 from bootstrap.topology.plan import Phase, is_closed
 
 _API_SECONDS = 120.0  # from the master's start to its API answering; 30 on a busy machine
 _MINION_SECONDS = 120.0  # from a minion's start to its answer; more for many nodes
+_EMULATED = 4  # times as long for our virtual machines. Without KVM, a restart would hit a minion that still starts
 _ASK_SECONDS = 3.0
 _PATIENT_SECONDS = 8.0  # for the first question: a node that does not answer is visited over SSH, which takes longer
 _FIRST_ASK_SECONDS = 0.8
@@ -180,7 +181,9 @@ class _Bootstrap:
         self._await_api(wanted.admin)
         self.progress("", "waiting for the minions")
         missing, prints = list(nodes), dict[str, Any]()
-        bound = _MINION_SECONDS + len(missing) / 20
+        cluster = self.context.cluster
+        is_virtual = cluster.driver in CREATING_DRIVERS and not cluster.lab
+        bound = _MINION_SECONDS * (_EMULATED if is_virtual else 1) + len(missing) / 20
         now = time.monotonic()
         deadline, revive = now + bound, now + bound / 2
         patience = _FIRST_ASK_SECONDS  # a minion that connects just after the request does not get it
