@@ -142,7 +142,7 @@ def _started(
         "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",  # those that happen to be installed cost half a second
     }
     # Only if the usual places are not for us to write: in another one, even Python's own modules are compiled anew.
-    if environment.pop("PYTHONDONTWRITEBYTECODE", None) or not os.access(TESTS, os.W_OK):
+    if environment.pop("PYTHONDONTWRITEBYTECODE", None) or paths.INSTALLED or not os.access(TESTS, os.W_OK):
         environment["PYTHONPYCACHEPREFIX"] = str(paths.cache_dir() / "bytecode")
     if sudo:
         environment[sudo_password.PIPE_VARIABLE] = str(sudo[0])
