@@ -26,7 +26,7 @@ from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
 from bootstrap.ssh import file_tree
 from bootstrap.state import state_folder
-from bootstrap.topology.model import CA_FILE, CREATING_DRIVERS
+from bootstrap.topology.model import CA_FILE
 from bootstrap.topology.plan import Phase, is_closed
 
 _API_SECONDS = 120.0  # from the master's start to its API answering; 30 on a busy machine
@@ -182,7 +182,7 @@ class _Bootstrap:
         self.progress("", "waiting for the minions")
         missing, prints = list(nodes), dict[str, Any]()
         cluster = self.context.cluster
-        is_virtual = cluster.driver in CREATING_DRIVERS and not cluster.lab
+        is_virtual = cluster.driver == "qemu" or engines.uses_boxes(cluster)
         bound = _MINION_SECONDS * (_EMULATED if is_virtual else 1) + len(missing) / 20
         now = time.monotonic()
         deadline, revive = now + bound, now + bound / 2
