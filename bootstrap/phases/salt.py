@@ -26,6 +26,7 @@ from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
 from bootstrap.ssh import file_tree
 from bootstrap.state import state_folder
+from bootstrap.topology import engines
 from bootstrap.topology.model import CA_FILE
 from bootstrap.topology.plan import Phase, is_closed
 
