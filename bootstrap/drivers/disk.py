@@ -31,9 +31,9 @@ _SECONDS = 1800.0
 
 
 def ensure(cluster: Cluster, progress: Progress, *, customize: str = "") -> Path:
-    """Return the qcow2 file for `cluster`, which nobody may write to. Build it if it is missing.
+    """Return the read-only qcow2 file for `cluster`. Build it if it is missing.
 
-    The disk lets nobody in. `customize` is a shell script that adds a login; it runs as root in the file system.
+    The disk has no login. `customize` is a shell script that adds one; it runs as root in the file system.
     """
     programs = {**image.programs(), **_PROGRAMS}
     engine.ensure(progress, programs)

@@ -42,7 +42,7 @@ class QemuDriver:
         stopped = [node for node in self.cluster.nodes if self._of(node).process() is None]
         if stopped:
             self._start(stopped, progress)
-        docker.for_each(self.cluster.nodes, lambda node: self._await_boot(node, progress, tell=node in stopped))
+        docker.for_each(self.cluster.nodes, lambda node: self._await_boot(node, progress, report=node in stopped))
         return Created(self.machines(), {node.name: int(node in stopped) for node in self.cluster.nodes})
 
     def machines(self) -> tuple[Machine, ...]:
@@ -116,7 +116,7 @@ class QemuDriver:
             (draft.folder / name).write_text(f"{text}\n", encoding="utf-8")
         draft.folder.rename(final)
 
-    def _await_boot(self, node: Node, progress: Progress, *, tell: bool) -> None:
+    def _await_boot(self, node: Node, progress: Progress, *, report: bool) -> None:
         """Wait until systemd has booted and lets us in. Fail at once if QEMU exits, or our key is rejected."""
         machine, started = self._of(node), time.monotonic()
         options = ("BatchMode=yes", "IdentitiesOnly=yes", "StrictHostKeyChecking=yes", "ConnectTimeout=30")
@@ -126,7 +126,7 @@ class QemuDriver:
             done = run(ssh, timeout=120, cwd=machine.folder)
             seconds = time.monotonic() - started
             if done.out.strip() in {"running", "degraded"}:
-                if tell:
+                if report:
                     progress(node.name, f"answers on SSH after {seconds:.0f} s")
                 return
             if "Permission denied" in done.err:

@@ -29,7 +29,7 @@ _THEIR_STORE = "state"  # below the role's tree: ZookeeperConf.scala of Marathon
 
 
 def survey(context: Context, old: str) -> Handover:
-    """Return what the configured provider is to take over. Raise NotReadyError if the `old` one cannot tell."""
+    """Return what the new provider takes over. Raise NotReadyError if the `old` one cannot list it."""
     require_all_members(context)
     new, earlier = context.cluster.roles[marathon.ROLE].provider, handover.read(context.cluster.env)
     if earlier and earlier.new == new:
