@@ -138,7 +138,8 @@ def _started(
 ) -> contextlib.AbstractContextManager[subprocess.Popen[str]]:
     """Start pytest, which writes its results to a file descriptor. Keep what it compiles."""
     environment = {
-        **os.environ,
+        # What a pipeline sets for its own tests, such as PYTEST_ADDOPTS, would leave out checks or stop them all.
+        **{name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")},
         "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",  # those that happen to be installed cost half a second
     }
     # Only if the usual places are not for us to write: in another one, even Python's own modules are compiled anew.

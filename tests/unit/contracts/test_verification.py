@@ -98,6 +98,13 @@ def test_all_pass(small: Cluster, contracts: Any) -> None:
     verdict.raise_if_failed()
 
 
+def test_settings_for_other_tests_leave_out_no_check(small, contracts, monkeypatch):
+    monkeypatch.setenv("PYTEST_ADDOPTS", "-k test_good")
+    monkeypatch.setenv("PYTEST_PLUGINS", "of_another_project")
+    verdict, _ = run(small, contracts(base=GOOD + BAD_ON_AGENTS))
+    assert [str(check) for check in verdict.failed] == ["agent-1: Is no agent (base): it is one"]
+
+
 def test_one_fails(small: Cluster, contracts: Any) -> None:
     verdict, messages = run(small, contracts(base=GOOD + BAD_ON_AGENTS))
     assert not verdict.ok
