@@ -25,7 +25,7 @@ from bootstrap.base.process import started
 from bootstrap.contracts.verdict import Check, Verdict
 from bootstrap.ssh import sudo_password
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import parts
+from bootstrap.topology import engines, parts
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import Cluster
 
@@ -100,16 +100,17 @@ def _run(cluster: Cluster, command: list[str], results: _Results, progress: Prog
     """Run pytest and fill the results; return its exit status and its output."""
     # sudo may ask for a password only on hosts that we did not create.
     sources = {machine.sudo_password for machine in drivers.get(parts.existing(cluster)).machines()}
+    seconds = SECONDS * engines.slowness(cluster)
     events, end = os.pipe()
     with sudo_password.handed_over(sources) as pipes, _started(command, end, pipes) as process:
         os.close(end)
         reader = threading.Thread(target=results.read, args=(os.fdopen(events), progress), daemon=True)
         reader.start()
         try:
-            output, _ = process.communicate(timeout=SECONDS)
+            output, _ = process.communicate(timeout=seconds)
         except subprocess.TimeoutExpired:
             process.kill()
-            output = process.communicate()[0] + f"\nended after {SECONDS} s"
+            output = process.communicate()[0] + f"\nended after {seconds} s"
         reader.join(5)
         return process.returncode, output.splitlines()
 

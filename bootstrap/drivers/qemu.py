@@ -22,6 +22,7 @@ from bootstrap.drivers.docker_machine import network_name
 from bootstrap.drivers.qemu_machine import VirtualMachine
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.topology.config import env_option
+from bootstrap.topology.engines import slowness
 from bootstrap.topology.model import Cluster, Machine, Node
 
 PROGRAMS = {qemu_machine.PROGRAM: "qemu-system-x86", "qemu-img": "qemu-utils", "ip": "iproute2"}
@@ -48,7 +49,9 @@ class QemuDriver:
     def machines(self) -> tuple[Machine, ...]:
         """Return the machines that run. We made their host keys, so the first SSH connection is verified."""
         return tuple(
-            Machine(node.name, str(node.address), 22, "root", (self._of(node).host_key,))
+            Machine(
+                node.name, str(node.address), 22, "root", (self._of(node).host_key,), slowness=slowness(self.cluster)
+            )
             for node in self.cluster.nodes
             if self._of(node).process() is not None
         )

@@ -18,7 +18,7 @@ from bootstrap.drivers.vagrant_cli import Tool, dotfile, dotfile_of_shell, ensur
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh.host_keys import KnownHosts
 from bootstrap.topology.config import env_option
-from bootstrap.topology.engines import uses_boxes, vagrant_provider
+from bootstrap.topology.engines import slowness, uses_boxes, vagrant_provider
 from bootstrap.topology.model import Cluster, Machine
 
 _HOST_KEYS = "cat /etc/ssh/ssh_host_*_key.pub"
@@ -179,8 +179,8 @@ class VagrantVirtualMachines:
 
     def _machine(self, tool: Tool, name: str, address: str, made: set[str]) -> Machine:
         """Return a machine. Host keys of a new one come through Vagrant's connection, later they are recorded."""
-        recorded = KnownHosts([paths.state_dir(self.cluster.env) / "ssh" / "known_hosts"]).keys((address,), 22)
-        if recorded and name not in made:
-            return Machine(name, address, 22, "root", recorded)
-        lines = [line.split() for line in tool.ssh(name, _HOST_KEYS).splitlines()]
-        return Machine(name, address, 22, "root", tuple(" ".join(fields[:2]) for fields in lines if len(fields) > 1))
+        keys = KnownHosts([paths.state_dir(self.cluster.env) / "ssh" / "known_hosts"]).keys((address,), 22)
+        if not keys or name in made:
+            lines = [line.split() for line in tool.ssh(name, _HOST_KEYS).splitlines()]
+            keys = tuple(" ".join(fields[:2]) for fields in lines if len(fields) > 1)
+        return Machine(name, address, 22, "root", keys, slowness=slowness(self.cluster))

@@ -32,7 +32,6 @@ from bootstrap.topology.plan import Phase, is_closed
 
 _API_SECONDS = 120.0  # from the master's start to its API answering; 30 on a busy machine
 _MINION_SECONDS = 120.0  # from a minion's start to its answer; more for many nodes
-_EMULATED = 4  # times as long for our virtual machines. Without KVM, a restart would hit a minion that still starts
 _ASK_SECONDS = 3.0
 _PATIENT_SECONDS = 8.0  # for the first question: a node that does not answer is visited over SSH, which takes longer
 _FIRST_ASK_SECONDS = 0.8
@@ -182,9 +181,7 @@ class _Bootstrap:
         self._await_api(wanted.admin)
         self.progress("", "waiting for the minions")
         missing, prints = list(nodes), dict[str, Any]()
-        cluster = self.context.cluster
-        is_virtual = cluster.driver == "qemu" or engines.uses_boxes(cluster)
-        bound = _MINION_SECONDS * (_EMULATED if is_virtual else 1) + len(missing) / 20
+        bound = _MINION_SECONDS * engines.slowness(self.context.cluster) + len(missing) / 20
         now = time.monotonic()
         deadline, revive = now + bound, now + bound / 2
         patience = _FIRST_ASK_SECONDS  # a minion that connects just after the request does not get it
@@ -209,14 +206,15 @@ class _Bootstrap:
 
     def _await_api(self, admin: str) -> None:
         self.progress(admin, "waiting for the Salt master and its API")
-        deadline, revived = time.monotonic() + _API_SECONDS, False
+        bound = _API_SECONDS * engines.slowness(self.context.cluster)
+        deadline, revived = time.monotonic() + bound, False
         while True:
             try:
                 self.context.salt.login()
             except SaltError as error:
-                if not revived and time.monotonic() > deadline - _API_SECONDS / 2:
+                if not revived and time.monotonic() > deadline - bound / 2:
                     self._restart([admin], "salt-master salt-api")  # they run but do not answer
-                    deadline, revived = time.monotonic() + _API_SECONDS, True
+                    deadline, revived = time.monotonic() + bound, True
                 elif time.monotonic() > deadline:
                     lines = self._journal(admin, "salt-master", "salt-api")
                     raise SaltError(

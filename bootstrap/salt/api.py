@@ -20,6 +20,7 @@ from bootstrap.salt import client
 from bootstrap.salt.connections import Connections
 from bootstrap.salt.events import Mailbox
 from bootstrap.salt.returns import FailedState, NodeReturn, walk
+from bootstrap.topology import engines
 from bootstrap.topology.model import ADMIN_ROLE
 
 if TYPE_CHECKING:
@@ -60,10 +61,16 @@ class MinionsSilentError(SaltError):
 
 
 class SaltApi:
-    """The API of one Salt master. It logs in at first use. Several threads may use it."""
+    """The API of one Salt master. It logs in at first use. Several threads may use it.
 
-    def __init__(self, url: str, ca: Path, user: str, password: str, connections: Connections) -> None:
+    `slowness` multiplies the time limits of `apply` and `call`, whose end is an error.
+    """
+
+    def __init__(
+        self, url: str, ca: Path, user: str, password: str, connections: Connections, *, slowness: int = 1
+    ) -> None:
         self.url = url
+        self._slowness = slowness
         self._connections = connections
         self._ca = ca
         self._user = user
@@ -92,6 +99,7 @@ class SaltApi:
         Failed states are in the returns. Raise MinionsSilentError if a node is missing at the end.
         """
         started = time.monotonic()
+        timeout *= self._slowness
         returns: dict[str, NodeReturn] = {}
 
         def hear(node: str, data: Mapping[str, Any]) -> None:
@@ -123,6 +131,7 @@ class SaltApi:
 
     def call(self, nodes: Sequence[str], function: str, *args: Any, timeout: float = 120) -> dict[str, Any]:
         """Run an execution function on every node, or raise SaltError."""
+        timeout *= self._slowness
         answers = self.ask(nodes, function, *args, timeout=timeout)
         if answers.silent:
             raise _silent(answers.silent, function, answers.values, timeout)
@@ -294,4 +303,6 @@ def connect(cluster: Cluster, secrets: Secrets, authority: Authority) -> SaltApi
     url = f"https://{admin.address}:{cluster.port(ADMIN_ROLE, 'salt-api')}"
     addresses = {node.name: str(node.address) for node in cluster.nodes}
     connections = Connections(cluster.port(ADMIN_ROLE, "salt-publish"), addresses)
-    return SaltApi(url, authority.ca_path, USER, secrets.value("salt-api"), connections)
+    return SaltApi(
+        url, authority.ca_path, USER, secrets.value("salt-api"), connections, slowness=engines.slowness(cluster)
+    )

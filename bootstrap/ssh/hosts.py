@@ -68,6 +68,7 @@ class Hosts:
         Pass secrets through `stdin`, never in `command`: the machine's process list shows it.
         """
         machine = self._machine(node)
+        timeout *= machine.slowness
         words = ["timeout", "-k", "5", f"{timeout:g}", "sh", "-c", command]
         source: _Input | None = _stream(stdin)
         if sudo and machine.user != "root":

@@ -23,6 +23,11 @@ def uses_boxes(cluster: Cluster) -> bool:
     return cluster.driver == "vagrant" and not uses_engine(cluster)
 
 
+def slowness(cluster: Cluster) -> int:
+    """Return the factor for time limits. Our virtual machines may be emulated, on a host that has other work."""
+    return 5 if cluster.driver == "qemu" or uses_boxes(cluster) else 1
+
+
 def with_asked_provider(driver: str, settings: Mapping[str, Any], environment: Mapping[str, str]) -> Mapping[str, Any]:
     """Return the settings of a driver. Vagrant's own variable overrides the provider of the topology."""
     asked = environment.get("VAGRANT_DEFAULT_PROVIDER")

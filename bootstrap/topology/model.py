@@ -273,7 +273,7 @@ class Machine:
 
     `key`: the operator's private key file. Without it, `agent` allows the keys that OpenSSH would offer, else
     the environment's own key is used. `sudo_password`: where sudo's password comes from, "" = sudo needs none.
-    `through`: the jump host. `more_keys`: files to offer after `key`.
+    `through`: the jump host. `more_keys`: files to offer after `key`. `slowness`: multiplies time limits.
     """
 
     node: str
@@ -286,6 +286,7 @@ class Machine:
     sudo_password: str = ""
     through: Machine | None = None
     more_keys: tuple[str, ...] = ()
+    slowness: int = 1
 
     @property
     def way(self) -> tuple[Machine, ...]:

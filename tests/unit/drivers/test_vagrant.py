@@ -155,6 +155,7 @@ def test_virtual_machines_are_made_once_and_their_host_keys_recorded(program):
         ("ssh-ed25519 AAAAadmin-1",),
         ("ssh-ed25519 AAAAagent-1",),
     ]
+    assert {machine.slowness for machine in created.machines} == {5}
     assert calls(program) == ["status", "up", "ssh", "ssh"]
     document = json.loads((paths.state_dir("test") / "vagrant-inputs.json").read_text())
     assert (document["provider"], document["memory"]) == ("libvirt", 1024)

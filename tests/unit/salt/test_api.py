@@ -11,6 +11,8 @@ import urllib.error
 import urllib.request
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -143,6 +145,15 @@ def test_a_silent_minion_is_named_long_before_the_deadline_and_the_others_are_ke
     assert list(caught.value.returns) == ["control-1"]
     assert "control-2" in caught.value.what
     assert "bootstrap ssh control-2" in caught.value.next_step
+
+
+def test_slow_machines_get_more_time(server):
+    server.minions = {"agent-1": None}
+    with closing(SaltApi(server.url, Authority("e").ca_path, "bootstrap", "right", CONNECTIONS, slowness=5)) as api:
+        for job in (partial(api.apply, ["agent-1"], ["base"]), partial(api.call, ["agent-1"], "test.ping")):
+            with pytest.raises(MinionsSilentError) as caught:
+                job(timeout=0.1)
+            assert "waited at most 0.5 s" in caught.value.lines[0]
 
 
 @pytest.mark.usefixtures("short_checks")

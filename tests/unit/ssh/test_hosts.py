@@ -92,6 +92,11 @@ def test_remote_timeout_ends_the_command(hosts: Hosts) -> None:
     assert time.monotonic() - started < 50  # the command takes 60
 
 
+def test_a_slow_machine_gets_more_time(lab):
+    with Hosts("e", [replace(machine(lab), slowness=600)]) as slow:
+        assert slow.run("admin-1", "sleep 0.3", timeout=0.1).ok
+
+
 def test_a_node_that_hangs_hits_the_local_deadline(lab, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bootstrap.ssh.hosts.CONNECT_SECONDS", 1)
     monkeypatch.setattr("bootstrap.ssh.connections.CONNECT_SECONDS", 1)
