@@ -97,9 +97,13 @@ def test_what_a_full_disk_closed_is_opened_again(log: LogIndex) -> None:
     try:
         refused = lambda: log.ask("POST", f"/{INDEX}/_doc", line, user="shipper")[0] == 429  # noqa: E731
         wait_for("lines are refused", refused, within=60, every=1)
-        run = bootstrap("status", "--env", SPEC, "--json", timeout=180).expect(ExitStatus.UNHEALTHY)
-        assert "are read-only" in run.out
-        assert "watermarks 9002tb, 9001tb, 9000tb" in run.out
+
+        def reported() -> str:
+            """Return the report if it has the disks. `status` waits only two seconds for them."""
+            out = bootstrap("status", "--env", SPEC, "--json", timeout=180).expect(ExitStatus.UNHEALTHY).out
+            return out if "are read-only" in out else ""
+
+        assert "watermarks 9002tb, 9001tb, 9000tb" in wait_for("status names the indices", reported, within=60)
         assert f"{INDEX} stay read-only: the disk is above the flood stage on" in look_for_old_indices(log)
         log.must("PUT", "/_cluster/settings", {"persistent": {f"{MARKS}.*": None}})
         look_for_old_indices(log)
