@@ -183,5 +183,8 @@ def test_a_dead_member_is_replaced_and_joins_the_cluster_there_was(log: LogIndex
     assert on_node(dead, "ls /var/lib/utopia/elasticsearch.forming || echo never") == "never"
     assert log.status() == "green"
     assert writer.lost() == []
-    held = {row["node"] for row in log.must("GET", "/_cat/shards?format=json")}
-    assert dead in held, "copies came to the new member"
+    wait_for(  # the cluster is green while copies move
+        "copies came to the new member",
+        lambda: dead in {row["node"] for row in log.must("GET", "/_cat/shards?format=json")},
+        within=180,
+    )
