@@ -16,6 +16,7 @@ from bootstrap.drivers.docker_machine import Action, container_name
 from bootstrap.drivers.qemu_machine import why_emulated
 from bootstrap.drivers.vagrant_cli import Tool, dotfile, dotfile_of_shell, ensure
 from bootstrap.ssh import keys as ssh_keys
+from bootstrap.ssh import known_hosts
 from bootstrap.ssh.host_keys import KnownHosts
 from bootstrap.topology.config import env_option
 from bootstrap.topology.engines import slowness, uses_boxes, vagrant_provider
@@ -126,8 +127,7 @@ class VagrantVirtualMachines:
         missing = {node.name for node in self.cluster.nodes if before.get(node.name) != "running"}
         if missing:
             tool.up(progress)
-        made = {name for name in missing if before.get(name, "not_created") == "not_created"}
-        machines = tuple(self._machine(tool, node.name, str(node.address), made) for node in self.cluster.nodes)
+        machines = tuple(self._machine(tool, node.name, str(node.address)) for node in self.cluster.nodes)
         return Created(machines, {node.name: int(node.name in missing) for node in self.cluster.nodes})
 
     def prepare(self, progress: Progress) -> dict[str, Any]:
@@ -139,7 +139,9 @@ class VagrantVirtualMachines:
         document = inputs(self.cluster)
         ensure(progress, self.provider)
         states = self._states(_tool(self.cluster, document), progress)
-        if any(states.get(node.name, "not_created") == "not_created" for node in self.cluster.nodes):
+        if new := [node for node in self.cluster.nodes if states.get(node.name, "not_created") == "not_created"]:
+            # Only now can we tell: when `vagrant up` starts `bootstrap cluster`, they run like all others.
+            known_hosts.forget(self.cluster.env, {str(node.address) for node in new})
             if document["emulated"]:
                 progress("", f"emulating, which is slow: {why_emulated()}")
             if document["box"] == vagrant_inputs.NO_BOX:  # only new machines need it, and it takes minutes
@@ -155,7 +157,7 @@ class VagrantVirtualMachines:
         tool = _tool(self.cluster, inputs(self.cluster))
         states = self._states(tool)
         running = [node for node in self.cluster.nodes if states.get(node.name) == "running"]
-        return tuple(self._machine(tool, node.name, str(node.address), set()) for node in running)
+        return tuple(self._machine(tool, node.name, str(node.address)) for node in running)
 
     def destroy(self, node: str | None = None) -> tuple[str, ...]:
         """Remove the machines that Vagrant created for this environment."""
@@ -177,10 +179,10 @@ class VagrantVirtualMachines:
             if file.name not in keep:
                 relay.stop(file)
 
-    def _machine(self, tool: Tool, name: str, address: str, made: set[str]) -> Machine:
+    def _machine(self, tool: Tool, name: str, address: str) -> Machine:
         """Return a machine. Host keys of a new one come through Vagrant's connection, later they are recorded."""
         keys = KnownHosts([paths.state_dir(self.cluster.env) / "ssh" / "known_hosts"]).keys((address,), 22)
-        if not keys or name in made:
+        if not keys:
             lines = [line.split() for line in tool.ssh(name, _HOST_KEYS).splitlines()]
             keys = tuple(" ".join(fields[:2]) for fields in lines if len(fields) > 1)
         return Machine(name, address, 22, "root", keys, slowness=slowness(self.cluster))

@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import binascii
 import hashlib
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from bootstrap.base import paths
@@ -35,6 +35,15 @@ def record(env: str, machines: Iterable[Machine]) -> Path:
     if content != before or not path.exists():
         atomic.write(path, content)
     return path
+
+
+def forget(env: str, addresses: Collection[str]) -> None:
+    """Remove the keys of machines that no longer exist. Their successors have other keys."""
+    path = paths.state_path(env) / "ssh" / "known_hosts"
+    lines = path.read_text().splitlines(keepends=True) if path.exists() else []
+    kept = [line for line in lines if not any(name in addresses for name in line.partition(" ")[0].split(","))]
+    if kept != lines:
+        atomic.write(path, "".join(kept))
 
 
 def names_of(machine: Machine) -> str:

@@ -167,6 +167,19 @@ def test_virtual_machines_are_made_once_and_their_host_keys_recorded(program):
     assert {machine.host_keys for machine in created.machines} == {("ssh-ed25519 AAAAold",)}
 
 
+def test_a_machine_that_vagrant_up_creates_again_gets_a_new_host_key_and_the_others_keep_theirs(program):
+    known = paths.state_dir("test") / "ssh" / "known_hosts"
+    known.parent.mkdir(exist_ok=True)
+    known.write_text("admin-1,192.168.56.10 ssh-ed25519 AAAAold\nagent-1,192.168.56.21 ssh-ed25519 AAAAold\n")
+    states(program, admin_1="running", agent_1="not_created")
+    vagrant.get(VIRTUAL).prepare(lambda *_: None)
+    states(program, admin_1="running", agent_1="running")
+    assert [machine.host_keys for machine in drivers.get(VIRTUAL).create(lambda *_: None).machines] == [
+        ("ssh-ed25519 AAAAold",),
+        ("ssh-ed25519 AAAAagent-1",),
+    ]
+
+
 @pytest.mark.parametrize(
     ("named", "state", "box"),
     [("", "not_created", "utopia-built"), ("", "shutoff", vagrant_inputs.NO_BOX), ("my/box", "not_created", "my/box")],
