@@ -145,7 +145,7 @@ def not_running(facts: Facts, units: Iterable[str]) -> list[str]:
     """Return which of these services do not run, or do not start at the next boot."""
     wrong = []
     for unit in units:
-        found = facts.units.get(unit, {"ActiveState": "not there", "UnitFileState": ""})
+        found = facts.units.get(unit, {"ActiveState": "stopped or not installed", "UnitFileState": ""})
         if found["ActiveState"] != "active":
             wrong.append(f"{unit} is {found['ActiveState']}")
         elif found["UnitFileState"] != "enabled":
@@ -154,8 +154,8 @@ def not_running(facts: Facts, units: Iterable[str]) -> list[str]:
 
 
 def run_by_root(facts: Facts, units: Iterable[str]) -> list[str]:
-    """Return which of these services run as root."""
-    users = {unit: facts.units.get(unit, {}).get("User", "") for unit in units}
+    """Return which of these services run as root. The facts lack stopped ones, which `not_running` reports."""
+    users = {unit: facts.units[unit].get("User", "") for unit in units if unit in facts.units}
     return [f"{unit} runs as root" for unit, user in users.items() if user in ("", "root")]
 
 

@@ -143,4 +143,4 @@ def reason(report: pytest.TestReport) -> str:
         return "was skipped, which proves nothing"
     crash = getattr(report.longrepr, "reprcrash", None)
     lines = (crash.message if crash else report.longreprtext).strip().splitlines() or ["no reason given"]
-    return re.sub(r"^(AssertionError|Failed): ", "", lines[0])[:REASON]
+    return re.sub(r"^(AssertionError|Failed|bootstrap\.[\w.]+): ", "", lines[0])[:REASON]

@@ -10,7 +10,7 @@ import pytest
 
 from bootstrap.base import paths
 from bootstrap.contracts import node_facts
-from bootstrap.contracts.node_facts import Facts, closed, left, missing, not_running
+from bootstrap.contracts.node_facts import Facts, closed, left, missing, not_running, run_by_root
 from bootstrap.topology.model import Port
 
 ANSWER = """
@@ -69,7 +69,8 @@ def facts() -> Facts:
 def test_units(facts: Facts) -> None:
     assert not_running(facts, ["ssh"]) == []
     assert not_running(facts, ["nginx"]) == ["nginx is not enabled, so it does not come back after a boot"]
-    assert not_running(facts, ["docker", "chrony"]) == ["docker is failed", "chrony is not there"]
+    assert not_running(facts, ["docker", "chrony"]) == ["docker is failed", "chrony is stopped or not installed"]
+    assert run_by_root(facts, ["chrony"]) == []
 
 
 def test_units_of_former_roles(facts: Facts) -> None:

@@ -41,7 +41,8 @@ import pytest
 
 @pytest.fixture
 def needed():
-    raise OSError("is away")
+    from bootstrap.base.errors import NotReadyError
+    raise NotReadyError("is away")
 
 @pytest.fixture
 def used():
@@ -172,7 +173,7 @@ def test_each_check_has_one_result_wherever_it_fails(small: Cluster, contracts: 
     Secrets("small").create(["mesos-operator"])
     value = Secrets("small").value("mesos-operator")
     verdict, messages = run(small, contracts(base=GOOD + FAILING.replace("SECRET", value)), nodes=["agent-1"])
-    assert [(check.what, check.why.removeprefix("OSError: ")) for check in verdict.checks] == [
+    assert [(check.what, check.why) for check in verdict.checks] == [
         ("Is as it should be", ""),
         ("Has what it needs", "is away"),
         ("Leaves nothing", "is left behind"),
