@@ -66,6 +66,7 @@ CHOICES: Mapping[str, Sequence[str]] = {
     "fluentd.overflow_action": ("block", "drop_oldest_chunk", "throw_exception"),
 }
 LAB_ONLY = "lab_"  # settings with this prefix are for disposable machines only
+_UNITS = ("_megabytes", "_seconds", "_minutes", "_hours", "_days")
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 _TYPING_ERROR = 0.9  # similarity from which a key is probably a misspelt one
 
@@ -132,6 +133,8 @@ def _component(draft: Draft, component: str, values: Mapping[str, Any]) -> Itera
             yield draft.finding(keys, value, f"{dotted} is for the lab, and production is true", "remove it")
         elif dotted in CHOICES and value not in CHOICES[dotted]:
             yield draft.finding(keys, value, f"{dotted} has no such choice", f"write {' or '.join(CHOICES[dotted])}")
+        elif dotted.endswith(_UNITS) and isinstance(value, int | float) and value < 0:
+            yield draft.finding(keys, value, "cannot be negative", f"remove it, for the default {defaults[key]}")
         elif dotted in service_settings.WHOLE and isinstance(value, Mapping):
             yield from _handed_on(draft, keys, value, {})
         else:

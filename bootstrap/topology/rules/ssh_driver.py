@@ -33,7 +33,7 @@ HOSTS_FIX = "write hosts: {server-1: {user: root}}"
 _HOST = ("user", "port", "key", "sudo_password", "host_key", "jump")
 _HOP = ("address", "user", "port", "key", "host_key")
 _PRINT = re.compile(r"SHA256:[A-Za-z0-9+/]{43}")
-_KEY_FIX = "write what `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows on the host: SHA256:..."
+_KEY_FIX = "write only the word SHA256:... that `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows on the host"
 
 
 def findings(draft: Draft) -> list[FileFinding]:

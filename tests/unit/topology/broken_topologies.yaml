@@ -129,6 +129,7 @@ defaults:
     packages:
       - curl
   fluentd:
+    buffer_megabytes: 2048
     overflow_action: block
 
 removed:
@@ -1826,6 +1827,14 @@ cases:
       - 'settings.fluentd.overflow_action: fluentd.overflow_action has no such choice (found drop-newest); write block
         or drop_oldest_chunk or throw_exception'
 
+  - case: a negative size
+    change:
+      settings/fluentd: {buffer_megabytes: -5}
+    table:
+      roles/zookeeper/components: [zookeeper, fluentd]
+    expect:
+      - 'settings.fluentd.buffer_megabytes: cannot be negative (found -5); remove it, for the default 2048'
+
   - case: settings of a provider that is chosen
     change:
       providers: {zookeeper: zookeeper}
@@ -1942,8 +1951,8 @@ cases:
       - 'driver.jump.0.address: is missing; add the jump host''s address'
       - 'driver.jump.0.port: not a port from 1 to 65535 (found 0); write port: 22, or where sshd listens'
       - >-
-        driver.jump.0.host_key: is neither a SHA256 fingerprint nor a host key (found MD5:aa); write what
-        `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows on the host: SHA256:...
+        driver.jump.0.host_key: is neither a SHA256 fingerprint nor a host key (found MD5:aa); write only the word
+        SHA256:... that `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows on the host
 
   - case: 'driver ssh: a node that is not there'
     change:
