@@ -21,7 +21,7 @@ jobs:
           python3 -m venv "$RUNNER_TEMP/venv"
           "$RUNNER_TEMP/venv/bin/pip" install --requirement requirements.txt
           echo "$RUNNER_TEMP/venv/bin" >>"$GITHUB_PATH"
-      - run: bootstrap validate --env prod
+      - run: bootstrap validate --env prod/cluster.yaml  # without that file, the name prod means our example
 
   prod:
     needs: validate

@@ -71,7 +71,7 @@ def test_the_pipeline_of_operators_has_real_commands() -> None:
     file, parser = EXAMPLES / "operators.yml", bootstrap.cli.parsers()[0]
     parsed = [parser.parse_args(words) for words in calls(file, "bootstrap")]
     assert [args.command for args in parsed] == ["validate", "state", "diff", "cluster", "verify"]
-    assert {args.env for args in parsed} == {"prod"}
+    assert [args.env for args in parsed] == ["prod/cluster.yaml", *["prod"] * 4], "a missing file must fail"
     assert f"bootstrap diff --env prod || test $? = {int(ExitStatus.DRIFT)}" in scripts(file)
 
 
