@@ -54,6 +54,7 @@ async def visit(client: TestClient[Any, Any], path: str, token: str) -> str:
 async def first_visit(path: str, apps: int, tasks: int, hosts: int) -> tuple[Counter[str], str]:
     """Return the number of calls, and the page. No one has opened it before."""
     made = await platform(apps, tasks, hosts, Tree())
+    made = replace(made, shared=Shared(3600.0))  # on a slow machine, answers would expire and count twice
     token = await token_of(made, operator=True)
     async with serving(made) as client:
         with counted() as calls:
