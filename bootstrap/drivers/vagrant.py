@@ -140,7 +140,7 @@ class VagrantVirtualMachines:
         ensure(progress, self.provider)
         states = self._states(_tool(self.cluster, document), progress)
         if new := [node for node in self.cluster.nodes if states.get(node.name, "not_created") == "not_created"]:
-            # Only now can we tell: when `vagrant up` starts `bootstrap cluster`, they run like all others.
+            # Forget their keys now. After `vagrant up` has created a machine, nothing shows that it is new.
             known_hosts.forget(self.cluster.env, {str(node.address) for node in new})
             if document["emulated"]:
                 progress("", f"emulating, which is slow: {why_emulated()}")

@@ -63,7 +63,7 @@ class MinionsSilentError(SaltError):
 class SaltApi:
     """The API of one Salt master. It logs in at first use. Several threads may use it.
 
-    `slowness` multiplies the time limits of `apply` and `call`, whose end is an error.
+    `slowness` multiplies the time limits of `apply` and `call`. Callers of `ask` poll, so its limit stays.
     """
 
     def __init__(

@@ -70,7 +70,7 @@ def test_units(facts: Facts) -> None:
     assert not_running(facts, ["ssh"]) == []
     assert not_running(facts, ["nginx"]) == ["nginx is not enabled, so it does not come back after a boot"]
     assert not_running(facts, ["docker", "chrony"]) == ["docker is failed", "chrony is stopped or not installed"]
-    assert run_by_root(facts, ["chrony"]) == []
+    assert run_by_root(facts, ["ssh", "chrony"]) == ["ssh runs as root"]
 
 
 def test_units_of_former_roles(facts: Facts) -> None:
