@@ -12,7 +12,7 @@ from urllib.parse import quote, urlencode
 
 from utopia import __version__
 from utopia.console.connection import Connection
-from utopia.console.environments import Environment
+from utopia.console.environments import Environment, explained
 from utopia.errors import Exit, UtopiaError
 
 Json = Any
@@ -173,7 +173,7 @@ class Console:
             raise AwayError(self.environment, f"status {response.status}") from None
         if response.status < http.client.BAD_REQUEST:
             return document
-        raise error_of(document, f"status {response.status}")
+        raise explained(error_of(document, f"status {response.status}"), self.environment)
 
 
 def error_of(document: Json, reason: str = "") -> UtopiaError:

@@ -10,6 +10,9 @@ from pathlib import Path
 
 from utopia.errors import Exit, UsageError, UtopiaError
 
+VARIABLE = "UTOPIA_TOKEN"
+NOT_LOGGED_IN = "not logged in"  # the console's words
+
 
 @dataclass(frozen=True, slots=True)
 class Environment:
@@ -69,14 +72,39 @@ def chosen(name: str) -> Environment:
 
     The variable UTOPIA_TOKEN replaces the saved login: CI needs no file.
     """
-    environments = saved()
+    environments, token = saved(), _token()
     if name.startswith("https://"):
         found = next((each for each in environments.values() if each.url == name.rstrip("/")), None)
         environment = found or Environment("", name.rstrip("/"))
+    elif token is not None and not environments:
+        cause = f"with {VARIABLE}, and no saved login, the console's address is not known"
+        raise UtopiaError(
+            "you are not logged in", Exit.NO_PERMISSION, cause=cause, next_steps=["-e https://utopia.DOMAIN"]
+        )
     else:
         environment = _named(name, environments)
-    token = os.environ.get("UTOPIA_TOKEN", "").strip()
+    if token and not (token.isascii() and token.isprintable()):  # the error of http.client would show the token
+        raise _bad_token(f"{VARIABLE} has a line break or another character that no token has")
     return Environment(**{**asdict(environment), "token": token}) if token else environment
+
+
+def explained(error: UtopiaError, environment: Environment) -> UtopiaError:
+    """Return the console's error, with advice for CI if it refused UTOPIA_TOKEN. `utopia login` does not help there."""
+    if error.what != NOT_LOGGED_IN or _token() != environment.token:
+        return error
+    return _bad_token(f"{VARIABLE} is invalid or too old" if environment.token else f"{VARIABLE} is empty")
+
+
+def _token() -> str | None:
+    return os.environ[VARIABLE].strip() if VARIABLE in os.environ else None
+
+
+def _bad_token(cause: str) -> UtopiaError:
+    steps = [
+        f"check that this job gets the secret {VARIABLE}",
+        "for a new one: utopia admin tokens add NAME --team TEAM",
+    ]
+    return UtopiaError(NOT_LOGGED_IN, Exit.NO_PERMISSION, cause=cause, next_steps=steps)
 
 
 def _named(name: str, environments: Mapping[str, Environment]) -> Environment:

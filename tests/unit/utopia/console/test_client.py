@@ -72,3 +72,24 @@ def test_a_slow_answer_of_a_living_console_is_awaited(console, prod, monkeypatch
     monkeypatch.setattr(client, "QUIET_SECONDS", 1.0)
     console.script = [{"GET /v1/me": {"sleep": 1.5, "name": "dev1"}}, {"GET /health": {}}]
     assert Console(prod).get("/v1/me")["name"] == "dev1"
+
+
+@pytest.mark.parametrize(
+    ("variable", "token", "cause"),
+    [
+        ("secret-1\n", "secret-1", "UTOPIA_TOKEN is invalid or too old"),
+        ("", "", "UTOPIA_TOKEN is empty"),
+        ("", "secret-1", "of the console"),  # the saved login was sent
+        (None, "secret-1", "of the console"),
+        (None, "", "of the console"),
+    ],
+)
+def test_a_refused_token_of_ci_is_not_cured_by_a_login(console, prod, monkeypatch, variable, token, cause):
+    refusal = {"status": 24, "what": "not logged in", "cause": "of the console", "next": ["utopia login URL"]}
+    console.script = [{"GET /v1/me": {"http": 401, "error": refusal}}]
+    if variable is not None:
+        monkeypatch.setenv("UTOPIA_TOKEN", variable)
+    with pytest.raises(UtopiaError, match="not logged in") as error:
+        Console(replace(prod, token=token)).get("/v1/me")
+    assert (error.value.status, error.value.cause) == (24, cause)
+    assert ("utopia login" in error.value.next_steps[0]) == (cause == "of the console")

@@ -51,3 +51,19 @@ def test_a_damaged_file_is_reported(settings):
     (settings / "environments.json").write_text("{")
     with pytest.raises(UtopiaError, match="is damaged"):
         environments.chosen("")
+
+
+def test_ci_is_told_to_name_the_console(settings, monkeypatch):
+    monkeypatch.setenv("UTOPIA_TOKEN", "c")
+    with pytest.raises(UtopiaError, match="you are not logged in") as error:
+        environments.chosen("prod")
+    assert error.value.next_steps == ("-e https://utopia.DOMAIN",)
+
+
+@pytest.mark.parametrize("token", ["hidden\nword", "hidden\N{HORIZONTAL ELLIPSIS}"])
+def test_a_token_that_fits_no_header_is_refused_and_not_shown(settings, monkeypatch, token):
+    monkeypatch.setenv("UTOPIA_TOKEN", token)
+    with pytest.raises(UtopiaError, match="not logged in") as error:
+        environments.chosen(PROD.url)
+    assert "no token has" in error.value.cause
+    assert "hidden" not in str(error.value.document())
