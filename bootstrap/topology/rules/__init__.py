@@ -75,6 +75,7 @@ def rules() -> tuple[Rule, ...]:
         bridge.overlap,
         log_shipping.aggregators,
         log_shipping.package,
+        log_shipping.release,
         ensembles.spare,
     )
 

@@ -13,6 +13,7 @@ _SETTING = ("settings", SHIPPER, "aggregators")
 _PLACE = re.compile(r"[A-Za-z0-9][A-Za-z0-9.-]*:([1-9][0-9]{0,4})")
 _FORWARD = 24224  # the usual port
 _PACKAGE = "fluent-package"
+_OLDEST = (6, 0, 4)  # docs/fluentd.md has the reasons
 # Setting -> the form of its value or of each item, what it is, and an example.
 _SOURCE = {
     "version": (r"[0-9][A-Za-z0-9.+~-]*", "a version of a Debian package", "6.0.4-1"),
@@ -43,6 +44,17 @@ def package(draft: Draft) -> Iterator[FileFinding]:
             if isinstance(text, str) and not re.fullmatch(form, text, re.ASCII):
                 shown = None if key == "repository" else text  # a URL may contain a password
                 yield draft.finding(place, shown, f"is not {what}", f"write something like {example}")
+
+
+def release(draft: Draft) -> Iterator[FileFinding]:
+    """Report a release of the package that exposes its passwords."""
+    settings = draft.settings.get(_PACKAGE)
+    version = settings.get("version") if isinstance(settings, Mapping) else None
+    numbers = re.match(r"[0-9]{1,9}(\.[0-9]{1,9})*", version) if isinstance(version, str) else None
+    if numbers and tuple(map(int, numbers[0].split("."))) < _OLDEST:
+        oldest = ".".join(map(str, _OLDEST))
+        message = f"before {oldest}, other processes can read Fluentd's passwords"
+        yield draft.finding(("settings", _PACKAGE, "version"), version, message, "remove it, or name a later release")
 
 
 def aggregators(draft: Draft) -> Iterator[FileFinding]:

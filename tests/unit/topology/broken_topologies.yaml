@@ -1770,6 +1770,13 @@ cases:
       providers: {zookeeper: zookeeper, docker: docker}
     expect: []
 
+  - case: a provider of a role that no node has
+    change:
+      providers: {mesos-agent: mesos}
+      nodes/agent-[1:2]/roles: [docker]
+    expect:
+      - 'warning: providers.mesos-agent: without effect: no node has the role mesos-agent; add the role to nodes, or remove this'
+
   - case: a provider that the role has not
     change:
       providers: {zookeeper: zookeper}

@@ -173,3 +173,13 @@ def test_settings_of_the_package_that_apt_would_misread_are_all_reported(check: 
 @pytest.mark.parametrize("place", ["http://10.0.0.1:8081/repository/fluentd/", "file:///srv/fluent"])
 def test_a_copy_of_the_repository_is_accepted(check: Check, place: str) -> None:
     assert check(settings={"fluent-package": {"repository": place, "key_fingerprints": ["ab12 " * 9 + "ab12"]}}).cluster
+
+
+@pytest.mark.parametrize(
+    ("version", "safe"),
+    [("5.2.0-1", False), ("6.0.3-1", False), ("6", False), ("6.0.4-1", True), ("6.0.10-1", True), ("10.0.0", True)],
+)
+def test_a_release_that_exposes_passwords_is_refused(check: Check, version: str, safe: bool) -> None:
+    found = errors(check(settings={"fluent-package": {"version": version}}))
+    reason = "before 6.0.4, other processes can read Fluentd's passwords"
+    assert [each[:2] for each in found] == ([] if safe else [("settings.fluent-package.version", reason)])
