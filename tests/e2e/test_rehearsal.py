@@ -1,4 +1,4 @@
-"""`bootstrap backup --rehearse`, with a backup that has every part. The tests share one environment."""
+"""`bootstrap backup --rehearse` and `restore --part logs`, on one environment whose backup has every part."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +18,7 @@ import lab
 import pytest
 import yaml
 from backup_lab import BackupLab
+from log_index import LogIndex
 from waiting import eventually
 
 from bootstrap.backups import service
@@ -138,3 +140,22 @@ def test_the_machines_do_not_outlive_a_killed_command(env: BackupLab) -> None:
         assert len(left()) == 4
 
     eventually(lambda: not left(), 300, lambda: f"still there: {left()}")
+
+
+def test_a_deleted_log_index_comes_back_into_the_running_platform(env: BackupLab) -> None:
+    log = LogIndex(config.load(env.spec))
+
+    def lines(query: dict[str, Any]) -> list[dict[str, Any]]:
+        hits = log.must("POST", "/applogs-*/_search", {"query": query, "size": 1000})["hits"]["hits"]
+        return sorted(({key: hit[key] for key in ("_id", "_index", "_source")} for hit in hits), key=itemgetter("_id"))
+
+    saved = lines({"match_all": {}})
+    assert saved
+    the_same = {"ids": {"values": [line["_id"] for line in saved]}}
+    env.run("backup").expect()
+    for name in {line["_index"] for line in saved}:
+        log.must("DELETE", f"/{name}")
+    assert lines(the_same) == []
+    for _ in range(2):  # the second time, every line exists already
+        env.run("restore", "--part", "logs", "--yes", NAME).expect()
+        assert lines(the_same) == saved
