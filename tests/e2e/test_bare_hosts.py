@@ -111,7 +111,7 @@ def _refusing_client(folder: Path) -> None:
     client.chmod(0o755)
 
 
-def test_a_plan_connects_to_nothing(closed: Closed) -> None:
+def test_a_plan_connects_to_nothing(closed: Closed, tmp_path: Path) -> None:
     """The hosts are there; no process of the plan ever opens a socket."""
     program = (
         "import socket, sys\n"
@@ -121,8 +121,9 @@ def test_a_plan_connects_to_nothing(closed: Closed) -> None:
         "from bootstrap.cli import main\n"
         f"sys.exit(main(['plan', '--env', {closed.spec!r}, '--json']))\n"
     )
+    own = {**os.environ, "TMPDIR": str(tmp_path)}  # any command starts `rm` for what killed ones have left there
     done = subprocess.run(
-        [sys.executable, "-c", program], capture_output=True, text=True, check=False, cwd=paths.CHECKOUT
+        [sys.executable, "-c", program], capture_output=True, text=True, check=False, cwd=paths.CHECKOUT, env=own
     )
     assert done.returncode == 0, done.stderr[-2000:]
     assert len(json.loads(done.stdout)["nodes"]) == len(config.load(closed.spec).nodes)
