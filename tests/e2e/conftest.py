@@ -28,6 +28,14 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.local)
 
 
+@pytest.fixture(scope="session", autouse=True)
+def own_logins(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Start without saved logins. With one for another environment, `utopia` asks which of them is meant."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("XDG_CONFIG_HOME", str(tmp_path_factory.mktemp("logins")))
+        yield
+
+
 @pytest.fixture(scope="session")
 def local() -> Cluster:
     """Run `bootstrap cluster`, as a person would, and return the cluster `local`. If that fails, no other test runs."""
