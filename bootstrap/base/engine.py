@@ -149,7 +149,7 @@ def _start_by_hand(root: Sequence[str], progress: Progress) -> Path:
             stdout=output,
             stderr=output,
             start_new_session=True,  # Ctrl-C must not stop it
-            env={**temporary.environment(), "PATH": search},
+            env={**temporary.daemon_environment(), "PATH": search},
         )
     (folder / "dockerd.pid").write_text(f"{child.pid}\n", encoding="ascii")
     return log

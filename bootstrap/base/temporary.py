@@ -68,6 +68,11 @@ def environment() -> dict[str, str]:
     return variables
 
 
+def daemon_environment() -> dict[str, str]:
+    """Return the environment for a daemon of the system. The folders of this login may be removed at its end."""
+    return {name: value for name, value in os.environ.items() if name not in (_VARIABLE, "XDG_RUNTIME_DIR")}
+
+
 def _lock(folder: Path) -> int:
     """Lock the folder, and return its descriptor. Raise OSError if another process has the lock."""
     import fcntl

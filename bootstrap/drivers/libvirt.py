@@ -62,7 +62,7 @@ def _start(root: list[str]) -> None:
     else:
         commands = [[f"/usr/sbin/{name}", "--daemon"] for name in DAEMONS if not _runs(name)]
     for command in commands:
-        done = run([*root, *command], timeout=_SECONDS, env=temporary.environment())
+        done = run([*root, *command], timeout=_SECONDS, env=temporary.daemon_environment())
         if not done.ok:
             raise EngineError(
                 "libvirt could not be started",

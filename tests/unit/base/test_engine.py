@@ -6,6 +6,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from waiting import eventually
 
 from bootstrap.base import engine
 from bootstrap.base.errors import EngineError, ExitStatus
@@ -182,7 +183,9 @@ def test_started_by_hand_where_pid_1_is_not_systemd(monkeypatch, tmp_path, no_en
     monkeypatch.setenv("UTOPIA_CACHE_DIR", str(tmp_path / "cache"))
     fake = tmp_path / "bin" / "dockerd"
     fake.parent.mkdir()
-    fake.write_text("#!/bin/sh\necho started by hand\n")
+    fake.write_text("#!/bin/sh\necho started by hand $XDG_RUNTIME_DIR $TMPDIR\n")
+    for name in ("XDG_RUNTIME_DIR", "TMPDIR"):  # `docker exec` would fail after the logout
+        monkeypatch.setenv(name, str(tmp_path))
     fake.chmod(0o755)
     monkeypatch.setenv("PATH", f"{fake.parent}:/usr/bin:/bin")
     monkeypatch.setattr(engine, "PID_FILE", tmp_path / "docker.pid")
@@ -193,3 +196,5 @@ def test_started_by_hand_where_pid_1_is_not_systemd(monkeypatch, tmp_path, no_en
     engine._start(silent)
     assert not (tmp_path / "docker.pid").exists()
     assert int((tmp_path / "cache/engine/dockerd.pid").read_text()) > 0
+    log = tmp_path / "cache/engine/dockerd.log"
+    assert eventually(log.read_text, 30, "no line in the log") == "started by hand\n"
