@@ -8,8 +8,9 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
+import debian_packages
 import pytest
-from fluent_repository import publish
+from fluent_repository import DEFAULTS, publish
 from more_topologies import with_originals
 
 from bootstrap.artifacts import mirror, package_key, package_repository, tools, wheelhouse
@@ -126,11 +127,11 @@ def test_a_mirror_has_the_package_of_fluentd_from_its_repository(
 ) -> None:
     prepare(tmp_path, monkeypatch, entry, signing_key)
     key = PackageKey("small", quiet)
-    settings = {"fluent-package": publish(tmp_path / "theirs", deb(tmp_path, "fluent-package"), [key, key], key)}
-    settings["fluent-package"]["version"] = "1"
+    package = debian_packages.build(tmp_path / "built", "fluent-package", DEFAULTS["version"])
+    settings = {"fluent-package": publish(tmp_path / "theirs", package, [key, key], key)}
     wanted = plan.make(config.load(with_originals(tmp_path, settings)))
     mirror.make(replace(wanted, env="small", artifacts=()), tmp_path / "mirror", quiet)
-    assert "apt/fluent-package_1_all.deb" in mirror.verify(tmp_path / "mirror")["files"]
+    assert f"apt/{package.name}" in mirror.verify(tmp_path / "mirror")["files"]
     assert "Package: fluent-package\n" in (tmp_path / "mirror/apt/Packages").read_text()
 
 
