@@ -113,6 +113,8 @@ class HAProxy:
             case ["show", "stat", section, "4", "-1"]:
                 names = [name for one, name in self.servers if one == section]
                 return "\n".join(["# svname,scur,qcur", *(f"{name},0,0" for name in names)])
+            case ["show", "stat", "-1", "4", "-1", "no-maint"]:
+                return "\n".join(["# pxname,svname,status", *(f"{one},{name},UP" for one, name in self.servers)])
             case ["show", "map", path]:
                 entries = self.maps[path.rpartition("/")[2]]
                 return "\n".join(f"0x1 {key} {value}" for key, values in entries.items() for value in values)

@@ -18,6 +18,7 @@ from bootstrap.base.errors import ExitStatus
 from bootstrap.health.net import ask, get
 from bootstrap.phases import upgrade
 from bootstrap.state.secrets import Secrets
+from bootstrap.topology import older
 from bootstrap.topology.release_record import Record
 
 pytestmark = [pytest.mark.e2e, pytest.mark.release]
@@ -74,8 +75,8 @@ def test_from_the_first_release_with_a_kill_half_way(lab):
     close_openings_and_add_roles(lab)
 
 
-@pytest.mark.parametrize("lab", ["0.2.0"], indirect=True)
-def test_from_the_second_release_with_its_developers(lab, tmp_path):
+@pytest.mark.parametrize("lab", ["0.2.0", "0.3.0"], indirect=True)
+def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.publish_registry()
     lab.set_up(tls=True)
     folder = tmp_path / "notes"
@@ -108,7 +109,7 @@ def test_from_the_second_release_with_its_developers(lab, tmp_path):
     deploy("First text", "Second text")
     lab.on("agent-1", f"echo committed >{row}")
     before = stored()
-    is_healthy(lab, "0.2.0")
+    is_healthy(lab, lab.old.number)
 
     with lab.undisturbed():
         lab.new("cluster").expect()
@@ -149,7 +150,11 @@ def is_healthy(lab, release):
 def is_upgraded(lab):
     """The old tool is refused, a second run changes nothing, and new applications get routes and logs."""
     seen = len(events(lab.name))
-    assert "THIS TOOL IS TOO OLD" in lab.old.run("bootstrap", "cluster", *lab.env).expect(ExitStatus.USAGE).err
+    refused = lab.old.run("bootstrap", "cluster", *lab.env)
+    if lab.old.number in older.FORMATS:  # these releases read no record
+        assert "THIS TOOL IS TOO OLD" in refused.expect(ExitStatus.USAGE).err
+    else:
+        assert f"install release {__version__}" in refused.expect(ExitStatus.RELEASE).err
     assert len(events(lab.name)) == seen
     assert lab.new("cluster", "--json", "--skip", "verify").expect().document["changes"] == 0
     lab.deploy_talker("after")
