@@ -1,4 +1,4 @@
-"""A developer backs up and restores a real PostgreSQL. The tests build on each other."""
+"""A developer backs up and restores a real PostgreSQL and RabbitMQ. The tests build on each other."""
 
 from __future__ import annotations
 
@@ -165,6 +165,33 @@ def test_a_restore_from_the_platforms_backup_outlives_the_laptop_and_the_console
 
     assert lab.wait_for("the end of the restore", result, within=SECONDS, every=3) == "live"
     assert database.rows() == saved
+
+
+def test_rabbitmq_keeps_its_queues_through_a_restart_a_move_and_a_restore(database: Database, tmp_path: Path) -> None:
+    """RabbitMQ names its folder after the host name. With another name, it starts empty and is healthy."""
+    rabbit = Database(database.env, shutil.copytree(SOURCE.with_name("rabbitmq"), tmp_path / "rabbitmq"))
+
+    def run(*words: str) -> str:
+        return rabbit.utopia("exec", "--", *words).strip()
+
+    rabbit.utopia("deploy")
+    for step in ("restart", "move", "restore"):
+        run("amqp-declare-queue", "--durable", "--queue", step)
+        run("amqp-publish", "--persistent", "--routing-key", step, "--body", f"before the {step}")
+
+    rabbit.utopia("restart")
+    assert run("amqp-get", "--queue", "restart") == "before the restart"
+
+    (target,) = {FIRST, OTHER} - {rabbit.folders()[0][0]}
+    rabbit.utopia("data", "move", "--to", target, "--yes")
+    assert (target, "in use") in rabbit.folders()
+    assert run("amqp-get", "--queue", "move") == "before the move"
+
+    rabbit.utopia("data", "backup")
+    assert run("amqp-delete-queue", "--queue", "restore") == "1"  # the number of its messages
+    rabbit.utopia("data", "restore", "--yes")
+    assert run("amqp-get", "--queue", "restore") == "before the restore"
+    rabbit.utopia("remove", "--yes")
 
 
 def test_the_data_of_a_dead_host_returns_on_another(database: Database) -> None:
