@@ -1,16 +1,16 @@
 # Who gets alerts. By default no one: the page `alerts` and `bootstrap status` show them.
-packages: [prometheus-alertmanager]
+packages: [prometheus-alertmanager]  # Debian packages to install
 # alertmanager.yml. Add your receivers; docs/monitoring.md has examples. Write passwords into files.
 config:
-  route:
+  route:  # which receiver gets an alert, and how often
     receiver: nobody
     group_by: [alertname, node]
     group_wait: 30s
     group_interval: 5m
     repeat_interval: 4h
     routes: []
-  receivers: [{name: nobody}]
-  inhibit_rules:
+  receivers: [{name: nobody}]  # where alerts can be sent
+  inhibit_rules:  # alerts that hide others
     # A missing machine explains all of its other alerts.
     - source_matchers: [alertname="NodeDown"]
       target_matchers: [alertname!="NodeDown"]

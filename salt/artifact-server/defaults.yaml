@@ -1,6 +1,6 @@
 # Serve files to the nodes of this environment, over TLS.
-packages: [nginx-light]
-root: /srv/utopia/artifacts
+packages: [nginx-light]  # Debian packages to install
+root: /srv/utopia/artifacts  # folder of the files
 port: 8443
 certificate: /etc/utopia/tls/server.crt  # placed by `bootstrap`, issued by the environment's CA
-key: /etc/utopia/tls/server.key
+key: /etc/utopia/tls/server.key  # private key of that certificate

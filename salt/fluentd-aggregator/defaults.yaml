@@ -5,7 +5,7 @@ state_dir: /var/lib/log-aggregator  # buffers and dead letters
 buffer_megabytes: 8192
 # When the buffer is full: `block` accepts no more lines, which then wait on their nodes. `drop_oldest_chunk` deletes the oldest.
 overflow_action: block
-chunk_megabytes: 8
-flush_seconds: 2
-flush_threads: 4
-memory: 2G
+chunk_megabytes: 8  # size of one part of the buffer
+flush_seconds: 2  # time between two writes of the buffer
+flush_threads: 4  # writes to the log index at once
+memory: 2G  # memory limit of the service

@@ -6,11 +6,11 @@ state_dir: /var/lib/log-shipper  # positions, buffers and dead letters
 buffer_megabytes: 2048
 # When the buffer is full: `block` stops reading until there is space. `drop_oldest_chunk` deletes the oldest lines.
 overflow_action: block
-chunk_megabytes: 8
-flush_seconds: 2
+chunk_megabytes: 8  # size of one part of the buffer
+flush_seconds: 2  # time between two writes of the buffer
 trace_heads: []  # first words of traces, in addition to those in salt/rsyslog/defaults.yaml
 trace_seconds: 2  # how long to wait for the rest of a trace
-memory: 1G
+memory: 1G  # memory limit of the service
 # External aggregators (name:port), which get all lines instead of the log index. Nodes with the role log-aggregator are used
 # without a setting.
 aggregators: []

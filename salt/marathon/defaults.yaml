@@ -1,8 +1,8 @@
 # The provider marathon of the role marathon.
 # `settings: {marathon: {...}}` of an environment overrides these keys.
-open_files: 65536
+open_files: 65536  # limit of open files of the service
 java: /usr/bin/java  # the publisher tested 8 and 11; 17 needs the options below
-java_options:
+java_options:  # options of the Java runtime
   - --add-opens=java.base/java.lang=ALL-UNNAMED
   - --add-opens=java.base/java.util=ALL-UNNAMED
   - --add-opens=java.base/java.nio=ALL-UNNAMED
@@ -13,16 +13,16 @@ native_library: /usr/lib/libmesos.so
 libprocess_port: 15101  # the leading master connects to it
 # Flags of Marathon 1.11; true and false are switches. Addresses, port, ZooKeeper and logins come from the topology.
 flags:
-  framework_name: marathon
+  framework_name: marathon  # name under which it registers with Mesos
   failover_timeout: 604800  # seconds without a Marathon until Mesos stops all tasks
-  checkpoint: true
-  enable_features: task_killing
-  mesos_user: root
-  task_launch_timeout: 600000  # milliseconds, with the time to pull an image
-  task_launch_confirm_timeout: 600000
-  zk_session_timeout: 10000
-  zk_max_versions: 25
-  max_running_deployments: 100
-  local_port_min: 10000
-  local_port_max: 20000
-  reconciliation_interval: 600000
+  checkpoint: true  # tasks survive a restart of their agent
+  enable_features: task_killing  # optional features, with commas between
+  mesos_user: root  # user of tasks without one of their own
+  task_launch_timeout: 600000  # milliseconds until a task must run, with the time to pull an image
+  task_launch_confirm_timeout: 600000  # milliseconds until Mesos must confirm a launch
+  zk_session_timeout: 10000  # milliseconds until ZooKeeper ends a silent session
+  zk_max_versions: 25  # stored versions of each application
+  max_running_deployments: 100  # most deployments at once
+  local_port_min: 10000  # lowest service port that is assigned
+  local_port_max: 20000  # highest service port that is assigned
+  reconciliation_interval: 600000  # milliseconds between two comparisons of all tasks with Mesos

@@ -1,8 +1,8 @@
 # The backup of the whole platform (docs/backup.md). `settings: {utopia-backup: {...}}` of an environment overrides these keys.
-packages: [restic, openssh-client]
+packages: [restic, openssh-client]  # Debian packages to install
 # A folder of the admin node, sftp:user@host:/path, or s3:https://host/bucket/prefix. Without one, nothing is backed up.
 destination: ""
-every: 6h  # or never
+every: 6h  # time between two backups, or never
 # The newest backups, and the newest of each day, week and month. `application`: of those that developers take, for each.
 keep: {last: 4, daily: 7, weekly: 4, monthly: 6, application: 5}
 log_index: false  # whether the lines of the log index are included

@@ -1,5 +1,5 @@
 # The provider utopia-router of the role ingress. `settings: {utopia-router: {...}}` of an environment overrides these keys.
-open_files: 65536
+open_files: 65536  # limit of open files of the service
 certificates: []  # of the company, by name. The secret given-certificate-NAME has certificate, chain and key
 acme:  # routes get and renew their certificates by themselves
   server: ''  # the URL of an ACME directory. With it, you accept the CA's terms
@@ -20,4 +20,4 @@ config:
   old_processes_megabytes: null  # above it, HAProxy's oldest replaced processes end; null: a third of the memory
   spare_backends: 16  # for new applications, without a reload
   spare_slots: 8  # per backend, for new instances
-  check_milliseconds: 1000
+  check_milliseconds: 1000  # time between two checks of an instance by HAProxy

@@ -1,25 +1,25 @@
 # A member of the ZooKeeper ensemble. `settings: {zookeeper: {...}}` of an environment overrides these keys.
-packages: [libzookeeper-java, libslf4j-java]
-heap: 1g
+packages: [libzookeeper-java, libslf4j-java]  # Debian packages to install
+heap: 1g  # size of the Java heap
 open_top: false  # true: every client may create and delete nodes below /
 java_options: []  # additional lines of jvm.options
-data_dir: /var/lib/zookeeper
+data_dir: /var/lib/zookeeper  # folder of the snapshots
 log_dir: /var/lib/zookeeper-log  # the transaction log; with many writes, use a separate disk
 # zoo.cfg.
 config:
-  tickTime: 2000
-  initLimit: 10
-  syncLimit: 5
+  tickTime: 2000  # milliseconds of one tick
+  initLimit: 10  # ticks for a follower to connect and catch up
+  syncLimit: 5  # ticks for a follower to answer the leader
   clientPort: 2181
   secureClientPort: 2281
   serverCnxnFactory: org.apache.zookeeper.server.NettyServerCnxnFactory  # the default cannot use TLS
   ssl.clientAuth: none  # clients have passwords
   maxClientCnxns: 300  # per source address, which agents and schedulers of a host share
-  autopurge.snapRetainCount: 5
+  autopurge.snapRetainCount: 5  # snapshots that stay
   autopurge.purgeInterval: 1  # hours; with 0, the server's default, old files fill the disk
   4lw.commands.whitelist: srvr,mntr,ruok,conf  # without those that list the clients
   admin.enableServer: 'false'  # its port 8080 is Marathon's
-  tcpKeepAlive: 'true'
-  standaloneEnabled: 'true'
-  reconfigEnabled: 'false'
-  quorumListenOnAllIPs: 'false'
+  tcpKeepAlive: 'true'  # detect dead connections between members
+  standaloneEnabled: 'true'  # a single member runs without an election
+  reconfigEnabled: 'false'  # whether clients may change the members
+  quorumListenOnAllIPs: 'false'  # whether the ports for members listen on all addresses
