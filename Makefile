@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule test-box kvm-access bench bench-roll bench-node bench-first-run destroy clean
+.PHONY: help cluster test check lint reference unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule test-box kvm-access bench bench-roll bench-node bench-first-run destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -32,6 +32,9 @@ lint: .venv/ready
 	@$(BIN)/mypy
 	@$(BIN)/mypy --python-version 3.10 --package utopia  # laptops of developers
 	@$(BIN)/yamllint --strict .
+
+reference: .venv/ready  ## generate docs/reference/ and the JSON Schemas from the code
+	@$(BIN)/python -m reference
 
 unit: unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler
 

@@ -1,0 +1,178 @@
+# A handler's docstring describes its request. This file has the rest.
+
+# The heading for each module of handlers.
+heading about: About the console
+heading backups: Data and backups
+heading certificates: Certificates
+heading company_login: Logins and people
+heading config: Config and secrets
+heading data: Data and backups
+heading deployments: Deployments
+heading exec: Runs and shells
+heading people: Logins and people
+heading reading: Applications
+heading robots: Logins and people
+heading rules: House rules
+heading runs: Runs and shells
+heading secrets: Config and secrets
+heading waivers: House rules
+heading webhooks: Webhooks
+heading welcome: Logins and people
+
+# Parameters. `METHOD PATH?NAME` comes before `query NAME`, and `body MODULE.KEY` before `body KEY`.
+path code: The last part of an invitation's link.
+path former: The name of a folder that a restore has set aside.
+path host: The name of an agent, or the first host name of a certificate.
+path name: The name of the application, account or token.
+path release: The number of a release. For events, `current` is the one in progress.
+path rule: The name of a house rule.
+path run: The id of a run.
+path team: The name of a team.
+path version: The rest of the wheel's name, which may be empty.
+query after: The number of events that the client has already.
+query diff: Two releases to compare, such as `41,42`.
+query follow: "`1` keeps the stream open for new output."
+query grep: >-
+  Only lines with this text, in any case. Without `since`, it searches 20,000 candidate lines at most; a `note` then has the
+  time where it ended.
+query host: Only folders on this host.
+query instance: Only lines of this instance.
+query only: "`request` declines the request instead."
+query process: Only lines of this process.
+query release: Only lines of this release.
+query reveal: "`true` shows values that look like secrets, to the team and to operators."
+query since: All lines of so many seconds, instead of the newest 100.
+query team: Only applications of this team.
+query why: The reason, for the team.
+GET /v1/apps/{team}/{name}/logs?after: The time of the newest line that the client has.
+GET /v1/apps/{team}/{name}/runs/{run}/output?after: The `after` of the last document that the client has.
+body config: The new value of each variable. `null` removes one.
+body file: The text of `utopia.yaml`. `deploy` needs it.
+body password: The person's password.
+body path: The name of the file, for messages.
+body why: The reason, on one line.
+body certificates.pem: The certificate, its chain and its key, as PEM.
+body company_login.code: The code that the browser shows after `GET /login/company?terminal=CHALLENGE`.
+body company_login.verifier: The secret whose S256 hash was `CHALLENGE`.
+body deployments.do: The action.
+body deployments.base: "`base` of a plan. The request is refused if the application has changed since."
+body deployments.image: "For `deploy`: the image, instead of the file's."
+body deployments.tag: "For `deploy`: the tag of the image."
+body deployments.overwrite: "For `deploy`: undo changes that were made outside `utopia`."
+body deployments.rollback: Roll back if the release fails.
+body deployments.release: "For `rollback`: the release to return to. Default: the last good one"
+body deployments.only: "For `rollback`: `image` keeps the present settings."
+body deployments.instances: "For `scale`: the new number. Default: that in `utopia.yaml`"
+body deployments.process: "For `scale` and `restart`: one process. Default: scale the main one; restart all"
+body deployments.to: "For `move` and `restore`: the host. Default: chosen by the console"
+body deployments.backup: "For `restore`: a backup, or a former folder. Default: the newest backup"
+body people.name: The name of the account.
+body people.teams: The person's teams.
+body people.operator: The person may do everything.
+body robots.name: The name of the token.
+body robots.team: The team whose applications it may change.
+body robots.days: Days until it expires.
+body robots.actions: What it may do.
+body robots.also: "More actions: `config`, `secret`, `job`, `exec`, `backup`, `certificate`."
+body rules.text: The text of the file with the rules.
+body rules.plan: Only show the effect.
+body runs.id: "`manual-` and 8 to 32 hexadecimal digits. The same id never runs twice."
+body runs.command: The words of a command.
+body runs.job: A job of `utopia.yaml`, instead of `command`.
+body runs.timeout: "Seconds for `command`. Default: one hour"
+body runs.memory: "MiB for `command`. Default: the application's"
+body secrets.set: The value of each secret by name, in base64.
+body secrets.unset: The names of secrets to remove.
+body waivers.until: The last day of the exception in UTC, as YYYY-MM-DD.
+body webhooks.url: The address that receives the messages.
+
+# The answer to each request.
+GET /health: "`OK`. A console that cannot serve answers 503."
+GET /v1/about: >-
+  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler", "company_login"}`.
+GET /utopia{version}.whl: >-
+  The wheel of `utopia`. `/utopia.whl` and the names of older versions lead to it. The page `/install` shows its whole
+  address.
+POST /v1/login: >-
+  `{"token", "expires", "person"}`.
+POST /v1/login/company: The answer of `POST /v1/login`. The route exists if `/v1/about` has `company_login`.
+POST /v1/logout: "`{}`."
+GET /v1/me: >-
+  `{"name", "teams", "operator"}`.
+GET /v1/people: "`people`, each as in `/v1/me` and with `invited_until` and `company`. For operators."
+POST /v1/people: >-
+  `{"person", "link"}`. For operators.
+DELETE /v1/people/{name}: >-
+  `{"tokens"}`. For operators.
+POST /v1/welcome/{code}: The answer of `POST /v1/login`. Browsers use `/welcome/CODE`.
+GET /v1/tokens: >-
+  `{"tokens"}`.
+POST /v1/tokens: >-
+  `{"token", "expires"}`.
+DELETE /v1/tokens/{team}/{name}: "`{}`."
+GET /v1/certificates: >-
+  `{"certificates"}`.
+POST /v1/certificates/{team}: The certificate, with its `name` and `team`.
+DELETE /v1/certificates/{team}/{host}: >-
+  `{"name", "team"}`.
+GET /v1/webhooks/{team}: >-
+  `{"environment", "team", "allowed", "webhook"}`. `webhook` is `null` or `{"receiver", "allowed", "by", "at", "delivered",
+  "waiting", "failure": {"at", "reason", "text", "dropped"}}`.
+PUT /v1/webhooks/{team}: The answer of `GET`. 422 for a wrong address, 409 while notifications are off.
+DELETE /v1/webhooks/{team}: The answer of `GET`.
+POST /v1/webhooks/{team}/test: The answer of `GET`, or 424 with the cause.
+POST /v1/apps/{team}/{name}/plan: The plan, which also shows whether the release fits on the hosts. Nothing is changed.
+POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment is in progress, with its person, release and time.
+GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
+  A stream of events, also after the deployment's end. The release `current` is the one in progress.
+DELETE /v1/apps/{team}/{name}/deployments/current: The deployment that is being stopped.
+GET /v1/apps: "`apps`, each with its number of healthy instances, release and `problem`."
+GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings.
+GET /v1/apps/{team}/{name}/why: What is wrong, and what to do next. `notes` names the last release if it was rolled back.
+GET /v1/apps/{team}/{name}/releases: >-
+  The last 100 `releases`. `current` marks the one that runs. `no_rollback` is why a rollback would be refused, or an empty
+  text. With `diff`: `{"changes"}`.
+GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
+  A stream that ends with the verdict. Request it if the `end` of the deployment has `watch`.
+GET /v1/apps/{team}/{name}/logs: A stream of log lines, marks and notes.
+GET /v1/data: >-
+  `{"folders": [{"app", "host", "bytes", "state"}], "unanswered": [{"host", "reason"}]}`. `former` lists the folders that
+  restores have set aside, with a `name`.
+GET /v1/apps/{team}/{name}/data: The answer of `GET /v1/data`, for one application.
+DELETE /v1/apps/{team}/{name}/data/{host}: >-
+  `{"app", "host", "finished"}`. `finished` is false while the host still frees the disk space. 409 while the folder is in
+  use.
+DELETE /v1/apps/{team}/{name}/data/{host}/{former}: >-
+  `{"app", "host", "finished"}`.
+GET /v1/apps/{team}/{name}/backups: >-
+  `{"backups": [{"name", "at", "kind", "by", "host", "bytes", "sha256", "command", "changed"}]}`, the newest first. One
+  without data has `problem` and the command's `output` instead of the last six.
+POST /v1/apps/{team}/{name}/backups: >-
+  A stream of `{"progress"}` that ends with `{"backup"}` or `{"error"}`. The backup continues without the client.
+GET /v1/apps/{team}/{name}/config: "`variables`, each with `name`, `source`, `value` and `next`; `revision`, `next_revision` and `notes`."
+PATCH /v1/apps/{team}/{name}/config: >-
+  The stored change. To apply a change at once, start a deployment with `"do": "config"` instead.
+GET /v1/apps/{team}/{name}/config/history: >-
+  `{"history", "hidden"}`.
+GET /v1/apps/{team}/{name}/secrets: "`secrets`, each with `name`, `revision`, `by`, `at`, `used`, `file` and `older`; `missing`."
+PATCH /v1/apps/{team}/{name}/secrets: The answer of `GET`, after the change.
+GET /v1/apps/{team}/{name}/runs: "`jobs` with `next` and `last`, and `runs`, the newest first."
+POST /v1/apps/{team}/{name}/runs: The run, with `warnings`.
+GET /v1/apps/{team}/{name}/runs/{run}: The run.
+DELETE /v1/apps/{team}/{name}/runs/{run}: The run, which is being stopped.
+GET /v1/apps/{team}/{name}/runs/{run}/output: >-
+  A stream, which `utopia job run --json` prints. `{"run"}` is a new state. `{"stream", "data", "after"}` has output in
+  base64, and the position after it. `{"note", "after"}` is a remark for people. `{"end", "exact"}` has the finished run;
+  `exact` is false if output was missing, or came from the log index.
+GET /v1/apps/{team}/{name}/exec: A WebSocket with the binary messages of `utopia exec`.
+GET /v1/rules: >-
+  `{"environment", "production", "domains", "registries", "revision", "by", "at", "text", "exceptions"}`.
+POST /v1/rules: The effect on applications, and `published`. Without `plan`, also `revision` and `changed`. For operators.
+GET /v1/quotas: >-
+  `{"teams": [{"team", "quota"}]}`.
+GET /v1/exceptions: >-
+  `{"exceptions"}`.
+POST /v1/apps/{team}/{name}/exceptions/{rule}/request: The request. For the team.
+POST /v1/apps/{team}/{name}/exceptions/{rule}: The exception, with `warnings`. For operators.
+DELETE /v1/apps/{team}/{name}/exceptions/{rule}: >-
+  `{"removed"}`. For operators.

@@ -1,0 +1,96 @@
+# Each setting of utopia.yaml. Defaults and ranges come from the reader. End with "Default: ..." if one needs words.
+name: "The name of the application: a-z, 0-9 and `-`, at most 63 characters. Its full name is TEAM/NAME."
+team: The team that owns the application.
+owner: A contact for problems with the application.
+image: "The image, such as `registry.example.com/shop/cart:1.5.0`. Not with `build`. Default: built from the Dockerfile"
+command: "A text or a list of words. It replaces the image's `CMD`. See docs/develop/containers.md. Default: that of the image"
+port: The port that the application listens on. Without one, it is a worker and has no host name.
+ports: "More ports by name, such as `{metrics: 9000}`. Each gets a changing port of its host, and no route."
+cpu: Cores for each instance, and never more. Without this line, the default is reserved, and idle cores are used too.
+memory: MiB for each instance. One that uses more is killed.
+disk: MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB.
+instances: How many run. `utopia scale` overrides this until you change this line.
+data: A folder of the container that stays, on one host. It allows one instance, and no `processes`. See docs/develop/data.md.
+routes: "A list of host names, also with a path or `*.`. See docs/develop/routes.md. Default: `NAME.DOMAIN`"
+tcp: A port of the edges, for an application that does not speak HTTP. Not with `routes`.
+uses: The applications that this one calls, such as `[db, pay/invoices]`.
+config: >-
+  Environment variables, such as `{CURRENCY: EUR}`. Your team and operators can read them, so passwords belong in `secrets`.
+  Set `PATH`, `LD_...` and `OPENSSL_...` with `ENV` in the Dockerfile: here, programs outside the container would read them,
+  too.
+labels: >-
+  Your own labels, such as `{cost-centre: "4711"}`.
+environments: >-
+  The differences of each environment, such as `{prod: {instances: 3}}`. Mappings are merged, and an empty value removes a
+  setting. `name` and `team` cannot differ.
+
+secrets: "The names of secrets, never their values: `[PASSWORD, {TLS_KEY: {file: /run/secrets/key.pem}}]`. See docs/develop/config.md."
+secrets.NAME.file: The path in the container, for a secret that is a file instead of a variable.
+secrets[].NAME.file: The same in a list of secrets.
+
+build: "How the image is built. Paths start at the folder of `utopia.yaml`. `build: FOLDER` is short for `context`."
+build.context: The folder whose files the build can use.
+build.dockerfile: "The path of the Dockerfile. Default: `Dockerfile` in the context, or next to this file"
+build.target: "The stage to build. Default: the last one"
+build.args: Values for the Dockerfile's `ARG` lines, by name.
+build.secrets: Secrets of the build by name, each with either `env` or `file`.
+build.secrets.NAME.env: The variable of the building machine that has the value.
+build.secrets.NAME.file: The file of the building machine that has the value.
+
+health: "How an instance is checked: by one of `path`, `tcp` and `command`. `health: /health` is short for `path`."
+health.path: The path of an HTTP request to `port`.
+health.tcp: "Only check that `port` accepts connections. Default: `true` without another check"
+health.command: A command that runs in the instance, and must exit with 0.
+health.every: The time between two checks.
+health.failures: Failures in a row; one more replaces the instance. With `command`, the last of them does.
+health.start: The time allowed for startup.
+
+place: Which hosts run the instances.
+place.apart: At most one instance per `host`, per `rack`, or per value of any other attribute of hosts.
+place.only: "Attributes that a host must have, such as `{zone: a}`."
+
+update: How a release replaces the previous one. See docs/develop/deploy.md.
+update.extra: "New instances to start before old ones stop. Default: one first, then several at once"
+update.patience: Roll back after this time without progress.
+update.stop: The time to shut down after the stop signal.
+update.watch: For this time after "live", a crash or failing requests still roll back. 0 turns this off.
+
+edge: How the edges treat requests, on all routes. With `tcp`, only `allow` works. See docs/develop/routes.md.
+edge.https_only: Redirect HTTP to HTTPS.
+edge.timeout: "The longest wait for the answer, and between two parts of it. Default: that of the edges"
+edge.allow: "The IPv4 addresses and networks that may connect. Default: all"
+edge.http2: Speak only HTTP/2 to the application, without TLS, as gRPC needs.
+
+release: "A command that runs once before new instances start. `release: ./migrate` is short for `command`. See docs/develop/jobs.md."
+release.command: A text or a list of words.
+release.timeout: The time limit, from the start of the command.
+release.memory: "MiB for the command. Default: the application's"
+
+jobs: Commands that run on a schedule, by name. See docs/develop/jobs.md.
+jobs.NAME.command: A text or a list of words.
+jobs.NAME.schedule: >-
+  Minute, hour, day, month and weekday, as in cron: `"0 3 * * *"`.
+jobs.NAME.timezone: The time zone of the schedule, such as `Europe/Berlin`.
+jobs.NAME.timeout: The time limit of each attempt.
+jobs.NAME.retries: Further attempts after a failure.
+jobs.NAME.overlap: Start even if the previous run has not ended. Otherwise the new run is skipped.
+jobs.NAME.cpu: "Cores for a run. Default: the application's"
+jobs.NAME.memory: "MiB for a run. Default: the application's"
+
+# Other settings of a process have the description of the application's.
+processes: "Workers with the same image, by name. `mail: ./send-mail` is short for `command`. Not with `data`. See docs/develop/jobs.md."
+processes.NAME.command: A text or a list of words.
+processes.NAME.cpu: "Cores for each instance. Default: the application's"
+processes.NAME.memory: "MiB for each instance. Default: the application's"
+processes.NAME.health: "How an instance is checked. A text is short for `command`. Default: no check"
+processes.NAME.health.path: Rejected here, because a worker has no port.
+processes.NAME.health.tcp: Without effect here, because a worker has no port.
+
+backup: >-
+  A command that runs in the instance before each backup of `data`. `backup: ./write-dump` is short for `command`. See
+  docs/develop/data.md.
+backup.command: A text or a list of words.
+backup.timeout: After this time, the command and its children are stopped. At most `1h`.
+backup.folder: >-
+  The full path of a folder inside `data`. Only its content is saved, and becomes the content of `data` in a restore.
+  Default: all of `data`
