@@ -8,7 +8,7 @@ from typing import Any
 
 
 class Exit(IntEnum):
-    """Exit statuses of `utopia`. docs/utopia.md explains them."""
+    """Exit statuses of `utopia`. docs/reference/exit-statuses.md explains them."""
 
     OK = 0
     DEFECT = 1

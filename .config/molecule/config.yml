@@ -1,6 +1,6 @@
 ---
 # What all scenarios share. A scenario is molecule/<role>/: an empty molecule.yml, by which Molecule finds it, and its
-# topology in molecule-<role>/cluster.yaml, which is an environment like any other. See docs/environments.md.
+# topology in molecule-<role>/cluster.yaml, which is an environment like any other. See molecule/README.md.
 dependency: {name: galaxy, enabled: false}
 prerun: false  # it would look for roles and collections, of which there are none
 

@@ -1,4 +1,4 @@
-# Each role alone, on throwaway virtual machines. See docs/ci.md.
+# Each role alone, on throwaway virtual machines. See CONTRIBUTING.md.
 name: Molecule
 
 'on':

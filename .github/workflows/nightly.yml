@@ -1,4 +1,4 @@
-# `make test-release` takes hours, and GitHub ends a job after six. So each part has a job. See docs/ci.md.
+# `make test-release` takes hours, and GitHub ends a job after six. So each part has a job. See CONTRIBUTING.md.
 name: Nightly
 
 'on':

@@ -1,4 +1,4 @@
-# Each job calls one make target, so every failure can be repeated on your own machine. See docs/ci.md.
+# Each job calls one make target, so every failure can be repeated on your own machine. See CONTRIBUTING.md.
 name: Tests
 
 'on':

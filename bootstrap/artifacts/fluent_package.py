@@ -26,5 +26,5 @@ def download(settings: Mapping[str, Any], codename: str, folder: Path) -> Path:
             f"{NAME} could not be fetched",
             where=str(settings["repository"]),
             lines=str(error).splitlines(),
-            next_step=f"correct what the lines report, then run this again; see {paths.doc('fluentd.md')}",
+            next_step=f"correct what the lines report, then run this again; see {paths.doc('operate/providers.md')}",
         ) from error

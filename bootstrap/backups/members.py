@@ -83,7 +83,7 @@ def ready(view: View) -> Members:
         next_step=view.converge
         if configured
         else f"write settings: {{elasticsearch: {{snapshots: {{type: fs}}}}}} into {view.cluster.path} "
-        f"({paths.doc('elasticsearch.md')}, Backup), then " + view.converge,
+        f"({paths.doc('operate/monitoring.md#snapshots')}), then " + view.converge,
     )
 
 

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 
 class ExitStatus(enum.IntEnum):
-    """Exit statuses of `bootstrap`. docs/errors.md explains them."""
+    """Exit statuses of `bootstrap`. docs/reference/exit-statuses.md explains them."""
 
     OK = 0
     DEFECT = 1

@@ -36,7 +36,8 @@ def parsers() -> tuple[Parser, dict[str, Parser]]:
     parser = Parser(
         prog="bootstrap",
         description="Turn your machines into a platform for containers, and check every node.",
-        epilog=f"Exit statuses are listed in {paths.doc('errors.md')}. Start with: bootstrap cluster --env local, "
+        epilog=f"Exit statuses are listed in {paths.doc('reference/exit-statuses.md')}. "
+        "Start with: bootstrap cluster --env local, "
         "or for your own hosts: bootstrap init NAME",
     )
     parser.add_argument("--version", action="version", version=f"bootstrap {__version__}")

@@ -61,12 +61,14 @@ def _newest(real: Cluster, args: argparse.Namespace, report: Report) -> tuple[So
     if args.only:
         raise UsageError("a rehearsal restores the whole backup", next_step="leave out --only")
     if not real.with_role(backup.ROLE):
-        raise UsageError(f"{real.env} has no destination for backups", next_step=f"see {paths.doc('backup.md')}")
+        raise UsageError(
+            f"{real.env} has no destination for backups", next_step=f"see {paths.doc('operate/backup.md')}"
+        )
     place = backup.folder(real)
     if place and real.driver != "docker" and not Path(place).is_dir():
         raise UsageError(
             f"the backups are in a folder of the admin node, and this computer has no {place}",
-            next_step=f"mount or copy the folder to that path ({paths.doc('rehearsal.md')})",
+            next_step=f"mount or copy the folder to that path ({paths.doc('operate/backup.md#rehearse-a-restore')})",
         )
     source = Source(service.access(real), lambda text: report.progress("backup", text))
     return source, source.contents(source.choose(real.env, lineage=own_lineage(real.env)))

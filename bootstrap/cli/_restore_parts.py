@@ -115,7 +115,7 @@ def loaded(args: argparse.Namespace, report: Report) -> ExitStatus:
     cluster, role = config.load(args.env), plans.PARTS[args.part][0]
     if missing := [each for each in (backup.ROLE, role) if not cluster.with_role(each)]:
         what = "destination for backups" if missing[0] == backup.ROLE else f"node with the role {role}"
-        raise UsageError(f"{cluster.env} has no {what}", next_step=f"read {paths.doc('restore.md')}")
+        raise UsageError(f"{cluster.env} has no {what}", next_step=f"read {paths.doc('operate/backup.md#restore')}")
     _fresh.ensure(cluster, report)
     made = plan.make(cluster)
     name = _with_part(made, report, args.name, args.part)

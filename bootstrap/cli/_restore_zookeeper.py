@@ -33,7 +33,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if not cluster.with_role(backup.ROLE):
         raise UsageError(
             f"{made.env} has no destination for backups, so it has no backup of ZooKeeper",
-            next_step=f"bootstrap recovery; {paths.doc('recovery.md')} has the way without a backup",
+            next_step=f"bootstrap recovery; {paths.doc('operate/backup.md')} has the way without a backup",
         )
     with closing(Context(made, report.progress)) as context:
         manifest = _checked(context, args.name, report)

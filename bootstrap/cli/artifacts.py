@@ -172,7 +172,7 @@ def _row(store: Store, entry: Entry, *, read: bool) -> dict[str, Any]:
 def _remarks(rows: list[dict[str, Any]]) -> list[str]:
     """Return remarks: files that the next run gets, those that the operator must supply, and old releases."""
     today = datetime.datetime.now(datetime.UTC).date().isoformat()
-    guide = paths.doc("operations.md")
+    guide = paths.doc("operate/providers.md#files-to-supply")
     lists = {
         "downloaded or built by the next run": [r["name"] for r in rows if r["state"] in ("to build", "to download")],
         f"to be supplied by you, see {guide}": [r["name"] for r in rows if r["state"] == "no checksum"],

@@ -57,7 +57,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if args.remove is not None:
         raise UsageError(
             "--remove is for backups at a destination, not for snapshots of the log index",
-            next_step="leave out --only" if cluster.with_role(backup.ROLE) else f"see {paths.doc('backup.md')}",
+            next_step="leave out --only" if cluster.with_role(backup.ROLE) else f"see {paths.doc('operate/backup.md')}",
         )
     view, keepers = chosen(args)
     if args.list:
@@ -112,7 +112,8 @@ def chosen(args: argparse.Namespace) -> tuple[View, dict[str, Keeper]]:
     if not there:
         raise UsageError(
             "no role of this environment has data to back up",
-            cause=f"there is no log index, and the platform's backup needs a destination: {paths.doc('backup.md')}",
+            cause="there is no log index, and the platform's backup needs a destination: "
+            + paths.doc("operate/backup.md"),
             next_step="bootstrap nodes",
         )
     _address.follow(cluster)

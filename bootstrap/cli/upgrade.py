@@ -17,7 +17,7 @@ NEW_IMAGE = "base/debian has new packages. Applications get them only with a new
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
-    parser.epilog = f"For a new release of Utopia, run `bootstrap cluster`: see {paths.doc('upgrade.md')}."
+    parser.epilog = f"For a new release of Utopia, run `bootstrap cluster`: see {paths.doc('operate/upgrade.md')}."
     _operation.add_arguments(parser)
     parser.add_argument("--node", action="extend", type=_names, metavar="NODE[,NODE]", help="only these nodes")
     _downtime.add_argument(parser)

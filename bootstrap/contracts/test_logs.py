@@ -53,7 +53,9 @@ def test_nothing_lost(node: Node, seen: dict[str, Seen]) -> None:
     """Its shipper lost no line, and the index rejected none"""
     assert node.name in seen, "no line of it is in the index"
     lost, refused = seen[node.name].lost, seen[node.name].refused
-    assert (lost, refused) == (0, 0), f"{lost} lines lost, {refused} rejected; see {paths.doc('logs.md')}"
+    assert (lost, refused) == (0, 0), (
+        f"{lost} lines lost, {refused} rejected; see {paths.doc('operate/monitoring.md#logs')}"
+    )
 
 
 def test_canary(cluster: Cluster, selection: Selection, canaries: dict[str, float]) -> None:

@@ -68,7 +68,7 @@ def unconfigured(view: View) -> list[Notice]:
     """Return a notice if production has no backup. It is no problem, because scripts rely on the exit status."""
     if not view.cluster.production or view.cluster.with_role(ROLE):
         return []
-    return [Notice("backup", "", f"not configured: set {COMPONENT}.destination ({paths.doc('backup.md')})")]
+    return [Notice("backup", "", f"not configured: set {COMPONENT}.destination ({paths.doc('operate/backup.md')})")]
 
 
 def _some(gaps: list[str]) -> str:

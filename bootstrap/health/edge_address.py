@@ -61,9 +61,8 @@ def judge(view: View, reports: Mapping[str, Report | str], closed: str) -> list[
         text = f"no edge {'holds' if closed else 'says that it holds'} {address}"
         return [*edges, Health(ROLE, "", "failed", text, next((e.next_step for e in edges if e.wrong), journal))]
     if closed:
-        text = (
-            f"{holders[0]} holds {address}, but from here: {closed}. See the limits in {paths.doc('edge-address.md')}"
-        )
+        page = paths.doc("operate/network.md#one-address-for-several-edges")
+        text = f"{holders[0]} holds {address}, but from here: {closed}. See the limits in {page}"
         return [*edges, Health(ROLE, "", "failed", text, journal)]
     return [*edges, Health(ROLE, "", "ok", f"{holders[0]} holds {address}")]
 

@@ -50,7 +50,7 @@ def refuse_loss(
             f"{', '.join(sorted(nodes))} cannot {'leave' if for_good else 'stop'} without a loss",
             where=f"environment {context.cluster.env}",
             lines=lines,
-            next_step=f"do what the lines say, then run the same command again ({paths.doc('nodes.md')})",
+            next_step=f"do what the lines say, then run the same command again ({paths.doc('operate/nodes.md')})",
         )
 
 

@@ -35,7 +35,7 @@ class LostKeyError(PreflightError):
             where=str(path),
             cause="the file was removed or edited, or this folder is a copy from before a rotation",
             next_step=f"restore the file from a newer copy, or from {ON_SCHEDULER} on a node with the role marathon; "
-            f"{paths.doc('secrets.md')} has the steps",
+            f"{paths.doc('operate/incidents.md#the-key-of-secrets-is-lost')} has the steps",
         )
 
 

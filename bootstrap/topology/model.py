@@ -1,4 +1,4 @@
-"""Define the words of the project as types: environment, node, role, artifact (see docs/architecture.md).
+"""Define the words of the project as types: environment, node, role, artifact (see docs/understand/architecture.md).
 
 These are plain frozen values. `config.load()` creates them. `plan.py` derives everything else, such as
 the quorum and connection strings.

@@ -17,7 +17,7 @@ from bootstrap.base.errors import ReleaseError
 from bootstrap.topology import older
 from utopia import atomic
 
-# Raise a number when the previous release would misread what this one writes. docs/upgrade.md lists them.
+# Raise a number when the previous release would misread what this one writes. older/README.md lists them.
 FORMATS: Mapping[str, int] = {
     "scheduler": 2,
     "router": 1,

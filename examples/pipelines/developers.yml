@@ -1,4 +1,4 @@
-# For the repository with utopia.yaml: copy this file to its .github/workflows/, and set CONSOLE. See docs/ci.md.
+# For the repository with utopia.yaml: copy this file to its .github/workflows/, and set CONSOLE. See docs/develop/deploy.md.
 name: Application
 
 'on':

@@ -1,4 +1,4 @@
-# For the repository with prod/cluster.yaml: copy this file to its .github/workflows/. See docs/ci.md.
+# For the repository with prod/cluster.yaml: copy this file to its .github/workflows/. See docs/operate/changes.md.
 # A pull request is validated. After the merge, the log shows the differences. "Run workflow" applies them.
 name: Platform
 

@@ -1,6 +1,6 @@
 # Who gets alerts. By default no one: the page `alerts` and `bootstrap status` show them.
 packages: [prometheus-alertmanager]  # Debian packages to install
-# alertmanager.yml. Add your receivers; docs/monitoring.md has examples. Write passwords into files.
+# alertmanager.yml. Add your receivers; docs/operate/monitoring.md has examples. Write passwords into files.
 config:
   route:  # which receiver gets an alert, and how often
     receiver: nobody

@@ -1,12 +1,12 @@
 # The container engine. `settings: {docker: {...}}` of an environment overrides these keys.
 packages: [docker.io, iptables]  # Debian packages to install
 packages_of: {trixie: [docker-cli]}  # more packages on one Debian release; Debian 12 has the client in docker.io
-# A timer removes pulled images that no container uses (docs/images-on-agents.md).
+# A timer removes pulled images that no container uses (docs/operate/incidents.md).
 images:
   unused_days: 7  # days without use until an image is removed
   free_percent: 20  # with less free disk space, the least recently used ones go earlier
   keep: []  # patterns for names that always stay, such as 'postgres:*'
-registries: {}  # HOST[:PORT] -> user, password and ca of another registry (docs/other-registries.md)
+registries: {}  # HOST[:PORT] -> user, password and ca of another registry (docs/operate/people.md)
 # daemon.json, key by key.
 config:
   live-restore: true  # containers keep running while the engine restarts

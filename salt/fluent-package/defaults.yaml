@@ -1,4 +1,4 @@
-# The package of Fluentd, from its publisher's signed apt repository: docs/fluentd.md.
+# The package of Fluentd, from its publisher's signed apt repository: docs/operate/providers.md.
 # `settings: {fluent-package: {...}}` of an environment overrides these keys.
 version: 6.0.4-1  # as `apt-cache policy` shows it
 repository: https://fluentd.cdn.cncf.io  # or your copy: it has the key files, and lts/6/debian/CODENAME/

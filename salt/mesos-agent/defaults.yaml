@@ -1,7 +1,7 @@
 # The Mesos agent. `settings: {mesos-agent: {...}}` of an environment overrides these keys.
 ports: '[31000-31999]'  # for tasks, if the topology has no resources
 operator_login: false  # true: agents also accept the login `operator`. Then each of them has its password
-exec: false  # true: teams can run commands in their instances with `utopia exec` (docs/exec.md)
+exec: false  # true: teams can run commands in their instances with `utopia exec` (docs/operate/people.md)
 # Flags of mesos-agent (`mesos-agent --help`), each rendered as MESOS_<FLAG>. Address, hostname, master, attributes and
 # resources come from the topology. The agent chooses `isolation` and cgroups for its machine (agent-environment), unless
 # they are set here.

@@ -1,5 +1,5 @@
 # The provider newrelic of the role monitoring: New Relic's agent, from its apt repository or your mirror of it.
-# Fill in the empty keys from New Relic's own pages (docs/monitoring.md). A run reports missing ones before it installs anything.
+# Fill in the empty keys from New Relic's own pages (docs/operate/providers.md). A run reports missing ones before it installs anything.
 repository: https://download.newrelic.com/infrastructure_agent/linux/apt  # the apt repository, or your mirror of it
 suite: ''  # of the repository; '': the node's Debian release
 key_fingerprint: ''  # of the key that signs the repository: 40 hexadecimal digits

@@ -1,4 +1,4 @@
-# The backup of the whole platform (docs/backup.md). `settings: {utopia-backup: {...}}` of an environment overrides these keys.
+# The backup of the whole platform (docs/operate/backup.md). `settings: {utopia-backup: {...}}` of an environment overrides these keys.
 packages: [restic, openssh-client]  # Debian packages to install
 # A folder of the admin node, sftp:user@host:/path, or s3:https://host/bucket/prefix. Without one, nothing is backed up.
 destination: ""

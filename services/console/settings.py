@@ -26,7 +26,7 @@ class Registry:
 
 @dataclass(frozen=True, slots=True)
 class CompanyLogin:
-    """The company's OpenID provider, and what its groups mean. docs/company-login.md explains each key."""
+    """The company's OpenID provider, and what its groups mean. docs/reference/cluster-yaml.md explains each key."""
 
     issuer: str
     client_id: str

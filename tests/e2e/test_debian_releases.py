@@ -1,4 +1,4 @@
-"""Move an environment from Debian 12 to 13: reinstall one node after another, as docs/nodes.md describes."""
+"""Move an environment from Debian 12 to 13: reinstall one node after another, as docs/operate/nodes.md describes."""
 
 from __future__ import annotations
 

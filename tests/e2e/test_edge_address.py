@@ -1,6 +1,7 @@
 """One address for two edges, under load: faults move it, planned work hands it over, and its setting removes it.
 
-The gaps are printed for docs/benchmarks.md. The tests share one environment, and each leaves both edges ready.
+The gaps are printed for docs/understand/benchmarks.md.
+The tests share one environment, and each leaves both edges ready.
 """
 
 from __future__ import annotations

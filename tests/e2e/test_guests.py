@@ -50,7 +50,7 @@ DAEMON = "setsid sleep 4321 >/dev/null 2>&1 & sleep 1"
 LIMITS = base64.b64encode(json.dumps({"disk": 10, "processes": 20}).encode()).decode()
 BIG = "head -c 30M /dev/zero >big; exec sleep 300"
 MANY = "for number in $(seq 40); do sleep 100 & done"
-# As docs/nodes.md says.
+# As docs/operate/nodes.md says.
 LEAVE = """pid=$(systemctl show --property=MainPID --value mesos-agent)
 kill -USR1 "$pid"; tail --pid="$pid" -f /dev/null
 systemctl disable --quiet --now mesos-agent salt-minion"""

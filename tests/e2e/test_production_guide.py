@@ -1,4 +1,4 @@
-"""The commands of docs/production.md take the example `orders` to production, as they are written."""
+"""The commands of docs/start/first-application.md take the example `orders` to production, as they are written."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def run(commands: str, folder: Path) -> str:
 
 @pytest.mark.usefixtures("local")
 def test_the_page_works_as_written(tmp_path: Path) -> None:
-    page = (paths.CHECKOUT / "docs" / "production.md").read_text()
+    page = (paths.CHECKOUT / "docs/start/first-application.md").read_text()
     steps = dict(re.findall(r"^## \d\. (.+?)\n.*?^```sh\n(.*?)^```", page, re.MULTILINE | re.DOTALL))
     assert list(steps) == list(PRINTED)
     folder = shutil.copytree(paths.CHECKOUT / "examples" / "orders", tmp_path / "orders")

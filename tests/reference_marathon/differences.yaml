@@ -1,4 +1,4 @@
-# Why some answers differ from Marathon's. docs/scheduler.md has the same list.
+# Why some answers differ from Marathon's. docs/reference/scheduler.md has the same list.
 - reason: An unknown address gets 404, not 500
   requests: [unknown.path, unknown.path.root, eventSubscriptions, schemas]
 - reason: A mistake that Marathon answers with 500 gets 422 and the place of the mistake

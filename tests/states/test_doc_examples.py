@@ -23,7 +23,7 @@ CHECKSUM = "ab" * 32
 
 
 def examples():
-    for page in sorted((paths.CHECKOUT / "docs").glob("*.md")):
+    for page in (*sorted(paths.CHECKOUT.glob("docs/*/*.md")), paths.SALT / "README.md"):
         text = page.read_text()
         for found in (*INLINE.finditer(text), *BLOCK.finditer(text)):
             example = found[1] if found.re is INLINE else textwrap.dedent(found[0])

@@ -15,7 +15,7 @@ from bootstrap.topology import config, plan
 def test_the_example_of_the_guide(render, minions, tmp_path, monkeypatch):
     enter(tmp_path, monkeypatch)
     assert init("prod") == 0
-    guide = (paths.CHECKOUT / "docs/environments.md").read_text()
+    guide = (paths.CHECKOUT / "docs/operate/environments.md").read_text()
     blocks = dict(re.findall(r"```\w+\n# (\S+)\n(.*?)```", guide, re.DOTALL))
     add("prod", blocks.pop("prod/cluster.yaml"))
     for name, text in blocks.items():

@@ -1,4 +1,4 @@
-"""The sandbox of each service, with the score that systemd gives it, as docs/security.md has it."""
+"""The sandbox of each service, with the score that systemd gives it, as salt/README.md has it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from golden_files import GOLDEN
 
 from bootstrap.base import paths
 
-DOCUMENT = paths.CHECKOUT / "docs" / "security.md"
+DOCUMENT = paths.SALT / "README.md"
 TABLE = re.compile(
     r"(<!-- made by tests/states/test_sandboxes.py [^\n]*systemd (\d+):[^\n]*-->\n)(.*?)(<!-- end -->)", re.DOTALL
 )

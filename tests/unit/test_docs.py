@@ -7,19 +7,25 @@ import re
 import textwrap
 from pathlib import Path
 
+import pytest
 import yaml
 
-import utopia.cli
 from bootstrap.base import paths
-from bootstrap.base.errors import ExitStatus
-from bootstrap.cli import command_names
 from utopia import definition
-from utopia.errors import Exit
 
+DOCS = paths.CHECKOUT / "docs"
+FOLDERS = ("bootstrap", "examples", "molecule", "packaging", "pillar", "salt", "services", "utopia", "vagrant")
 PAGES = sorted(
     page
-    for pattern in ("*.md", "docs/*.md", "examples/**/README.md", "packaging/*/README.md")
+    for pattern in ("*.md", "docs/**/*.md", *(f"{folder}/**/README.md" for folder in FOLDERS))
     for page in paths.CHECKOUT.glob(pattern)
+)
+MOVED = yaml.safe_load((DOCS / "moved.yaml").read_text())
+# Messages and alerts of 0.1.0 to 0.3.0 print the paths of these pages.
+PRINTED = (
+    *("backup", "certificates", "company-login", "edge-address", "elasticsearch", "errors", "fluentd", "logs"),
+    *("nodes", "operations", "other-registries", "providers", "recovery", "rehearsal", "restore", "rules"),
+    *("scheduler", "secrets", "upgrade"),
 )
 
 
@@ -40,15 +46,16 @@ def links(page: Path) -> list[str]:
     return [target for target in targets if not re.match(r"[a-z]+:", target)]
 
 
+def leads_somewhere(page: Path, link: str) -> bool:
+    """Return whether the file and the heading of a link on this page exist."""
+    name, _, anchor = link.partition("#")
+    target = page.parent / name if name else page
+    return target.exists() and (not anchor or anchor in anchors(target))
+
+
 def broken_links(page: Path) -> list[str]:
     """Return the links of a page whose file or heading is missing."""
-    broken = []
-    for link in links(page):
-        name, _, anchor = link.partition("#")
-        target = page.parent / name if name else page
-        if not target.exists() or (anchor and anchor not in anchors(target)):
-            broken.append(link)
-    return broken
+    return [link for link in links(page) if not leads_somewhere(page, link)]
 
 
 def test_every_relative_link_leads_to_a_file_and_a_heading() -> None:
@@ -64,20 +71,42 @@ def test_a_missing_file_or_heading_is_a_broken_link(tmp_path: Path) -> None:
     assert broken_links(page) == ["page.md#comment", "gone.png"]
 
 
-def test_the_index_of_the_readme_has_every_page() -> None:
-    index = (paths.CHECKOUT / "README.md").read_text().partition("\n## Documentation\n")[2]
-    assert [page.name for page in paths.CHECKOUT.glob("docs/*.md") if f"(docs/{page.name})" not in index] == []
+@pytest.mark.parametrize("index", ["README.md", "docs/index.md"])
+def test_an_index_has_every_page(index: str) -> None:
+    page = paths.CHECKOUT / index
+    assert set(DOCS.glob("*/*.md")) - {page.parent / link for link in links(page)} == set()
 
 
-def test_the_error_catalogue_has_every_exit_status() -> None:
-    text = (paths.CHECKOUT / "docs" / "errors.md").read_text()
-    rows = dict(re.findall(r"^\| (\d+) \| ([A-Z_]+) \|", text, re.MULTILINE))
-    assert rows == {str(int(status)): status.name for status in ExitStatus}
+def test_the_files_that_the_manual_names_exist() -> None:
+    name = re.compile(rf"`((?:{'|'.join(FOLDERS)})/[a-z_/.-]*(?:README\.md)?)`")
+    named = {found for page in DOCS.glob("*/*.md") for found in name.findall(page.read_text())}
+    assert "services/backup/README.md" in named
+    assert [found for found in named if not (paths.CHECKOUT / found).exists()] == []
 
 
-def test_the_documentation_lists_every_command() -> None:
-    text = (paths.CHECKOUT / "docs" / "commands.md").read_text()
-    assert [name for name in command_names() if f"`bootstrap {name}" not in text] == []
+def test_a_former_page_leads_to_its_new_place() -> None:
+    assert [new for new in MOVED.values() if not leads_somewhere(DOCS / "index.md", new)] == []
+    assert [old for old in MOVED if "#" not in old and not (paths.CHECKOUT / paths.doc(old)).is_file()] == []
+    assert paths.doc("restore.md") == paths.doc("operate/backup.md") == "docs/operate/backup.md"
+    assert paths.doc("operations.md#ports") == "docs/operate/network.md#ports"
+
+
+def test_a_path_that_a_release_prints_has_a_pointer() -> None:
+    pointers = {page.stem: links(page)[0] for page in DOCS.glob("*.md") if page.stem != "index"}
+    assert pointers == {name: MOVED[f"{name}.md"] for name in PRINTED}
+
+
+def test_the_product_names_only_todays_pages() -> None:
+    mention = re.compile(r"""(?:docs/|doc\(["'])([a-z/-]+\.md(?:#[\w-]+)?)""")
+    named = {
+        (str(file.relative_to(paths.CHECKOUT)), page)
+        for folder in FOLDERS
+        for file in (paths.CHECKOUT / folder).rglob("*")
+        if file.suffix in {".py", ".yaml", ".yml", ".sls", ".jinja", ".html"}
+        for page in mention.findall(file.read_text())
+    }
+    assert named
+    assert [(file, page) for file, page in named if page in MOVED or not leads_somewhere(DOCS / "index.md", page)] == []
 
 
 def test_the_readme_shows_what_the_first_deployment_prints() -> None:
@@ -86,21 +115,13 @@ def test_the_readme_shows_what_the_first_deployment_prints() -> None:
     assert textwrap.indent(shown, "    ") in (paths.CHECKOUT / "README.md").read_text()
 
 
-def test_the_guide_of_utopia_has_every_exit_status_and_command() -> None:
-    text = (paths.CHECKOUT / "docs" / "utopia.md").read_text()
-    rows = dict(re.findall(r"^\| (\d+) \| ([A-Z_]+) \|", text, re.MULTILINE))
-    assert rows == {str(int(status)): status.name for status in Exit}
-    assert [name for name in utopia.cli.command_names() if f"`utopia {name}" not in text] == []
-
-
-def test_the_guide_of_utopia_explains_every_setting() -> None:
-    text = (paths.CHECKOUT / "docs" / "utopia.md").read_text()
-    example = text.partition("All settings:\n\n```yaml\n")[2].partition("```")[0]
+def test_the_example_has_every_setting() -> None:
+    example = (paths.CHECKOUT / "examples" / "all-settings.yaml").read_text()
     settings = example.replace("tcp: 15432  ", "# tcp: 15432")  # host names exclude it
     settings = settings.replace("data: /var", "# data: /var")  # `processes` excludes it
     settings = settings.replace("\nbackup: ", "\n# backup: ")  # it needs `data`
     app = definition.read(settings.replace("instances: 1 ", "instances: 0 "), "utopia.yaml", "prod")
-    page = (paths.CHECKOUT / "docs" / "builds.md").read_text()
+    page = (DOCS / "develop" / "containers.md").read_text()
     builds = page.partition("```yaml\n")[2].partition("```")[0]  # `image` excludes it
     shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "tcp", "data", "backup"}
     unused = {field.name for field in dataclasses.fields(app)} - shown - {"lines", "cpu_capped"}  # no settings

@@ -22,7 +22,7 @@ def push(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
     try:
         text = yaml_file.read(Path(args.rules))
     except FileNotFoundError:
-        raise UsageError(f"there is no file {args.rules}", "see docs/rules.md for an example") from None
+        raise UsageError(f"there is no file {args.rules}", "see docs/operate/rules.md for an example") from None
     except (OSError, yaml_file.NotTextError) as error:
         raise UtopiaError(f"cannot read {args.rules}", Exit.INVALID, cause=str(error)) from error
     if len(text) > MOST_CHARACTERS:  # otherwise the console reads it: it may know more rules

@@ -1,4 +1,4 @@
-"""Define the messages of `utopia exec`. The first byte of each is its kind; docs/exec.md describes them."""
+"""Define the messages of `utopia exec`. The first byte of each is its kind: see services/console/README.md."""
 
 from __future__ import annotations
 

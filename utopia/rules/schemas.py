@@ -156,7 +156,7 @@ def _plain(keyword: str, item: Item) -> dict[str, Any]:
             raise WrongError(f"one of: {', '.join(_TYPES)}")
         return {keyword: given[0] if len(given) == 1 else list(given)}
     meant = nearest(keyword, _KEYWORDS, cutoff=0.8)
-    raise WrongError("a supported keyword" + (f"; did you mean `{meant}`?" if meant else "; see docs/rules.md"))
+    raise WrongError("a supported keyword" + (f"; did you mean `{meant}`?" if meant else "; see docs/operate/rules.md"))
 
 
 def _list(item: Item) -> list[Item]:

@@ -55,7 +55,7 @@ def in_use(env: str, lines: list[str]) -> RefusedError:
         lines=lines,
         cause="the restore would overwrite what they have, or run every application and job a second time",
         next_step="bootstrap status; restore only what is lost, with --part. For a whole restore, switch all old "
-        f"machines off, and destroy or install anew those that it should use ({paths.doc('restore.md')})",
+        f"machines off, and destroy or install anew those that it should use ({paths.doc('operate/backup.md')})",
     )
 
 

@@ -133,7 +133,9 @@ def _obstacles(plan: Plan) -> dict[str, str]:
         name: f"you supply it: write the new value to {folder / name}, then run bootstrap cluster" for name in given
     }
     if backup.PASSWORD in found:
-        found[backup.PASSWORD] = f"the destination must know the new password first: see {paths.doc('backup.md')}"
+        found[backup.PASSWORD] = (
+            f"the destination must know the new password first: see {paths.doc('operate/backup.md')}"
+        )
     found[secrets_key.OF_AGENT] = f"it is derived from {secrets_key.NAME}; rotate that"
     if plan.pillar["logs"]["aggregators"] and not cluster.with_role("log-aggregator"):
         found[_SHARED_KEY] = "third-party aggregators share it, and would reject a new one"

@@ -35,7 +35,7 @@ def begin(context: Context) -> list[str]:
             f"this run would switch {switches}; no node was changed",
             where=f"providers of environment {context.cluster.env}",
             lines=lines,
-            next_step=f"read the lines and {paths.doc('providers.md')}; "
+            next_step=f"read the lines and {paths.doc('operate/providers.md')}; "
             f"to go on: bootstrap cluster --accept-switch {','.join(found)}",
         )
     if taken:

@@ -39,7 +39,9 @@ def survey(context: Context, old: str) -> Handover:
     try:
         found = _listed(context, old)
     except NotReadyError as error:
-        error.next_step = f"repair {old}, or see how to go on without its applications: {paths.doc('providers.md')}"
+        error.next_step = (
+            f"repair {old}, or see how to go on without its applications: {paths.doc('operate/providers.md')}"
+        )
         raise
     if earlier and earlier.stage == handover.BEGUN:  # it has not got all applications of the unfinished switch
         apps = {app["id"]: app for app in (*earlier.apps, *found.apps)}

@@ -53,7 +53,7 @@ def _refuse_other_release(found: Mapping[str, Found]) -> None:
         raise RefusedError(
             f"the package sources of {some(other)} have another Debian release; nothing was installed",
             lines=[f"{other[0]}: base-files {' -> '.join(versions[other[0]])}"],
-            next_step=f"correct the sources; {paths.doc('nodes.md')} shows how to move to a new release",
+            next_step=f"correct the sources; {paths.doc('operate/nodes.md')} shows how to move to a new release",
         )
 
 

@@ -36,7 +36,7 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         if (problem := service.problem(key, value))
     }
     for key, problem in wrong.items():  # no value is shown: a destination may contain a password
-        yield draft.finding((*_KEYS, key), None, problem, f"correct it; {paths.doc('backup.md')} has examples")
+        yield draft.finding((*_KEYS, key), None, problem, f"correct it; {paths.doc('operate/backup.md')} has examples")
     yield from _keep(draft, given.get("keep"))
     if given.get("ca") is not None and not is_certificate(given["ca"]):
         fix = "write `ca: |`, and below it the lines of the certificate's PEM file"

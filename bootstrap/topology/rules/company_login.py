@@ -21,7 +21,7 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
     if not isinstance(given, Mapping) or given.get("login") is None:
         return
     login = json.loads(json.dumps(given["login"], default=str))  # as it reaches a node
-    fix = f"correct it; {paths.doc('company-login.md')} has an example"
+    fix = f"correct it; {paths.doc('operate/people.md#company-login')} has an example"
     if not isinstance(login, dict):
         yield draft.finding(_KEYS, None, "must be a mapping", fix)
         return

@@ -45,6 +45,8 @@ def acme(draft: Draft) -> Iterator[FileFinding]:
         yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
     derived = edge_certificates.acme({key: text for key, text in given.items() if isinstance(text, str)}, "example")
     for key, problem in Acme(**derived).problems().items() if derived else ():
-        yield draft.finding((*keys, key), None, problem, f"correct it; {paths.doc('certificates.md')} has examples")
+        yield draft.finding(
+            (*keys, key), None, problem, f"correct it; {paths.doc('operate/network.md#certificates')} has examples"
+        )
     if not given.get("server") and any(given.values()):
         yield draft.finding(keys, None, "without effect: there is no server", "add server: URL", severity="warning")

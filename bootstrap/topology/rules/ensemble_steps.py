@@ -28,7 +28,7 @@ def grown(draft: Draft) -> Iterator[FileFinding]:
         f"{len(new)} of {amount(len(now), 'member')} would be new, and start without data: "
         f"{_threat(len(new), len(now))}. At the last run there {_were(draft.members)}",
         f"keep the members there were, add {first} alone, run bootstrap cluster, then the next "
-        f"({paths.doc('nodes.md')}, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
+        f"({paths.doc('operate/nodes.md')}, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
     )
 
 
@@ -51,7 +51,7 @@ def shrunk(draft: Draft) -> Iterator[FileFinding]:
             if most
             else "add the new one first, run bootstrap cluster, then take this one away "
         )
-        + f"({paths.doc('nodes.md')}, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
+        + f"({paths.doc('operate/nodes.md')}, ZooKeeper); if their data is gone for good, remove {draft.members_in}",
     )
 
 

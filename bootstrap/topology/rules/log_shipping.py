@@ -13,7 +13,7 @@ _SETTING = ("settings", SHIPPER, "aggregators")
 _PLACE = re.compile(r"[A-Za-z0-9][A-Za-z0-9.-]*:([1-9][0-9]{0,4})")
 _FORWARD = 24224  # the usual port
 _PACKAGE = "fluent-package"
-_OLDEST = (6, 0, 4)  # docs/fluentd.md has the reasons
+_OLDEST = (6, 0, 4)  # docs/operate/providers.md has the reasons
 # Setting -> the form of its value or of each item, what it is, and an example.
 _SOURCE = {
     "version": (r"[0-9][A-Za-z0-9.+~-]*", "a version of a Debian package", "6.0.4-1"),

@@ -37,7 +37,7 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         if isinstance(entry, Mapping) and entry:
             yield from _entry(draft, keys, entry)
         else:
-            fix = f"{paths.doc('other-registries.md')} has an example"
+            fix = f"{paths.doc('operate/people.md#other-registries')} has an example"
             yield draft.finding(keys, None, "needs user and password, or ca, or all three", fix)
 
 

@@ -1,5 +1,5 @@
 ---
-# Seven machines on one computer: containers that boot systemd (docs/architecture.md).
+# Seven machines on one computer: containers that boot systemd (bootstrap/README.md).
 driver:
   name: docker
   publish:

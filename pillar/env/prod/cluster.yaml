@@ -9,7 +9,7 @@
 #   sudo_password  ask, or a file of mode 0600 with the password; default: sudo needs none
 #   jump           jump hosts, the first one first: [{address: 192.0.2.1, user: gate, host_key: "SHA256:..."}]
 #   hosts          settings for single nodes: {"agent-[01:12]": {user: deploy, host_key: "SHA256:..."}}
-# docs/ssh.md has more settings: ssh_config, known_hosts, agent.
+# docs/operate/environments.md has more settings: ssh_config, known_hosts, agent.
 driver:
   name: ssh
   user: debian
@@ -18,7 +18,7 @@ driver:
 # The full name of a node is <name>.<domain>. Nodes find each other through /etc/hosts; you need no DNS.
 domain: prod.example.com
 
-# The network of all addresses. Keep it private: some connections are not encrypted (docs/security.md).
+# The network of all addresses. Keep it private: some connections are not encrypted (docs/understand/security.md).
 network: 10.20.0.0/16
 
 # true protects the environment against accidents, and rejects the drivers docker and vagrant and settings that start
@@ -26,7 +26,7 @@ network: 10.20.0.0/16
 production: true
 
 # Another program for a role. The defaults need no files of yours: utopia-scheduler, utopia-router, rsyslog, Prometheus
-# and the publisher's small build of Elasticsearch. For others, see "Files to supply" in docs/operations.md. Example:
+# and the publisher's small build of Elasticsearch. For others, see "Files to supply" in docs/operate/providers.md. Example:
 #   providers: {marathon: marathon, ingress: bamboo, logs: fluentd, elasticsearch: elasticsearch}
 providers: {}
 
@@ -71,7 +71,7 @@ nodes:
 #   settings:
 #     zookeeper: {heap: 2g}
 #
-# Production needs a backup of the whole platform (docs/backup.md). One setting turns it on:
+# Production needs a backup of the whole platform (docs/operate/backup.md). One setting turns it on:
 #     utopia-backup: {destination: "s3:https://s3.example.com/backups/prod"}
 # Before the next run, put its password into secrets/given-backup-password of the state folder, and the keys for S3
 # into secrets/given-backup-s3. Keep a copy of both somewhere else.

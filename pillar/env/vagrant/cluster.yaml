@@ -1,5 +1,5 @@
 ---
-# Four machines through Vagrant: `vagrant up`, or `bootstrap cluster --env vagrant` (docs/virtual-machines.md).
+# Four machines through Vagrant: `vagrant up`, or `bootstrap cluster --env vagrant` (docs/operate/environments.md).
 driver:
   name: vagrant
   provider: docker      # docker, libvirt or virtualbox; VAGRANT_DEFAULT_PROVIDER chooses another for one shell

@@ -1,4 +1,4 @@
-"""Read which hosts an operator has drained. Only our scheduler knows drains; docs/scheduler.md has its API."""
+"""Read which hosts an operator has drained. Only our scheduler knows drains: see services/scheduler/README.md."""
 
 from __future__ import annotations
 

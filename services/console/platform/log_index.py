@@ -1,4 +1,4 @@
-"""Search the log index: lines of applications, and requests at the edges. docs/logs.md has the fields."""
+"""Search the log index: lines of applications, and requests at the edges. docs/operate/monitoring.md has the fields."""
 
 from __future__ import annotations
 

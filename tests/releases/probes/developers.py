@@ -166,7 +166,10 @@ async def _accounts(console: Console) -> str:
 def _files() -> dict[str, str]:
     """Return the release's examples of utopia.yaml, and the one with all settings from its manual."""
     found = {path.parent.name: path.read_text() for path in sorted(ROOT.glob("examples/*/utopia.yaml"))}
-    manual = re.search(r"(?s)All settings:\s+```yaml\n(.*?)```", (ROOT / "docs" / "utopia.md").read_text())[1]
+    if (example := ROOT / "examples" / "all-settings.yaml").exists():
+        manual = example.read_text()
+    else:  # up to 0.3.0
+        manual = re.search(r"(?s)All settings:\s+```yaml\n(.*?)```", (ROOT / "docs" / "utopia.md").read_text())[1]
     found["all settings of a web application"] = re.sub(r"(?m)^(tcp|data|backup):.*\n", "", manual)
     found["database"] = (
         "name: db\nteam: shop\nimage: db:1\nport: 5432\ntcp: 15432\ndata: /db\nhealth: {command: [ready]}\n"

@@ -1,4 +1,4 @@
-"""Run the commands of docs/security.md on three hosts, and listen to the network between them."""
+"""Run the commands of docs/operate/network.md on three hosts, and listen to the network between them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from bootstrap.base import engine, paths
 
 pytestmark = pytest.mark.services
 
-SECTION = re.compile(r"### How do I encrypt the network between the nodes\?\n(.*?)\n##", re.DOTALL)
+SECTION = re.compile(r"## How do I encrypt the network between the nodes\?\n(.*?)(?:\n##|\Z)", re.DOTALL)
 BLOCK = re.compile(r"^ *```(\w+)\n(.*?)^ *```", re.DOTALL | re.MULTILINE)
 # Name -> the last part of its addresses. The inner network is that of environment `local`, for its packet filters.
 HOSTS = {"control-1": 11, "agent-1": 21, "operator": 1}
@@ -82,7 +82,7 @@ def hosts(tmp_path: Path) -> Iterator[Hosts]:
 
 @pytest.mark.release
 def test_documented_commands(hosts: Hosts) -> None:
-    section = SECTION.search((paths.CHECKOUT / "docs/security.md").read_text())
+    section = SECTION.search((paths.CHECKOUT / "docs/operate/network.md").read_text())
     assert section
     create_key, peer, interface, start, _topology, reload = (text for _, text in BLOCK.findall(section[1]))
     create_key = create_key.replace("apt-get install wireguard-tools", "")

@@ -119,7 +119,8 @@ def test_vagrant_keeps_its_data_in_the_state_folder(installed: Installation, tmp
 
 def test_messages_name_installed_pages(installed: Installation, tmp_path: Path) -> None:
     program = "from bootstrap.base import paths; print(open(paths.doc('errors.md')).read(), end='')"
-    assert run(installed.bin / "python", "-c", program, cwd=tmp_path) == (paths.CHECKOUT / "docs/errors.md").read_text()
+    page = paths.CHECKOUT / "docs/reference/exit-statuses.md"
+    assert run(installed.bin / "python", "-c", program, cwd=tmp_path) == page.read_text()
 
 
 @pytest.mark.parametrize(("first", "second"), [("bootstrap", "utopia"), ("utopia", "bootstrap")])

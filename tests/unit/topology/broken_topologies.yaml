@@ -992,7 +992,7 @@ cases:
     expect:
       - 'nodes.control-2.roles: 2 of 3 members would be new, and start without data: they are a majority, and would
         agree on an empty tree. At the last run there was control-1 (found control-2, control-3); keep the members
-        there were, add control-2 alone, run bootstrap cluster, then the next (docs/nodes.md, ZooKeeper); if
+        there were, add control-2 alone, run bootstrap cluster, then the next (docs/operate/nodes.md, ZooKeeper); if
         their data is gone for good, remove STATE/zookeeper-members.json'
 
   - case: three ZooKeepers become five at once
@@ -1004,7 +1004,7 @@ cases:
       - 'nodes.control-4.roles: 2 of 5 members would be new, and start without data: with one that lags behind they
         are a majority, and what the others agreed on is lost. At the last run there were control-1, control-2,
         control-3 (found control-4, control-5); keep the members there were, add control-4 alone, run bootstrap
-        cluster, then the next (docs/nodes.md, ZooKeeper); if their data is gone for good, remove
+        cluster, then the next (docs/operate/nodes.md, ZooKeeper); if their data is gone for good, remove
         STATE/zookeeper-members.json'
 
   - case: three ZooKeepers become one at once
@@ -1015,7 +1015,7 @@ cases:
     expect:
       - 'nodes: 2 of 3 members would leave at once: what they alone have agreed on would be lost, and while they run
         they are a majority of their own (found control-2, control-3); take away one at a time, and run bootstrap
-        cluster between (docs/nodes.md, ZooKeeper); if their data is gone for good, remove
+        cluster between (docs/operate/nodes.md, ZooKeeper); if their data is gone for good, remove
         STATE/zookeeper-members.json'
 
   - case: the only ZooKeeper becomes another
@@ -1026,11 +1026,11 @@ cases:
     expect:
       - 'nodes: 1 of 1 member would leave at once: what they alone have agreed on would be lost, and while they run
         they are a majority of their own (found control-9); add the new one first, run bootstrap cluster, then take
-        this one away (docs/nodes.md, ZooKeeper); if their data is gone for good, remove
+        this one away (docs/operate/nodes.md, ZooKeeper); if their data is gone for good, remove
         STATE/zookeeper-members.json'
       - 'nodes.control-1.roles: 1 of 1 member would be new, and start without data: they are a majority, and would
         agree on an empty tree. At the last run there was control-9 (found control-1); keep the members there were,
-        add control-1 alone, run bootstrap cluster, then the next (docs/nodes.md, ZooKeeper); if their data is
+        add control-1 alone, run bootstrap cluster, then the next (docs/operate/nodes.md, ZooKeeper); if their data is
         gone for good, remove STATE/zookeeper-members.json'
 
   - case: a step from one ZooKeeper to three

@@ -1,6 +1,7 @@
 """Copy between a console's connection and a command in a container, until the command exits.
 
-docs/exec.md describes the messages. Each side confirms the bytes that it has passed on, and sends at most WINDOW
+services/console/README.md describes the messages.
+Each side confirms the bytes that it has passed on, and sends at most WINDOW
 unconfirmed ones. So both can always read, and heartbeats arrive also while a program reads nothing.
 """
 

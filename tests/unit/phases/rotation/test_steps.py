@@ -31,7 +31,7 @@ def test_the_table_knows_every_generated_secret() -> None:
 
 
 def test_the_docs_name_every_password() -> None:
-    page = (paths.CHECKOUT / "docs" / "rotation.md").read_text()
+    page = (paths.CHECKOUT / "bootstrap/phases/rotation/README.md").read_text()
     assert [name for name in table.TABLE if f"`{name}`" not in page] == []
 
 

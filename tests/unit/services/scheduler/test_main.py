@@ -35,7 +35,7 @@ def test_status(error: Exception, status: int) -> None:
 
 
 def test_every_status_is_explained() -> None:
-    text = (Path(__file__).parents[4] / "docs" / "scheduler.md").read_text()
+    text = (Path(__file__).parents[4] / "docs/reference/scheduler.md").read_text()
     assert [status for status in Status if status and f"| {int(status)} |" not in text] == []
 
 

@@ -11,7 +11,7 @@ from utopia.rules import reading
 from utopia.rules.subject import Subject
 from utopia.rules.verdict import judge
 
-DOCS = Path(__file__).parents[4] / "docs" / "rules.md"
+DOCS = Path(__file__).parents[4] / "docs/operate/rules.md"
 EXAMPLE = re.search(r"```yaml\n(# prod\.yaml.*?)```", DOCS.read_text(), re.DOTALL)[1]
 WRONG = """\
 image-pined: warn

@@ -285,7 +285,8 @@ def test_a_stream_ends_with_its_console(route: Callable[[Handler], None]) -> Non
 
 
 def test_the_documentation_lists_every_path() -> None:
-    text = "".join((paths.CHECKOUT / "docs" / name).read_text() for name in ("console.md", "dashboard.md"))
+    pages = ("docs/reference/console-api.md", "services/console/README.md", "services/console/pages/README.md")
+    text = "".join((paths.CHECKOUT / page).read_text() for page in pages)
     words = {"{team}": "TEAM", "{name}": "NAME", "{code}": "CODE", "{release}": "RELEASE", "{version}": ""}
     words |= {"{file}": "FILE", "{do}": "rollback", "{host}": "HOST", "{rule}": "RULE", "{run}": "ID", "{id}": "ID"}
     words |= {"{former}": "FORMER"}
@@ -293,7 +294,7 @@ def test_the_documentation_lists_every_path() -> None:
     missing = []
     for path in (route.canonical for route in routes):
         shown = functools.reduce(lambda given, word: given.replace(*word), words.items(), path)
-        missing += [] if re.search(rf"{re.escape(shown)}[`\[]", text) else [shown]
+        missing += [] if re.search(rf"({re.escape(shown)}|{re.escape(path)})[`\[]", text) else [shown]
     assert missing == []
 
 

@@ -1,4 +1,4 @@
-"""The table of marathon-lb's labels in docs/router.md says what the router does."""
+"""The table of marathon-lb's labels in docs/reference/router.md says what the router does."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from services.router.marathon.view import App
 from services.router.rules import labels
 
-TEXT = (Path(__file__).parents[5] / "docs/router.md").read_text().partition("### marathon-lb's labels")[2]
+TEXT = (Path(__file__).parents[5] / "docs/reference/router.md").read_text().partition("### marathon-lb's labels")[2]
 LABELS, TEMPLATES = TEXT.partition("\n### ")[0].split("These templates")
 ROWS = re.findall(r"^\| (`HAPROXY_.*?) \| (.*?) \|", LABELS, re.MULTILINE)
 VALUES = {

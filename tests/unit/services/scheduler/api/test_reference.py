@@ -10,7 +10,7 @@ from pathlib import Path
 
 from reference_marathon.replay import known_differences, requests
 
-DOCS = Path(__file__).parents[5] / "docs/scheduler.md"
+DOCS = Path(__file__).parents[5] / "docs/reference/scheduler.md"
 SAME = 0.95  # at least this share of the answers is Marathon's
 
 

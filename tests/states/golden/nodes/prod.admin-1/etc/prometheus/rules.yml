@@ -190,7 +190,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "no Marathon answers"
-      runbook: "bootstrap status --env prod; journalctl -u utopia-scheduler (or marathon): docs/scheduler.md explains its exit status"
+      runbook: "bootstrap status --env prod; journalctl -u utopia-scheduler (or marathon): docs/reference/scheduler.md explains its exit status"
     expr: >-
       (max(up{job="marathon"}) or vector(0)) == 0
   - alert: FrameworkGone
@@ -342,7 +342,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ printf \"%.3g\" $value }} indices are read-only because a disk is full"
-      runbook: "bootstrap status --env prod names the disk; free space (docs/elasticsearch.md, \"The disk is full now\"), then they are opened automatically"
+      runbook: "bootstrap status --env prod names the disk; free space (docs/operate/monitoring.md, \"The disk is full now\"), then they are opened automatically"
     expr: >-
       max(elasticsearch_indices_readonly) > 0
   - alert: ElasticsearchHeapFull
@@ -416,6 +416,6 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "this production environment has no backup"
-      runbook: "set utopia-backup.destination (docs/backup.md), then bootstrap cluster --env prod"
+      runbook: "set utopia-backup.destination (docs/operate/backup.md), then bootstrap cluster --env prod"
     expr: >-
       vector(1)

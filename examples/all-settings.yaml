@@ -1,0 +1,52 @@
+---
+# The settings of utopia.yaml side by side; docs/reference/utopia-yaml.md explains each one.
+# Copy single lines, because some exclude each other: `tcp` and `routes`, `data` and `processes`.
+name: cart                    # with the team: shop/cart. Its host name is cart.DOMAIN
+team: shop
+owner: owner@example.com      # contact for problems with the application
+image: registry.example.com/shop/cart:1.5.0   # default: built from the Dockerfile
+command: [serve, --workers, "4"]              # default: that of the image. Or a text
+
+port: 8080                    # that the application listens on. Without a port, it is a worker and has no host name
+ports: {metrics: 9000}        # more ports: each gets a changing port of its host, and no route
+health:                       # short form: health: /health
+  path: /health               # or tcp: true, or command: [check.sh]; default: tcp
+  every: 5s
+  failures: 3                 # in a row; one more replaces the instance. With `command`, the last of them does
+  start: 60s                  # time allowed for startup
+
+cpu: 0.1                      # cores, and never more. Without this line: 0.1 are reserved, and idle ones are used too
+memory: 256                   # MiB. An instance that uses more is killed
+disk: 0                       # MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB
+instances: 1                  # `utopia scale` overrides this until you change this line
+place:
+  apart: host                 # at most one instance per host; or rack, or any other attribute of hosts
+  only: {zone: a}             # only hosts with this attribute
+
+update:
+  extra: 1                    # new instances to start before old ones stop
+  patience: 2m                # roll back after this time without progress
+  watch: 30s                  # after "live", a crash or failing requests still roll back; 0: off
+  stop: 20s                   # time to shut down after the stop signal
+
+routes: [cart.example.com]    # host names, paths or wildcards; default: cart.DOMAIN
+edge: {https_only: true}      # also timeout, allow and http2
+config:                       # not secret; environment variables
+  CURRENCY: EUR
+secrets: [PASSWORD]           # only names
+labels: {cost-centre: "4711"}
+
+release: ./migrate            # runs once before new instances start
+jobs:                         # run on a schedule
+  nightly: {command: ./clean-up, schedule: "0 3 * * *"}
+processes:                    # workers with the same image; not with `data`
+  mail: ./send-mail
+
+data: /var/lib/cart           # a folder that stays
+backup: ./write-dump          # runs in the instance before each backup
+uses: [db, pay/invoices]      # other applications that this one calls
+tcp: 15432                    # a port of the edges
+
+environments:                 # only the differences; an empty value removes a setting
+  staging: {instances: 1, memory: 256}
+  prod: {routes: [cart.example.com, www.cart.example.com]}
