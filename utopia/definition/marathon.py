@@ -55,7 +55,7 @@ def marathon(
         "networks": [{"mode": "container/bridge"}],
         "container": {
             "type": "DOCKER",
-            "docker": {"image": image, "parameters": [_INIT, *entrypoint, *_hosts(app, edges)]},
+            "docker": {"image": image, "parameters": [_INIT, *entrypoint, *_identity(app), *_hosts(app, edges)]},
             "portMappings": _ports(app),
             "volumes": _volumes(app),
         },
@@ -163,6 +163,11 @@ def _job(app: Application, job: ScheduledJob) -> Json:
         "retries": job.retries,
         "overlap": job.overlap,
     }
+
+
+def _identity(app: Application) -> list[Json]:
+    """Return who the container is. Programs such as RabbitMQ find their files in `data` by the host name."""
+    return [{"key": "hostname", "value": app.name}] if app.data else []
 
 
 def _hosts(app: Application, edges: Sequence[str]) -> list[Json]:

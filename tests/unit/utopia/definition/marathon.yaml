@@ -102,7 +102,7 @@
     env: {PORT: "5432", BAMBOO_TCP_PORT: "15432"}
     container:
       type: DOCKER
-      docker: {image: "registry/shop/cart:1", parameters: [{key: init, value: "true"}]}
+      docker: {image: "registry/shop/cart:1", parameters: [{key: init, value: "true"}, {key: hostname, value: db}]}
       portMappings: [{containerPort: 5432, hostPort: 0, protocol: tcp, name: main}]
       volumes: [{containerPath: /var/lib/postgresql, hostPath: /var/lib/utopia-data/shop/db, mode: RW}]
     upgradeStrategy: {minimumHealthCapacity: 0, maximumOverCapacity: 0}
