@@ -20,7 +20,7 @@ def prose(text: str) -> str:
 
 def sentence(text: str) -> str:
     """Return a text with a full stop, and with a capital letter unless it starts with a name or a value."""
-    if re.match(r"(?!true|false|libmesos)[a-z]+(,? |'s |$)", text):
+    if re.match(r"(?!true|false|libmesos)[a-z]+(,? |'s |$)|(default|seconds|hours)[:;]", text):
         text = text[0].upper() + text[1:]
     return text if not text or text.endswith(".") else f"{text}."
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import inspect
 import json
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -18,7 +19,8 @@ from utopia.definition import values
 
 
 def _text(pattern: str, *also: type) -> Schema:
-    return typed(str, *also, pattern=f"^({pattern})$")
+    unsigned = {"minimum": 0} if {int, float} & set(also) and not re.fullmatch(pattern, "-1") else {}
+    return typed(str, *also, pattern=f"^({pattern})$", **unsigned)
 
 
 def _whole(least: int, most: int) -> Schema:
@@ -62,7 +64,7 @@ _SCHEMAS: dict[str, Schema] = {
     "values.path": _text("/[!-~]{0,1000}"),
     "values.port": _named(f"(?!{values.MAIN_PORT}$)[a-z][a-z0-9-]{{0,61}}[a-z0-9]", _whole(1, 65535)),
     "values.seconds": _TIME,
-    "values.seconds_or_off": _text("0|[0-9]{1,5}[smh]", int) | {"minimum": 0, "exclusiveMaximum": 1},
+    "values.seconds_or_off": _text("0|[0-9]{1,5}[smh]", int) | {"exclusiveMaximum": 1},
     "values.shell_command": _COMMAND,
     "values.text": _TEXT,
     "values.variable": _named(_OWN_VARIABLE, _SCALAR),

@@ -71,6 +71,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Write the file if it is valid and new. Connect to nothing."""
     from bootstrap.topology import config, first_topology
     from bootstrap.topology.rules import nodes
+    from utopia import editor_schema
 
     if not nodes.is_environment_name(args.name):
         raise UsageError(f"{args.name!r} cannot name an environment", next_step=f"use {nodes.ENVIRONMENT_NAMES}")
@@ -82,6 +83,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     text = first_topology.text(answers)
     warnings = _validate(args.name, text)
     _create(path, text)
+    if problem := editor_schema.refresh(first_topology.SCHEMA, path):
+        warnings.append(problem)
     names = first_topology.node_names(answers.addresses)
     next_step = f"bootstrap preflight --env {args.name}, then bootstrap cluster --env {args.name}"
     if report.as_json:

@@ -20,9 +20,12 @@ def add_arguments(_parser: argparse.ArgumentParser) -> None:
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
-    """Read the files. Connect to nothing and write nothing. Raise InvalidFilesError."""
-    from bootstrap.topology import config
+    """Read the files, and update their schema for editors. Connect to nothing. Raise InvalidFilesError."""
+    from bootstrap.topology import config, first_topology
+    from utopia import editor_schema
 
+    if problem := editor_schema.refresh(first_topology.SCHEMA, config.locate(args.env)):
+        report.line(f"warning: {problem}")
     checked = config.check(args.env)
     if checked.cluster is None:
         for warning in checked.warnings:

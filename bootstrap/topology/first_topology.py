@@ -6,10 +6,14 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
 from typing import Any
 
 import yaml
 
+from utopia import editor_schema
+
+SCHEMA = Path(__file__).with_name("cluster.schema.json")
 GROUPS = {
     "admin": ("admin", "alerts", "registry"),
     "control": ("zookeeper", "mesos-master", "marathon", "elasticsearch", "console"),
@@ -28,6 +32,7 @@ settings:  # sized for hosts that share the memory and the limits of one kernel
   haproxy: {max_connections: 4000}
   elasticsearch: {heap: 512m, lab_pretend_open_files: true, config: {node.store.allow_mmap: false}}"""
 _TEXT = """\
+{schema}
 ---
 # The environment {env}. Keep this folder in version control: it contains no secrets.
 # After a change: bootstrap plan --env {env}, then bootstrap cluster --env {env}
@@ -81,6 +86,7 @@ def text(answers: Answers) -> str:
     hosts = [f"    {name}: {_value(host)}" for name, host in driver.pop("hosts", {}).items()]
     lines = [f"  {key}: {_value(value)}" for key, value in driver.items()]
     return _TEXT.format(
+        schema=editor_schema.line(SCHEMA),
         env=answers.env,
         driver="\n".join([*lines, "  hosts:", *hosts] if hosts else lines),
         domain=_value(answers.domain),

@@ -48,6 +48,7 @@ def _variable(text: str) -> tuple[str, str] | Path:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Create the file. In an empty folder, create a small application, too."""
+    from utopia import editor_schema
     from utopia.cli import _context
     from utopia.machine import starter
     from utopia.rules.of_safety import looks_secret
@@ -73,7 +74,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             starter.write(folder, saved.registry)
             screen.line("The folder was empty. Created a small web server: app.py, Dockerfile.")
         text = _detected(args, screen, folder, saved)
+    text = f"{editor_schema.line(editor_schema.OF_APPLICATIONS)}\n{text}"
     path.write_text(text, encoding="utf-8")
+    if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, path):
+        screen.warn(problem)
     for name in (name for name, value in args.config if looks_secret(name, value)):
         screen.warn(
             f"{name} looks like a secret, and {path} has its value. Before you commit the file, "

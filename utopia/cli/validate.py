@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import time
+from pathlib import Path
 
 from utopia.errors import Exit
 from utopia.screen.output import Screen
@@ -17,12 +18,14 @@ def add_arguments(_parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Check the file for all environments that it names, and against the saved house rules."""
-    from utopia import definition
+    from utopia import definition, editor_schema
     from utopia.cli import _context, _offline_rules
     from utopia.definition import DefinitionError
     from utopia.screen import runs
 
     text = _context.text(args)
+    if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, Path(args.file)):
+        screen.warn(problem)
     try:
         warnings = _context.warn(screen, text, args.file, ["", *definition.environment_names(text, args.file)])
         names = definition.check(text, args.file)

@@ -18,7 +18,9 @@ def test_a_copy_has_the_stored_settings_and_the_new_name(console, prod):
     app = definition.read("name: cart\nteam: shop\nimage: a:1\ncommand: a | b\nuses: db", "u", "")
     console.script = [{"GET /v1/apps/shop/cart": {"application": storing.plain(app)}}]
     assert cli.main(["init", "--from", "shop/cart", "-a", "pay/copy"]) == 0
-    assert Path("utopia.yaml").read_text() == "name: copy\nteam: pay\nimage: a:1\ncommand: a | b\nuses: [shop/db]\n"
+    line, _, text = Path("utopia.yaml").read_text().partition("\n")
+    assert '"title": "utopia.yaml"' in Path(line.removeprefix("# yaml-language-server: $schema=")).read_text()
+    assert text == "name: copy\nteam: pay\nimage: a:1\ncommand: a | b\nuses: [shop/db]\n"
 
 
 def test_a_procfile_becomes_a_proposal(capsys):
