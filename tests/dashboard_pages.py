@@ -21,7 +21,9 @@ _PAGES = {
 }
 ROUTES = frozenset(_PAGES)
 # Files, pages without a login, and one that only exists during a deployment
-OTHERS = frozenset({"/static/{file}", "/login", "/install", "/welcome/{code}", "/apps/{team}/{name}/stop"})
+OTHERS = frozenset(
+    {"/static/{file}", "/docs", "/docs/{page}", "/login", "/install", "/welcome/{code}", "/apps/{team}/{name}/stop"}
+)
 
 
 def paths(app: str, host: str) -> list[str]:

@@ -46,6 +46,15 @@ def source_files(folder: Path) -> list[Path]:
     return sorted(path for path in folder.rglob("*") if ours(path))
 
 
+def manual_files(docs: Path) -> list[Path]:
+    """Return the developers' part of the manual, which the console serves, and the index."""
+    reference = ("utopia.md", "utopia-yaml.md", "exit-statuses.md", "console-api.md", "openapi.json")
+    patterns = ("index.md", "start/first-application.md", "develop/[!.]*.md", "dashboard*.png")
+    return sorted(
+        path for each in (*patterns, *(f"reference/{name}" for name in reference)) for path in docs.glob(each)
+    )
+
+
 _IMAGE = paths.CHECKOUT / "packaging" / "image"
 _SERVICES = paths.CHECKOUT / "packaging" / "services"
 _DEBIAN = (debian_system.SCRIPT, Path(debian_system.__file__), Path(apt_sources.__file__), Path(debian.__file__))
@@ -72,6 +81,8 @@ BUILDERS: Mapping[str, Builder] = {
             _SERVICES / "release.py",
             _SERVICES / "archive.py",
             _SERVICES / "cli_wheel.py",
+            _SERVICES / "manual.py",
+            *manual_files(paths.CHECKOUT / "docs"),
             paths.CHECKOUT / "services",
             paths.CHECKOUT / "utopia",
             paths.CHECKOUT / "LICENSE",

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import archive
 import cli_wheel
+import manual
 
 from bootstrap.artifacts import builders
 from bootstrap.base import paths
@@ -25,7 +26,7 @@ SCHEDULERS_STORE = ("services/scheduler/__init__.py", "services/scheduler/storag
 # Used by one service, besides its own folder.
 MORE = {
     "backup": ("utopia/atomic.py", "utopia/image_name.py", "utopia/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
-    "console": ("utopia/", "wheels/", "scripts/"),
+    "console": ("utopia/", "wheels/", "scripts/", "manual/"),
     "router": ("utopia/atomic.py", *DEFINITION),
     "scheduler": ("utopia/atomic.py", *DEFINITION),
 }
@@ -70,6 +71,8 @@ def release(services: Path, cli: Path, script: bytes = b"") -> dict[str, tuple[b
     }
     wheel, content = cli_wheel.wheel(cli)
     files[f"wheels/{wheel}"] = (content, 0o644)
+    if (docs := services.with_name("docs")).is_dir():
+        files |= {f"manual/{name}": (content, 0o644) for name, content in manual.files(docs).items()}
     if script:
         files[f"scripts/{Path(SCRIPT).name}"] = (script, 0o644)
     for entry in sorted(services.glob("*/__main__.py")):

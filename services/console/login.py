@@ -16,6 +16,8 @@ from services.console.platform import recovery
 OPEN = frozenset(
     {
         "/",
+        "/docs",
+        "/docs/{page}",
         "/health",
         "/utopia{version}.whl",
         "/welcome/{code}",

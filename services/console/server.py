@@ -19,7 +19,7 @@ from services.console.api import runs as runs_api
 from services.console.api import secrets as secrets_api
 from services.console.api import webhooks as webhooks_api
 from services.console.api.requests import CONSOLE
-from services.console.pages import actions, audit, files, logs, overview, start, teams
+from services.console.pages import actions, audit, files, logs, manual, overview, start, teams
 from services.console.pages import application as application_page
 from services.console.pages import config as config_page
 from services.console.pages import deployments as deployment_page
@@ -44,6 +44,7 @@ PAGES = (
     teams,
     audit,
     jobs_page,
+    manual,
 )
 MOST_BYTES = 1024 * 1024  # of a request's body
 
