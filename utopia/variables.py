@@ -67,3 +67,13 @@ def is_text(value: bytes) -> bool:
         return "\0" not in value.decode()
     except UnicodeDecodeError:
         return False
+
+
+def secret_steps(name: str, state: str) -> list[tuple[str, str]]:
+    """Return commands of `utopia` with their purposes, for a secret whose newest value is not live."""
+    if state not in ("failed", "rolled back"):
+        return [("restart", "use the newest revisions now")]
+    return [
+        (f"secret set {name}", "enter a value, then restart"),
+        (f"secret revert {name}", "or stay with the live one"),
+    ]

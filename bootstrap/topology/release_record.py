@@ -19,7 +19,7 @@ from utopia import atomic
 
 # Raise a number when the previous release would misread what this one writes. older/README.md lists them.
 FORMATS: Mapping[str, int] = {
-    "scheduler": 2,
+    "scheduler": 3,
     "router": 1,
     "log-index": 1,
     "console": 1,

@@ -81,6 +81,7 @@ body runs.command: The words of a command.
 body runs.job: A job of `utopia.yaml`, instead of `command`.
 body runs.timeout: "Seconds for `command`. Default: one hour"
 body runs.memory: "MiB for `command`. Default: the application's"
+body secrets.names: The names of secrets.
 body secrets.set: The value of each secret by name, in base64.
 body secrets.unset: The names of secrets to remove.
 body waivers.until: The last day of the exception in UTC, as YYYY-MM-DD.
@@ -154,7 +155,12 @@ PATCH /v1/apps/{team}/{name}/config: >-
   The stored change. To apply a change at once, start a deployment with `"do": "config"` instead.
 GET /v1/apps/{team}/{name}/config/history: >-
   `{"history", "hidden"}`.
-GET /v1/apps/{team}/{name}/secrets: "`secrets`, each with `name`, `revision`, `by`, `at`, `used`, `file` and `older`; `missing`."
+GET /v1/apps/{team}/{name}/secrets: >-
+  `secrets`, each with `name`, `revision`, `by`, `at`, `used`, `file` and `older`; `missing`. `live` is the revision for new
+  instances, and `kept` has all stored ones. `state` is that of the newest, and `release` has tried it. `followers` are
+  applications that get the newest without a release.
+POST /v1/apps/{team}/{name}/secrets/forget: The list of secrets, after the deletion of former values.
+POST /v1/apps/{team}/{name}/secrets/revert: The list of secrets, after the deletion of values that are newer than the live ones.
 PATCH /v1/apps/{team}/{name}/secrets: The answer of `GET`, after the change.
 GET /v1/apps/{team}/{name}/runs: "`jobs` with `next` and `last`, and `runs`, the newest first."
 POST /v1/apps/{team}/{name}/runs: The run, with `warnings`.

@@ -6,12 +6,15 @@ import argparse
 
 from utopia.screen.output import Screen
 
-HELP = "Restart the instances one at a time"
+HELP = "Replace the instances, as a deployment does; changed secrets go live"
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--process", default="", metavar="NAME", help="restart only this process, for example worker")
+    parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for the audit trail and a new release")
+    text = "with changed secrets, wait until the watch is over; default: only without a terminal"
+    parser.add_argument("--verdict", action=argparse.BooleanOptionalAction, help=text)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -19,5 +22,6 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli import _context
     from utopia.cli._deployment import Deployment
 
-    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args))
-    return deployment.run({"do": "restart", **({"process": args.process} if args.process else {})})
+    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), verdict=args.verdict)
+    given = {"process": args.process, "why": args.why}
+    return deployment.run({"do": "restart", **{name: value for name, value in given.items() if value}})

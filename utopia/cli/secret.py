@@ -18,6 +18,7 @@ _WAYS = (
     "utopia secret set NAME          asks for the value",
     "utopia secret set NAME < FILE   reads it",
 )
+_DELETED = {"revert": "the values that are newer than the live one", "forget": "all former values"}
 
 
 class _Discreet(Parser):
@@ -39,8 +40,10 @@ class _Discreet(Parser):
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add the actions: `list`, `set`, `unset` and `import`."""
-    actions = parser.add_subparsers(required=True, metavar="list|set|unset|import", parser_class=_Discreet)
+    """Add the actions: `list`, `set`, `unset`, `import`, `revert` and `forget`."""
+    actions = parser.add_subparsers(
+        required=True, metavar="list|set|unset|import|revert|forget", parser_class=_Discreet
+    )
     listing = actions.add_parser("list", help="show names and revisions")
     setting = actions.add_parser("set", help="ask for a value, or read it from standard input")
     setting.add_argument("name", metavar="NAME")
@@ -54,7 +57,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         common(each, below=True)
         each.add_argument("--local", action="store_true", help="on this machine, for `utopia run`")
         each.set_defaults(action=action)
-    for each in (setting, unsetting, importing):
+    reverting = actions.add_parser("revert", help="delete a new value that is not live; the live one stays")
+    forgetting = actions.add_parser("forget", help="delete former values, so that no rollback brings them back")
+    for each, how in ((reverting, "revert"), (forgetting, "forget")):
+        each.add_argument("names", nargs="+", metavar="NAME")
+        common(each, below=True)
+        each.set_defaults(action=_delete_values, how=how, local=False)
+    for each in (setting, unsetting, importing, reverting, forgetting):
         each.add_argument("--yes", action="store_true", help="do not ask in production")
 
 
@@ -70,6 +79,7 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.console.client import app_path
     from utopia.machine import secrets
     from utopia.screen import layout, settings
+    from utopia.variables import secret_steps
 
     app = _context.app(args)
     if args.local:
@@ -80,8 +90,36 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     document = _context.console(args).get(app_path(app, "secrets"))
     screen.json(document)
     screen.lines(settings.secrets(document))
-    if any(each["older"] for each in document["secrets"]):
-        screen.lines(["", *layout.steps("next: ", [f"{command('restart', args)}    use the newest revisions now"])])
+    behind = [each for each in document["secrets"] if _is_behind(each) and each.get("state") != "deploying"]
+    if steps := dict(step for each in behind for step in secret_steps(each["name"], each.get("state", ""))):
+        screen.lines(
+            ["", *layout.steps("next: ", [f"{command(words, args)}    {aim}" for words, aim in steps.items()])]
+        )
+    return Exit.OK
+
+
+def _is_behind(secret: Mapping[str, Any]) -> bool:
+    return bool(secret["older"]) or secret.get("live") not in (None, secret["revision"])
+
+
+def _delete_values(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+    from utopia.console.client import app_path
+
+    _check_names(args.names)
+    console, app = _context.console(args), _context.app(args)
+    before = console.get(app_path(app, "secrets"))
+    question = f"Delete {_DELETED[args.how]} of {', '.join(args.names)} for {app} on {before['environment']}?"
+    if before["production"] and screen.asks and not args.yes and not screen.confirm(question):
+        screen.line("Nothing was changed.")
+        return Exit.OK
+    after = console.post(app_path(app, "secrets", args.how), {"names": args.names})
+    screen.json(after)
+    had = {each["name"]: each.get("kept", ()) for each in before["secrets"]}
+    for each in (each for each in after["secrets"] if each["name"] in args.names):
+        gone = ", ".join(str(number) for number in had.get(each["name"], ()) if number not in each["kept"])
+        done = f"Deleted revision {gone} of {each['name']}" if gone else f"{each['name']} has no former value"
+        screen.line(f"{done}. Revision {each['revision']} stays.")
     return Exit.OK
 
 
@@ -157,8 +195,14 @@ def _report(
     screen.lines(f"{each['name']} is set for {where} (revision {each['revision']})." for each in rows)
     screen.line(f"The {'value' if len(rows) == 1 else 'values'} cannot be read back.")
     steps = []
-    if older := max(each["older"] for each in rows):
-        screen.line(f"New instances get the new revision. {settings.older(older)}.")
+    if followers := sorted({app for each in rows for app in each.get("followers", ())} - {after["app"]}):
+        screen.warn(f"new instances of {', '.join(followers)} get it at once, without a release or a watch")
+    if any(map(_is_behind, rows)):
+        older, waits = max(each["older"] for each in rows), any(each.get("state") == "waiting" for each in rows)
+        text = (
+            "It is not live until the next restart or deployment." if waits else "New instances get the new revision."
+        )
+        screen.line(f"{text} {settings.older(older)}." if older else text)
         steps.append(f"{command('restart', args)}    use it now")
     if unused := [each["name"] for each in rows if not each["used"]]:
         app = _variables.described(args, after["environment"])

@@ -116,6 +116,8 @@ def _result(release: Json) -> str:
         marks.append(f"{release['do']} of the data")
     elif release.get("copy_of"):
         marks.append(f"rollback to {release['copy_of']}")
+    secrets = [f"secret {name} {old} -> {new}" for name, (old, new) in release.get("secrets", {}).items()]
+    marks += secrets if len(secrets) < 3 else [f"{len(secrets)} secrets"]
     return str(release["result"] or "in progress") + (f" ({', '.join(marks)})" if marks else "")
 
 

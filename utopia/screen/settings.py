@@ -87,6 +87,9 @@ def _use(secret: Json) -> str:
     if not secret["used"]:
         return "not used"
     kind = f"file {secret['file']}" if secret["file"] else "variable"
+    if secret.get("live") not in (None, secret["revision"]):
+        tried = f" (release {secret['release']})" if secret["release"] else ""
+        kind += f"; NOT live: {secret['state']}{tried}; revision {secret['live']} is live"
     return f"{kind}; {older(secret['older'])}" if secret["older"] else kind
 
 

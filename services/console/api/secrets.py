@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 import orjson
 from aiohttp import web
 
 from services.console import audit
-from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
-from services.console.config import secret_checks, secret_reports
+from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, source
+from services.console.config import secret_checks, secret_reports, secret_state
 from services.console.config.editing import audit_names
 from services.console.errors import ConsoleError, Exit
 from services.console.platform import secrets
@@ -20,6 +21,12 @@ from services.console.releases.from_processes import refuse_worker
 
 ACTION = "secret"
 _SECRETS = "/v1/apps/{team}/{name}/secrets"
+_DELETIONS = {"forget": secret_checks.to_forget, "revert": secret_checks.to_revert}
+
+
+@dataclass(frozen=True, slots=True)
+class _Names:
+    names: tuple[str, ...]
 
 
 async def listed(request: web.Request) -> web.Response:
@@ -39,7 +46,8 @@ async def change(request: web.Request) -> web.Response:
         refuse_worker(facts)
         before = await secrets.listed(console, app)
         secret_checks.check_use(facts, {each.name for each in before}, values, unset)
-        found = await secrets.change(console, app, values, unset, person.name)
+        keep = secret_state.wanted(facts.releases, {*values, *(each.name for each in before)})
+        found = await secrets.change(console, app, values, unset, person.name, more={"keep": keep})
         result = "ok"
     except ConsoleError as error:
         result = error.what
@@ -47,6 +55,37 @@ async def change(request: web.Request) -> web.Response:
     finally:
         names = {"names": audit_names(values), "removed": audit_names(unset)}
         audit.record(request[PERSON].name, ACTION, result, source=source(request), app=app, release=0, **names)
+    return _answer(request, secret_reports.document(facts, found))
+
+
+async def forget(request: web.Request) -> web.Response:
+    """Delete the former values of secrets, so that no rollback brings them back."""
+    return await _delete(request, "forget")
+
+
+async def revert(request: web.Request) -> web.Response:
+    """Delete the values of secrets that are newer than the live ones."""
+    return await _delete(request, "revert")
+
+
+async def _delete(request: web.Request, how: str) -> web.Response:
+    console, app, names = request.app[CONSOLE], app_of(request), (await body(request, _Names)).names
+    if not names:
+        raise ConsoleError("names: expected at least one; nothing was changed", status=Exit.USAGE, http=400)
+    result = "interrupted; the change may be stored"
+    try:
+        person = permit(request, ACTION, request.match_info["team"])
+        secret_checks.check_form({}, names)
+        facts = await gather(console, app)
+        wanted = _DELETIONS[how](facts, await secrets.listed(console, app), names)
+        found = await secrets.change(console, app, {}, (), person.name, more={how: wanted})
+        result = "ok"
+    except ConsoleError as error:
+        result = error.what
+        raise
+    finally:
+        who, what = request[PERSON].name, f"{how} {ACTION}"
+        audit.record(who, what, result, source=source(request), app=app, names=audit_names(names))
     return _answer(request, secret_reports.document(facts, found))
 
 
@@ -74,4 +113,9 @@ def _wanted(data: bytes) -> tuple[Mapping[str, bytes], Sequence[str]]:
     raise ConsoleError("the request is invalid; nothing was changed", status=Exit.USAGE, http=400, lines=[expected])
 
 
-ROUTES = (web.get(_SECRETS, listed), web.patch(_SECRETS, change))
+ROUTES = (
+    web.get(_SECRETS, listed),
+    web.patch(_SECRETS, change),
+    web.post(f"{_SECRETS}/forget", forget),
+    web.post(f"{_SECRETS}/revert", revert),
+)

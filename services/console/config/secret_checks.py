@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
+from services.console.config import secret_state
 from services.console.config.editing import invalid
 from services.console.errors import ConsoleError
 from services.console.phrases import count, either
@@ -58,11 +59,7 @@ def check_form(values: Mapping[str, bytes], unset: Sequence[str]) -> None:
 def check_use(facts: Facts, known: Collection[str], values: Mapping[str, bytes], unset: Sequence[str]) -> None:
     """Raise ConsoleError if instances could not start after the change, or if a name to remove is unknown."""
     used = _users(facts)
-    problems = []
-    for name in (name for name in unset if name not in known):
-        meant = nearest(name, known)
-        problems.append(f"{name} is not set" + (f"; did you mean {meant}?" if meant else ""))
-    _refuse(problems, "utopia secret list")
+    _check_known(known, unset)
     problems = [f"{used[name][0]} uses {name}" for name in unset if name in used]
     _refuse(problems, "remove it from `secrets` in utopia.yaml, deploy, then run this command again", http=409)
     binary = [
@@ -70,6 +67,46 @@ def check_use(facts: Facts, known: Collection[str], values: Mapping[str, bytes],
     ]
     problems = [f"{name} is a variable in {used[name][0]}, and the value is not text" for name in binary]
     _refuse(problems, "use it as a file: `secrets: [{NAME: {file: /run/secrets/name}}]`")
+
+
+def to_forget(facts: Facts, found: Sequence[secrets.Secret], names: Sequence[str]) -> list[str]:
+    """Return the secrets whose former values can be deleted. Raise ConsoleError if one is live."""
+    known = _settled(facts, found, names)
+    problems = [
+        f"release {facts.release} uses revision {each.live} of {name}, a former value"
+        for name, each in known.items()
+        if each.live != each.secret.revision
+    ]
+    _refuse(problems, "utopia secret list   shows how to make the newest value live", http=409)
+    return list(names)
+
+
+def to_revert(facts: Facts, found: Sequence[secrets.Secret], names: Sequence[str]) -> dict[str, int]:
+    """Return the live revision of each secret. Raise ConsoleError if there is no later one."""
+    known = _settled(facts, found, names)
+    _refuse([f"no live release uses {name}" for name in names if name not in known], "utopia secret list", http=409)
+    problems = [
+        f"the newest value of {name} is live" for name, each in known.items() if each.live == each.secret.revision
+    ]
+    _refuse(problems, "utopia rollback   return to the release before, with its values", http=409)
+    return {name: each.live for name, each in known.items()}
+
+
+def _settled(facts: Facts, found: Sequence[secrets.Secret], names: Sequence[str]) -> dict[str, secret_state.Standing]:
+    _check_known({each.name for each in found}, names)
+    if not all(each.kept for each in found):
+        _refuse(["the scheduler keeps no former values yet"], "ask an operator to finish the upgrade")
+    if facts.running:
+        _refuse(["a deployment is in progress, and may need these values"], "try again when it is finished", http=409)
+    return secret_state.standings(facts.record, facts.releases, (each for each in found if each.name in names))
+
+
+def _check_known(known: Collection[str], names: Sequence[str]) -> None:
+    problems = []
+    for name in (name for name in names if name not in known):
+        meant = nearest(name, known)
+        problems.append(f"{name} is not set" + (f"; did you mean {meant}?" if meant else ""))
+    _refuse(problems, "utopia secret list")
 
 
 def _users(facts: Facts) -> dict[str, tuple[str, str]]:

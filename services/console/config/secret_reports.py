@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from services.console.config import secret_state
+from services.console.config.secret_state import Standing
 from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.platform.secrets import Secret
-from services.console.records.documents import Json
+from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.newer_secrets import launches
+
+_UNUSED: Json = {"older": 0, "live": None, "state": "", "release": None}
 
 
 async def listed(console: Console, app: str) -> Json:
@@ -17,17 +21,30 @@ async def listed(console: Console, app: str) -> Json:
 
 
 def document(facts: Facts, found: list[Secret]) -> Json:
-    """Return the list. `older`: the instances that started before a secret was set, and so have an earlier value."""
+    """Return the list. `older`: the instances that have an earlier value than the newest."""
     used = facts.spec.application.secrets if facts.spec else {}
     starts = launches((facts.live, *facts.workers.values()))
+    known = secret_state.standings(facts.record, facts.releases, found)
     rows = [
         {
             **each._asdict(),
+            "kept": list(each.revisions),
             "used": each.name in used,
             "file": used.get(each.name, ""),
-            "older": sum(start < each.at for start in starts) if each.name in used else 0,
+            **(_use(known.get(each.name, Standing(each, each.revision)), starts) if each.name in used else _UNUSED),
         }
         for each in found
     ]
     missing = sorted(used.keys() - {each.name for each in found})
     return {"app": facts.app, "exists": facts.live is not None, "secrets": rows, "missing": missing}
+
+
+def _use(standing: Standing, starts: list[float]) -> Json:
+    """`live`: the revision for new instances. `release`: the one that has tried the newest, if that is not live."""
+    secret, tried = standing.secret, standing.tried
+    return {
+        "older": sum(standing.live != secret.revision or start < secret.at for start in starts),
+        "live": standing.live,
+        "state": standing.state,
+        "release": tried.release if tried and standing.state != LIVE else None,
+    }

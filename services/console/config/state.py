@@ -17,6 +17,8 @@ from services.console.records.facts import Facts
 from services.console.records.spec import load
 from services.console.state.store import Store
 
+TAKE_NONE = ("rollback", "move", "restore", "restart")  # their releases leave waiting revisions alone
+
 
 @dataclass(frozen=True, kw_only=True)
 class State:
@@ -64,7 +66,7 @@ def of(facts: Facts, found: Sequence[Revision], newest: int) -> State:
     spec = load(base.spec) if base and base.spec else None
     lost = []
     for each in releases:
-        if each.result in (LIVE, "") and each.do not in ("rollback", "move", "restore"):
+        if each.result in (LIVE, "") and each.do not in TAKE_NONE:
             break
         if taken(each) and each is not base:
             lost.append(each)

@@ -140,6 +140,7 @@ async def explanation(console: Console, name: str) -> Json:
     """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError."""
     found, failed = await asyncio.gather(_with_workers(console, name, _explanation), jobs.failed(console, name))
     document = jobs.in_explanation(in_explanation(*found), failed)
+    document["risks"] = [*await changed_secrets.risks(console, name), *document["risks"]]
     if document["problems"]:
         document["notes"] = [*document["notes"], *await changed_secrets.notes(console, name)]
     return certificates.in_explanation(document, await verdicts(console.router, name), time.time())

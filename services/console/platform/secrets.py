@@ -16,12 +16,22 @@ REASON = "it cannot encrypt them without a plugin"
 
 
 class Secret(NamedTuple):
-    """Who has set a secret last, and when (Unix seconds). `revision` counts its values."""
+    """Who has set a secret last, and when (Unix seconds). `revision` counts its values.
+
+    `kept`: revision and time of each stored value. `followers`: applications that get the newest without a release.
+    """
 
     name: str
     revision: int
     by: str
     at: float
+    kept: tuple[tuple[int, float], ...] = ()
+    followers: tuple[str, ...] = ()
+
+    @property
+    def revisions(self) -> dict[int, float]:
+        """Return when each stored value was set."""
+        return dict(self.kept) | {self.revision: self.at}
 
 
 def are_supported(console: Console) -> bool:
@@ -36,14 +46,23 @@ async def listed(console: Console, app: str) -> list[Secret]:
 
 
 async def change(
-    console: Console, app: str, values: Mapping[str, bytes], unset: Sequence[str], by: str
+    console: Console,
+    app: str,
+    values: Mapping[str, bytes],
+    unset: Sequence[str],
+    by: str,
+    *,
+    more: Mapping[str, object] | None = None,
 ) -> list[Secret]:
-    """Set and remove secrets, all or none, and return the new list. Raise ConsoleError and AwayError."""
+    """Set and remove secrets, all or none, and return the new list. Raise ConsoleError and AwayError.
+
+    `more`: the scheduler's fields about former values.
+    """
     _check_supported(console)
     encoded = {name: base64.b64encode(value).decode() for name, value in values.items()}
     try:
         answer = await console.marathon.request(
-            "PATCH", f"/v2/secrets/{app}", {"set": encoded, "unset": unset, "by": by}
+            "PATCH", f"/v2/secrets/{app}", {"set": encoded, "unset": unset, "by": by, **(more or {})}
         )
         return _secrets(console, answer)
     except AwayError as error:
@@ -63,8 +82,17 @@ def _check_supported(console: Console) -> None:
 
 def _secrets(console: Console, answer: Answer) -> list[Secret]:
     if answer.status == 200:
+        kept, followers = answer.document.get("kept", {}), answer.document.get("followers", {})
         return sorted(
-            Secret(each["name"], each["revision"], each["by"], each["at"]) for each in answer.document["secrets"]
+            Secret(
+                each["name"],
+                each["revision"],
+                each["by"],
+                each["at"],
+                tuple((value["revision"], value["at"]) for value in kept.get(each["name"], ())),
+                tuple(sorted(app.strip("/") for app in followers.get(each["name"], ()))),
+            )
+            for each in answer.document["secrets"]
         )
     rejected = RejectedError(answer)
     if answer.status in (404, 405):

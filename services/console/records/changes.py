@@ -44,6 +44,7 @@ _MAPS = {"env": "config", "labels": "labels"}
 # Settings that have a command, and the length of their path.
 _PARTS = {"release": 1, "backup": 1, "jobs": 2, "processes": 2}
 _LONGEST = 60
+REVISION = "secret_revisions."  # starts the key of a line about the value of a secret
 
 
 class Change(NamedTuple):
@@ -79,7 +80,18 @@ def differences(before: Spec, after: Spec) -> list[Change]:
         found.append(Change("uses", "the addresses of the edges have changed", "edges", before.edges, after.edges))
     if before.verbatim or after.verbatim:
         found += _details(before, after, {each.name for each in found})
-    return found
+    return found + of_secrets(before.secret_revisions, after.secret_revisions)
+
+
+def of_secrets(before: Mapping[str, int], after: Mapping[str, int]) -> list[Change]:
+    """Return a line for each secret that gets another revision."""
+    return [
+        Change(
+            "secrets", f"{name}  revision {old} -> {new}{' (a former value)' * (new < old)}", REVISION + name, old, new
+        )
+        for name, old in sorted(before.items())
+        if (new := after.get(name, old)) != old
+    ]
 
 
 def changes(live: Mapping[str, Any], new: Mapping[str, Any], kept: Collection[Path] = ()) -> list[Change]:

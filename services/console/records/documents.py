@@ -44,6 +44,9 @@ class Release:
     config: Json | None = None  # revisions of `utopia config`: those that it `took`, and the highest so far, `through`
     # What it runs: see spec.py. None: 0.2.0 stored this release. Empty: Marathon had dropped it before the migration.
     spec: Json | None = field(default=None, repr=False)
+    secrets: dict[str, list[int]] = field(default_factory=dict)  # whose value it changes: the old and the new revision
+    creates: bool = False  # no release was live before it
+    removed: bool = False  # the application was removed after it
 
     def document(self) -> Json:
         """Return it for the API. All teams read this, so it lacks `spec`, which has the values of `config`."""
@@ -55,6 +58,7 @@ class Job:
     """A deployment in progress, as it was requested. This document is the lock of the application.
 
     `release`: the new one; `scale` and `restart` change the live one. `definition` is None for them.
+    Only a restart that changes secrets has a release of its own.
     """
 
     id: str
@@ -86,6 +90,7 @@ class Job:
     dropped: list[str] = field(default_factory=list)  # workers that are removed at the end
     source: str = ""  # a move: the host that has the data
     target: str = ""  # and the host that gets it
+    revisions: dict[str, list[int]] = field(default_factory=dict)  # `secrets` of its release
 
     @property
     def app_id(self) -> str:

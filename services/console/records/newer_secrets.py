@@ -1,4 +1,4 @@
-"""Find the secrets that were changed after running instances had started. No rollback undoes such a change."""
+"""Find the secrets that were replaced without a release: by 0.3.0, or with the scheduler's API. No rollback helps."""
 
 from __future__ import annotations
 
@@ -37,4 +37,4 @@ async def names(console: Console, facts: Facts) -> list[str]:
     except ConsoleError as error:  # the names only explain a failure, so this must not prevent a rollback
         log.warning("%s: changes of secrets are not known: %s", facts.app, error)
         return []
-    return [each.name for each in found if each.name in used and each.at > oldest]
+    return [each.name for each in found if each.name in used and min(each.revisions.values()) > oldest]

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import typing
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from services.common import secret_revisions
 from services.console.platform.image_name import ImageName
 from services.console.records.documents import Json
 from utopia.definition import Application, marathon, processes, storing
@@ -30,6 +31,7 @@ class Spec:
     skips_entrypoint: bool = False  # as each text in `command` did with 0.2.0
     stored: tuple[str, ...] = ()
     config_revision: int = 0
+    secret_revisions: Mapping[str, int] = field(default_factory=dict)  # by name; 0.3.0 stored none
 
     @property
     def uses(self) -> list[str]:
@@ -72,6 +74,13 @@ class Spec:
 
     def definition(self) -> Json:
         """Return the definition for Marathon."""
+        made = self._settings()
+        if not self.secret_revisions:
+            return made
+        label = {secret_revisions.LABEL: secret_revisions.label(self.secret_revisions)}
+        return {**made, "labels": {**(made.get("labels") or {}), **label}}
+
+    def _settings(self) -> Json:
         application, image = self.application, ImageName.of(self.application.image).pulled
         if self.verbatim is None:
             return marathon(

@@ -307,7 +307,7 @@ class Deployment:
             return await marathon.remove(service, job.app_id)
         if job.do == "scale":
             return await marathon.scale(service, job.app_id, job.instances_before)
-        if job.do == "restart":
+        if not job.makes_release:
             return Sent("", "")
         return await marathon.restore(service, job.app_id, job.base)
 

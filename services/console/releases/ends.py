@@ -37,18 +37,27 @@ def live(job: Job, seconds: float, requests: str = "", address: str = "", *, job
         text = f"Release {job.release} is ready, but {job.app} is stopped. `utopia scale file` starts it."
     elif job.do == "restart":
         text = f"All instances{job.process and f' of {job.process}'} were restarted {after}."
+        text += f" Release {job.release} is live." if job.makes_release else ""
     else:
         where = job.url or address
         text = f"Release {job.release} is live {after}{f': {where}' if where else '.'}"
     if job.previous and job.makes_release and job.undoable:
         undo = f"utopia rollback {job.previous}" if job.do == "rollback" else "utopia rollback"
     url = job.url if job.instances else ""
-    return document(Exit.OK, "\n".join(filter(None, (text, requests))), url=url, undo=undo)
+    return document(Exit.OK, "\n".join(filter(None, (text, *_new_values(job), requests))), url=url, undo=undo)
+
+
+def _new_values(job: Job) -> list[str]:
+    return [
+        f"The secret {name} has its {'new value' if new > old else 'former value again'} (revision {new})."
+        for name, (old, new) in job.revisions.items()
+    ]
 
 
 def rolled_back(job: Job, cause: str, advice: str, *, replaced: bool = False, outage: float = 0.0) -> Json:
     """Return the end of a failed deployment. The application is as before. `replaced`: no old instance was left."""
     text = _returned(job, outage) if replaced else stayed(job)
+    text += f"; instances keep the former value of {joined(job.revisions)}" if job.revisions else ""
     return document(
         Exit.ROLLED_BACK, text, error=_error(f"{_name(job)} failed and was rolled back", job, cause, advice)
     )
@@ -116,11 +125,13 @@ def _error(what: str, job: Job | None = None, cause: str = "", advice: str = "")
                 f"utopia logs --release {job.release}",
                 "utopia deploy --no-rollback ...   keep the failing instance to inspect it",
             ]
-        elif job.do == "config":
+        elif job.do == "config" or job.revisions:
             steps = [f"utopia logs --release {job.release}"]
+    if job and cause and job.revisions:
+        steps.append(f"utopia secret set {next(iter(job.revisions))}   if the value is wrong")
     if job and cause and job.secrets:
         cause = f"{cause}; new instances have a new value of {joined(job.secrets)}"
-        steps.append(f"utopia secret set {job.secrets[0]}   if the value is wrong: no rollback restores a secret")
+        steps.append(f"utopia secret set {job.secrets[0]}   if the value is wrong: the former one was not kept")
     return {"what": what, "cause": cause, "next": steps}
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from services.console.config import editing, revisions, sources
 from services.console.config.notes import left_out, named
 from services.console.config.revisions import Revision
-from services.console.config.state import State
+from services.console.config.state import TAKE_NONE, State
 from services.console.records import changes
 from services.console.records.changes import Change
 from services.console.records.documents import Json
@@ -32,10 +32,16 @@ def change(request: Request, facts: Facts, state: State, environment: str) -> tu
     values = revisions.applied(state.values, made.new if made else {})
     sources.check_waiting(values, sources.of_release(record))
     spec = before.with_config(values, made.revision if made else state.revision)
+    return draft.of_release(facts, spec, changes.differences(before, spec), **inherited(facts, spec)), made
+
+
+def inherited(facts: Facts, spec: Spec) -> Json:
+    """Return what a release without a file takes from the record of the live one."""
+    record = facts.record
     kept: Json = {"file_instances": record.file_instances, "scaled": record.scaled} if record else {}
     if record and spec.verbatim:  # its update strategy stays, too
         kept["instances"] = record.instances
-    return draft.of_release(facts, spec, changes.differences(before, spec), **kept), made
+    return kept
 
 
 def completed(drafted: Draft, request: Request, facts: Facts, state: State, made: Revision | None = None) -> Draft:
@@ -43,7 +49,7 @@ def completed(drafted: Draft, request: Request, facts: Facts, state: State, made
     spec = drafted.spec
     if spec is None or drafted.definition is None:
         return drafted
-    if request.do in ("rollback", "move", "restore"):
+    if request.do in TAKE_NONE:
         took, lines = [], list(_waits(state))
     else:
         took = [each.revision for each in (*state.waiting, *([made] if made else []))]

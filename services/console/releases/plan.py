@@ -12,7 +12,7 @@ from services.console.config import state as config_state
 from services.console.config.revisions import Revision
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import capacity
-from services.console.platform import drains, recovery
+from services.console.platform import drains, recovery, secrets
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
@@ -28,6 +28,7 @@ from services.console.releases import (
     from_file,
     from_processes,
     from_release,
+    from_secrets,
     release_command,
     verdicts,
 )
@@ -86,6 +87,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         drafted, revision = from_config.change(request, facts, config, console.settings.environment)
     else:
         (drafted, images), revision = await _draft(console, request, facts, config), None
+    drafted = from_secrets.completed(drafted, request, facts, await _secrets(console, drafted))
     drafted = from_config.completed(drafted, request, facts, config, revision)
     spec = drafted.spec or draft.live_spec(facts)
     around, room = await asyncio.gather(
@@ -154,6 +156,15 @@ async def _draft(
     return drafting(spec.with_image(image), host), {image: lookup}
 
 
+async def _secrets(console: Console, drafted: Draft) -> list[secrets.Secret]:
+    """Return the stored secrets, if they matter. It must always be possible to stop an application."""
+    spec = drafted.spec
+    stops = drafted.definition is None and any(each.differs and each.new < each.old for each in drafted.changes)
+    if spec is None or stops or not (spec.application.secrets and secrets.are_supported(console)):
+        return []
+    return await secrets.listed(console, spec.application.id)
+
+
 def _in_file(request: Request, drafted: Draft) -> dict[str, int]:
     """Return the numbers of instances in the file that is deployed, by process."""
     record = drafted.release
@@ -184,7 +195,7 @@ async def _first_host(console: Console, facts: Facts, spec: Spec) -> str:
 
 
 async def _room(console: Console, request: Request, facts: Facts, drafted: Draft) -> Json:
-    live = facts.workers[request.worker] if request.worker else facts.live
+    live = facts.workers[request.worker] if request.worker and not drafted.definition else facts.live
     if drafted.changed and drafted.definition and drafted.spec:
         beside = {name: (each.definition(), facts.workers.get(name)) for name, each in drafted.spec.workers().items()}
         return await capacity(console, drafted.definition, live, beside)

@@ -13,7 +13,7 @@ from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
 from services.console.records import history, journals, newer_secrets, running, specs
 from services.console.records.addresses import address
-from services.console.records.changes import Change
+from services.console.records.changes import REVISION, Change
 from services.console.records.documents import LIVE, Job, Journal, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.running import Running
@@ -154,6 +154,7 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
         changed=_suspects(drafted.changes),
         watch=drafted.spec.application.update.watch if drafted.spec and drafted.definition else 0,
         clears=facts.left,
+        revisions=drafted.release.get("secrets", {}),
         url=address(console.settings, facts.app, drafted.routes),
     )
 
@@ -161,22 +162,27 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
 def _with_workers(job: Job, plan: Plan, request: Request) -> Job:
     """Return the job with what it does to the workers."""
     live, spec = plan.facts.workers, plan.draft.spec
+    wanted = spec.application.processes if spec else {}
+    if job.makes_release or spec is None:
+        workers = {name: live[name].version if name in live else "" for name in wanted}
+        return replace(job, workers=workers, dropped=sorted(live.keys() - wanted.keys()))
     if name := request.worker:
         return replace(job, process=name, base=live[name].version, instances_before=live[name].wanted, url="")
-    wanted = spec.application.processes if spec else {}
     if request.do == "restart" and not request.process:
         return replace(job, workers={name: live[name].version for name in wanted if name in live})
-    if request.do in ("scale", "restart"):
-        return replace(job, has_workers=bool(live))
-    workers = {name: live[name].version if name in live else "" for name in wanted}
-    return replace(job, workers=workers, dropped=sorted(live.keys() - wanted.keys()))
+    return replace(job, has_workers=bool(live))
 
 
 def _suspects(changes: Iterable[Change]) -> list[str]:
     """Return the names of changes that can make an instance fail: the variable for config."""
     found = [each for each in changes if each.differs and each.key.partition(".")[0] not in ("owner", "update")]
-    names = [each.key.removeprefix("config.") if each.key.startswith("config.") else each.name for each in found]
-    return list(dict.fromkeys(names))
+    return list(dict.fromkeys(map(_suspect, found)))
+
+
+def _suspect(change: Change) -> str:
+    if change.key.startswith(REVISION):
+        return f"the secret {change.key.removeprefix(REVISION)}"
+    return change.key.removeprefix("config.") if change.key.startswith("config.") else change.name
 
 
 async def _undoable(console: Console, plan: Plan, request: Request) -> bool:
@@ -211,6 +217,7 @@ async def _with_release(console: Console, job: Job, plan: Plan, definition: Json
         do=job.do,
         routes=drafted.routes,
         patience=drafted.patience,
+        creates=not job.base,
         **drafted.release,
     )
     number = (await history.create(console.store, job.app, record)).release

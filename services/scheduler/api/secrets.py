@@ -11,10 +11,11 @@ from services.common.secret_keys import key_id
 from services.scheduler.api import answers, auth, queries
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
+from services.scheduler.definitions.app import App
 from services.scheduler.definitions.errors import not_valid
 from services.scheduler.definitions.rules_secrets import is_owner
 from services.scheduler.policy import access
-from services.scheduler.secrets import change
+from services.scheduler.secrets import change, revisions
 from services.scheduler.secrets.errors import InUseError, NoKeyError
 from services.scheduler.secrets.vault import Vault
 
@@ -24,7 +25,7 @@ async def get(context: Context, _request: web.Request, name: str) -> web.StreamR
     app_id = _owner(name)
     access.require_sight(app_id)
     with _vault(context) as vault:
-        return _listed(vault, app_id)
+        return _listed(context, vault, app_id)
 
 
 async def patch(context: Context, request: web.Request, name: str) -> web.StreamResponse:
@@ -34,12 +35,12 @@ async def patch(context: Context, request: web.Request, name: str) -> web.Stream
     wanted = change.parse(await queries.body(request), request[auth.LOGIN].name)
     core = context.core
     with _vault(context) as vault:
-        await vault.change(app_id, wanted, lambda: core.root.apps().values())
-    sources = {f"{app_id}/{each}" for each in wanted.values}
+        await vault.change(app_id, wanted, lambda: core.root.apps().values(), lambda: _passing(context))
+    sources = {f"{app_id}/{each}" for each in (*wanted.values, *wanted.revert)}
     for item in tuple(core.queue.items()):
         if not sources.isdisjoint(item.app.secrets.values()):  # it may have failed without the value
             core.queue.reset_delay(item.app.id)
-    return _listed(vault, app_id)
+    return _listed(context, vault, app_id)
 
 
 async def get_keys(context: Context, _request: web.Request) -> web.StreamResponse:
@@ -79,10 +80,21 @@ def _owner(name: str) -> str:
     return app_id
 
 
-def _listed(vault: Vault, app_id: str) -> web.Response:
+def _passing(context: Context) -> Iterator[App]:
+    """Yield the definitions that are not current, but may still start tasks."""
+    for deployment in context.core.deployments.all():
+        yield from (each.before for each in deployment.plan.changes.apps.values() if each.before)
+    yield from (run.definition for run in context.core.engine.runner.ledger.all_active() if run.definition)
+
+
+def _listed(context: Context, vault: Vault, app_id: str) -> web.Response:
     entries = sorted(vault.of(app_id).items())
     found = [{"name": name, "revision": each.revision, "by": each.by, "at": each.at} for name, each in entries]
-    return answers.document({"secrets": found})
+    kept = {
+        name: [{"revision": each.revision, "at": each.at} for each in vault.kept(app_id, name)] for name, _ in entries
+    }
+    more = {"kept": kept, "followers": revisions.followers(app_id, context.core.root.apps().values())} if found else {}
+    return answers.document({"secrets": found, **more})
 
 
 def _surveyed(vault: Vault) -> web.Response:

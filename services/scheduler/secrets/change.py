@@ -4,35 +4,51 @@ from __future__ import annotations
 
 import base64
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from services.scheduler.definitions import reading
 from services.scheduler.definitions.errors import INVALID_OBJECT, Problems, not_valid
 from services.scheduler.definitions.rules_secrets import MOST_SECRETS, NAME, NAME_RULE
-from services.scheduler.definitions.shapes import anything, record, string
+from services.scheduler.definitions.shapes import anything, array, integer, mapping, record, string
 
 MOST_VALUE = 64 * 1024  # bytes
 MOST_BYTES = 256 * 1024  # of all values of an application
-_FIELDS = {"set": anything, "unset": anything, "by": string(most=200)}
+_REVISION = integer(least=1, most=999_999_999)
+_FIELDS = {
+    "set": anything,
+    "unset": anything,
+    "by": string(most=200),
+    "keep": mapping(array(_REVISION, most=1000)),
+    "forget": array(anything, most=MOST_SECRETS),
+    "revert": mapping(_REVISION),
+}
 
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """`by`: who asks for it. Its repr has no values."""
+    """`by`: who asks for it. Its repr has no values.
+
+    `keep`: the revisions that releases name, the most important first. A secret without an entry loses its former
+    values when it is set. `forget`: deletes former values. `revert`: deletes those after a revision.
+    """
 
     by: str
     values: Mapping[str, bytes] = field(default_factory=dict, repr=False)
     unset: tuple[str, ...] = ()
+    keep: Mapping[str, Sequence[int]] = field(default_factory=dict)
+    forget: tuple[str, ...] = ()
+    revert: Mapping[str, int] = field(default_factory=dict)
 
 
 def parse(document: object, login: str) -> Change:
     """Return the change; without `by`, it is by the `login`. Raise InvalidDefinition with all errors."""
     clean = reading.shaped(document, record(_FIELDS))
     given, unset = clean.get("set", {}), clean.get("unset", [])
-    if not isinstance(given, dict) or not isinstance(unset, list) or not (given or unset):
+    forget, revert = clean.get("forget", []), clean.get("revert", {})
+    if not isinstance(given, dict) or not isinstance(unset, list) or not (given or unset or forget or revert):
         raise not_valid("", 'expected {"set": {NAME: VALUE in base64}}, {"unset": [NAME]}, or both')
-    if max(len(given), len(unset)) > MOST_SECRETS:
+    if max(len(given), len(unset), len(revert)) > MOST_SECRETS:
         raise not_valid("", f"an application can have at most {MOST_SECRETS} secrets")
     problems = Problems()
     values = {}
@@ -42,8 +58,15 @@ def parse(document: object, login: str) -> Change:
     for index, name in enumerate(unset):
         if _is_name(name, f"/unset({index})", problems) and name in given:
             problems.add(f"/unset({index})", f"{name} is also in set")
+    for path, names in (("/forget", forget), ("/revert/keys", revert)):
+        for index, name in enumerate(names):
+            _is_name(name, f"{path}({index})", problems)
+    if sum(map(bool, (given or unset, forget, revert))) > 1:
+        problems.add("", "forget and revert each need a request of their own")
     problems.raise_as(INVALID_OBJECT)
-    return Change(clean.get("by") or login, values, tuple(dict.fromkeys(unset)))
+    return Change(
+        clean.get("by") or login, values, tuple(dict.fromkeys(unset)), clean.get("keep", {}), tuple(forget), revert
+    )
 
 
 def _is_name(name: object, path: str, problems: Problems) -> bool:

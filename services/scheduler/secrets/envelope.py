@@ -16,7 +16,7 @@ from services.scheduler.definitions.app import App
 from services.scheduler.definitions.rules_secrets import is_of_team
 from services.scheduler.instances.instance import Instance
 from services.scheduler.placement.environment import changes_docker, is_reserved
-from services.scheduler.secrets import keys
+from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.errors import SecretError
 from services.scheduler.secrets.vault import ONLY_FILE, Vault, is_text
 
@@ -50,7 +50,7 @@ def _values(vault: Vault, app: App) -> dict[str, bytes]:
     """Return the values by their names in the definition."""
     if foreign := sorted(source for source in app.secrets.values() if not is_of_team(source, app.id)):
         raise SecretError(f"{app.id} may not use secrets of another team: {', '.join(foreign)}")
-    found = vault.values(set(app.secrets.values()))
+    found = vault.values(set(app.secrets.values()), revisions.named(app))
     values = {name: found[source] for name, source in app.secrets.items()}
     size = sum(len(values[name]) for name in (*app.secret_variables.values(), *app.secret_files.values()))
     if size > MOST_SEALED:

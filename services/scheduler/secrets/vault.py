@@ -11,9 +11,9 @@ from typing import Protocol
 
 from services.common.secret_keys import key_id, storage_key
 from services.scheduler.definitions.app import App
-from services.scheduler.definitions.errors import INVALID_OBJECT, Problems
+from services.scheduler.definitions.errors import INVALID_OBJECT, Problems, not_valid
 from services.scheduler.definitions.rules_secrets import MOST_SECRETS
-from services.scheduler.secrets import keys
+from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.change import MOST_BYTES, Change
 from services.scheduler.secrets.errors import InUseError, SecretError
 from services.scheduler.secrets.store import Entries, Entry
@@ -51,32 +51,51 @@ class Vault:
 
     def of(self, app_id: str) -> Entries:
         """Return the secrets of an application by name."""
-        return self._entries.get(app_id, {})
+        return revisions.newest(self._entries.get(app_id, {}))
 
-    def values(self, sources: Collection[str]) -> dict[str, bytes]:
-        """Return the newest value of each source. Raise SecretError with all that are missing or unreadable."""
+    def kept(self, app_id: str, name: str) -> list[Entry]:
+        """Return all values of a secret, the oldest first."""
+        entries = self._entries.get(app_id, {})
+        return [entries[key] for key in revisions.places(entries, name).values()]
+
+    def values(self, sources: Collection[str], named: Mapping[str, int] | None = None) -> dict[str, bytes]:
+        """Return the `named` or newest value of each source. Raise SecretError with all missing or unreadable ones."""
         known = _by_id(self.keys())
         values, problems = {}, []
         for source in sorted(sources):
             app_id, _, name = source.rpartition("/")
+            entries = self._entries.get(app_id, {})
+            key = revisions.place(entries, name, (named or {}).get(source))
             try:
-                values[source] = _opened(source, self.of(app_id).get(name), known)
+                values[source] = _opened(f"{app_id}/{key}", entries.get(key), known)
             except SecretError as error:
                 problems.append(str(error))
         if problems:
             raise SecretError("; ".join(problems))
         return values
 
-    async def change(self, app_id: str, change: Change, apps: Callable[[], Iterable[App]]) -> None:
-        """Apply all of a change or nothing. `apps()`: all definitions. Raise InvalidDefinition or InUseError."""
+    async def change(
+        self,
+        app_id: str,
+        change: Change,
+        apps: Callable[[], Iterable[App]],
+        others: Callable[[], Iterable[App]] = tuple,
+    ) -> None:
+        """Apply all of a change or nothing. Raise InvalidDefinition or InUseError.
+
+        `apps()`: all definitions. `others()`: those of runs, and those to which deployments may return.
+        """
         async with self._order:
-            key, before = self.keys()[0], self.of(app_id)
-            after = {name: entry for name, entry in before.items() if name not in change.unset}
-            for name, value in change.values.items():
-                revision = before[name].revision + 1 if name in before else 1
-                encrypted = keys.encrypt(storage_key(key), value, f"{app_id}/{name}")
-                after[name] = Entry(revision, change.by, int(time.time()), len(value), key_id(key), encrypted)
-            _check(app_id, change, before, after, [app for app in apps() if app.secrets])
+            ring, before = self.keys(), self._entries.get(app_id, {})
+            current = [app for app in apps() if app.secrets]
+            users = [*current, *others()]
+            after = _without(app_id, before, change, revisions.in_use(app_id, before, users), ring)
+            for name in change.values:
+                after = _with_value(app_id, after, name, change, ring)
+            _check(app_id, change, revisions.newest(before), revisions.newest(after), current)
+            after = revisions.pruned(after, revisions.in_use(app_id, after, users), change.keep)
+            if revisions.size(after) > revisions.MOST_STORED:
+                raise InUseError("Too many former values are in use. Wait for the end of deployments and runs.")
             await self._save(app_id, after)
 
     async def reencrypt(self) -> None:
@@ -90,7 +109,7 @@ class Vault:
                 for name, entry in entries.items():
                     source = f"{app_id}/{name}"
                     if entry.key != first and (value := _decrypted(source, entry, known)) is not None:
-                        renewed[name] = replace(entry, key=first, encrypted=keys.encrypt(known[first], value, source))
+                        renewed[name] = _encrypted(entry, source, value, ring[0])
                 if renewed != entries:
                     await self._save(app_id, renewed)
 
@@ -147,6 +166,45 @@ def _opened(source: str, entry: Entry | None, known: Mapping[str, bytes]) -> byt
         f"the secret {source} needs the key {entry.key}, but the scheduler has {', '.join(known)}: "
         "an operator must restore that key, or you set the secret again"
     )
+
+
+def _without(
+    app_id: str, before: Entries, change: Change, used: Mapping[str, str], ring: tuple[bytes, ...]
+) -> dict[str, Entry]:
+    """Return the entries without the values that the change deletes. Raise InvalidDefinition or InUseError."""
+    after = {key: entry for key, entry in before.items() if key.partition("@")[0] not in change.unset}
+    for name in {*change.forget, *change.revert}:
+        places, last = revisions.places(before, name), change.revert.get(name)
+        if not places or (last and last not in places):
+            raise not_valid("", f"{app_id} has no secret {name}" + (f" with revision {last}" if last else ""))
+        for revision, key in places.items():
+            if revision > last if last else key != name:
+                if key in used:
+                    raise InUseError(f"{used[key]} or one of its runs still uses revision {revision} of {name}")
+                del after[key]
+        if last:
+            value = _decrypted(f"{app_id}/{places[last]}", entry := after.pop(places[last]), _by_id(ring))
+            if value is None:
+                raise not_valid("/revert", f"no key opens revision {last} of {name}")
+            after[name] = _encrypted(entry, f"{app_id}/{name}", value, ring[0])
+    return after
+
+
+def _with_value(app_id: str, before: Entries, name: str, change: Change, ring: tuple[bytes, ...]) -> dict[str, Entry]:
+    """Return the entries with a new value. Unreadable ones go, so that their releases start again with the new one."""
+    places, known = revisions.places(before, name), _by_id(ring)
+    after = {key: entry for key, entry in before.items() if key.partition("@")[0] != name}
+    for revision, key in places.items() if name in change.keep else ():
+        if (former := _decrypted(f"{app_id}/{key}", before[key], known)) is not None:
+            after[f"{name}@{revision}"] = _encrypted(before[key], f"{app_id}/{name}@{revision}", former, ring[0])
+    # A number that a release names never gets another value, also after the secret was deleted.
+    number, value = max([0, *places, *change.keep.get(name, ())]) + 1, change.values[name]
+    entry = Entry(number, change.by, int(time.time()), len(value), "", "")
+    return after | {name: _encrypted(entry, f"{app_id}/{name}", value, ring[0])}
+
+
+def _encrypted(entry: Entry, source: str, value: bytes, key: bytes) -> Entry:
+    return replace(entry, key=key_id(key), encrypted=keys.encrypt(storage_key(key), value, source))
 
 
 def _check(app_id: str, change: Change, before: Entries, after: Entries, apps: Collection[App]) -> None:

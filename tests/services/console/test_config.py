@@ -26,12 +26,19 @@ def test_config_and_secrets_from_before_the_first_deployment(lab: ConsoleLab, ap
     shown += utopia("secret set PASSWORD", given=PASSWORD + b"2\n")
     assert "(revision 2)" in shown
     assert "1 running instance has an older revision" in shown
+    assert "NOT live: waiting" in utopia("secret list")
+    assert "is stored, but not live" in utopia("status")
+    assert "release 1 uses revision 1 of PASSWORD" in utopia("secret forget PASSWORD", 3)
     assert "release 1 uses PASSWORD" in utopia("secret unset PASSWORD", 3)
     assert "the value is not text" in utopia("secret set PASSWORD", 3, PASSWORD + b"\xff")
     assert "(`secrets`, line 8)" in utopia("config set PASSWORD=1", 3)
 
     assert "SIZE  1 0 -> 20" in utopia("config set SIZE=20")
     assert (utopia("config get SIZE"), "older" in utopia("secret list")) == ("20\n", False)
+    assert "secret PASSWORD 1 -> 2" in utopia("releases")
+    assert "Deleted revision 1 of PASSWORD" in utopia("secret forget PASSWORD")
+    utopia("secret set PASSWORD", given=PASSWORD)
+    assert "Deleted revision 3 of PASSWORD. Revision 2 stays" in utopia("secret revert PASSWORD")
     logs = "".join(each.log.read_text() for each in (lab.scheduler, *lab.consoles))
     assert '"audit":"secret"' in logs
     assert PASSWORD.decode() not in logs + shown

@@ -140,19 +140,14 @@ def test_an_old_worker_stays_until_the_new_one_has_run_for_a_while(lab, app):
 
 
 @pytest.mark.release
-def test_a_restart_with_a_wrong_secret_is_not_called_rolled_back(lab, app):
+def test_a_restart_with_a_wrong_secret_returns_all_processes_to_the_former_one(lab, app):
     client, secret = lab.client(), {"set": {"PASSWORD": "aHVzaA=="}}
     client.ask("PATCH", f"/v1/apps/{app}/secrets", secret)
     done(client, app, client.deploy(app, file(app, secrets="[PASSWORD]", update="{watch: 0, patience: 10s}")))
-
-    def is_newer():  # secrets are dated in whole seconds
-        return client.ask("PATCH", f"/v1/apps/{app}/secrets", secret)["secrets"][0]["older"] == 2
-
-    eventually(is_newer, 60, lab.logs)
-    lab.mesos.behaviour = only_for("mail", never_healthy, "1")
-    _, end = done(client, app, client.act(app, "restart"), 22)
-    assert end["error"]["cause"].endswith("new instances have a new value of PASSWORD")
-    [task] = [each for each in lab.mesos.tasks.values() if each.id.startswith(f"{app.replace('/', '_')}.mail.")]
-    lab.do(lambda: lab.mesos.update(task, "TASK_FAILED", message="Container exited with status 1"))
-    notes = eventually(lambda: client.ask("GET", f"/v1/apps/{app}/why")["notes"], 60, lab.logs)
-    assert notes[0]["text"].startswith("dev1 changed the secret PASSWORD")
+    assert client.ask("PATCH", f"/v1/apps/{app}/secrets", secret)["secrets"][0]["older"] == 2
+    lab.mesos.behaviour = only_for("mail", never_healthy, "2")
+    _, end = done(client, app, client.act(app, "restart"), 21)
+    assert end["text"].endswith("instances keep the former value of PASSWORD")
+    for name in (app, f"{app}.mail"):
+        assert lab.marathon(f"/v2/apps/{name}")["app"]["labels"]["UTOPIA_SECRETS"] == "PASSWORD=1"
+    eventually(lambda: "release 2 failed with it" in str(client.ask("GET", f"/v1/apps/{app}/why")), 60, lab.logs)
