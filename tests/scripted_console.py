@@ -5,6 +5,7 @@ from __future__ import annotations
 import http.server
 import json
 import os
+import re
 import signal
 import ssl
 import threading
@@ -44,7 +45,7 @@ class ScriptedConsole:
             def do_GET(self) -> None:
                 console.answer(self)
 
-            do_POST = do_PATCH = do_DELETE = do_GET  # noqa: N815 - the names are those of the library
+            do_POST = do_PUT = do_PATCH = do_DELETE = do_GET  # noqa: N815 - the names are those of the library
 
         class Server(http.server.ThreadingHTTPServer):
             daemon_threads = True
@@ -73,7 +74,7 @@ class ScriptedConsole:
         length = int(handler.headers.get("Content-Length") or 0)
         self.bodies.append(json.loads(handler.rfile.read(length)) if length else None)
         self.tokens.add(handler.headers.get("Authorization", ""))
-        request = f"{handler.command} {handler.path}"
+        request = re.sub(r"/turns/\w+", "/turns/TICKET", f"{handler.command} {handler.path}")
         expected, answer = next(iter(self.script.pop(0).items())) if self.script else ("nothing", {})
         if request != expected:
             self.problems.append(f"expected {expected}, got {request}")

@@ -1,7 +1,7 @@
 """Read and write .env files. Pure.
 
 The format has no standard. Where shells, Docker Compose and the dotenv libraries would read a value differently, it is
-an error. Messages name the line and never quote it, because the file may contain secrets.
+an error, or a warning if most of them agree. Messages name the line and never quote it: the file may contain secrets.
 """
 
 from __future__ import annotations
@@ -29,6 +29,17 @@ _EXPANDS = re.compile(r"\$[\w{($]")
 _DRIVE = re.compile(r"[A-Za-z]:\\[nrt]")
 _CURLY = "\u2018\u2019\u201a\u201c\u201d\u201e\u00ab"
 _LITERAL = "put the value in single quotes to keep it as written"
+_DOUBTS = (  # the quote, what is written inside it, and the warning
+    ("", r"#", "the # is kept as a part of the value, but dotenv for Node starts a comment there; use single quotes"),
+    (
+        "",
+        r"""[\\'"`]""",
+        "quotes and backslashes in the value are kept, but a shell removes them; quote the whole value",
+    ),
+    ("'", r"\\\\", "both backslashes of \\\\ are kept, but dotenv for Python reads one"),
+    ("'", r"'", "the joined quotes are read as one ', as in a shell, but the dotenv libraries do not read them so"),
+    ('"', r'\\[t"\\$`\n]', "the backslash is read as an escape, but dotenv for Node keeps it"),
+)
 
 
 class Problem(NamedTuple):
@@ -57,17 +68,21 @@ def usual_problem(name: str, value: str) -> str:
 
 
 def read(
-    data: bytes, check: Callable[[str, str], str] = usual_problem, wanted: Callable[[str], bool] = lambda _name: True
+    data: bytes,
+    check: Callable[[str, str], str] = usual_problem,
+    wanted: Callable[[str], bool] = lambda _name: True,
+    warn: Callable[[Problem], None] = lambda _problem: None,
 ) -> dict[str, str]:
     """Return the `wanted` variables of a file. `check` returns the problem of one. Raise EnvFileError.
 
     An unclear line is an error even if it is not wanted: its value may go on in the next lines.
+    `warn` gets each value that one of the usual tools reads differently.
     """
     found: dict[str, str] = {}
     lines: dict[str, int] = {}
     problems: list[Problem] = []
     line = 0
-    for line, name, value, unclear in _entries(_text(data)):
+    for line, name, value, unclear, doubt in _entries(_text(data)):
         if not (wanted(name) or unclear):
             continue
         problem = unclear or check(name, value)
@@ -75,8 +90,8 @@ def read(
             problem = f"line {lines[name]} sets the same name to another value; remove one of them"
         if problem:
             problems.append(Problem(line, problem))
-        else:
-            lines.setdefault(name, line)
+        elif lines.setdefault(name, line) == line and doubt:
+            warn(Problem(line, doubt))
         if len(found) > variables.MOST_VARIABLES:
             problems.append(Problem(line, f"the file has more than {variables.MOST_VARIABLES} variables"))
         if len(found) > variables.MOST_VARIABLES or len(problems) >= MOST_PROBLEMS:
@@ -117,8 +132,8 @@ def _text(data: bytes) -> str:
     return text
 
 
-def _entries(text: str) -> Iterator[tuple[int, str, str, str]]:
-    """Yield line, name, value and problem of each entry. After a problem, go on with the next line."""
+def _entries(text: str) -> Iterator[tuple[int, str, str, str, str]]:
+    """Yield line, name, value, problem and warning of each entry. After a problem, go on with the next line."""
     position, line = 0, 1
     while position < len(text):
         end = _line_end(text, position)
@@ -132,12 +147,16 @@ def _entries(text: str) -> Iterator[tuple[int, str, str, str]]:
                 else:
                     value = _bare(text[name.end() : end].removesuffix("\n"))
             except _UnclearError as error:
-                yield line, name[1], "", str(error)
+                yield line, name[1], "", str(error), ""
             else:
-                yield line, name[1], value, ""
+                yield line, name[1], value, "", _doubt(quote[1], raw) if quote else _doubt("", value)
         else:
-            yield line, "", "", "expected NAME=VALUE; a comment starts with #, and several lines need quotes"
+            yield line, "", "", "expected NAME=VALUE; a comment starts with #, and several lines need quotes", ""
         position, line = end, line + text.count("\n", position, end)
+
+
+def _doubt(quote: str, written: str) -> str:
+    return next((text for kind, pattern, text in _DOUBTS if kind == quote and re.search(pattern, written)), "")
 
 
 def _line_end(text: str, position: int) -> int:

@@ -24,6 +24,7 @@ class Exit(IntEnum):
     CONTINUES = 23
     NO_PERMISSION = 24
     INTERRUPTED = 130
+    OUTPUT_LOST = 141  # as a shell reports SIGPIPE
 
 
 class UtopiaError(Exception):
@@ -66,3 +67,10 @@ class UsageError(UtopiaError):
 
     def __init__(self, what: str, *next_steps: str, lines: Sequence[str] = ()) -> None:
         super().__init__(what, Exit.USAGE, lines=lines, next_steps=next_steps)
+
+
+class DeclinedError(UsageError):
+    """A person has not confirmed the change. A following `&& COMMAND` must not run."""
+
+    def __init__(self) -> None:
+        super().__init__("you did not confirm it; nothing was changed")

@@ -1,35 +1,20 @@
-"""Read YAML files as editors save them, and find the line that makes one invalid.
-
-Windows saves text with a byte order mark, or in UTF-16.
-"""
+"""Read YAML files as editors save them, and find the line that makes one invalid."""
 
 from __future__ import annotations
 
-import json
+import re
 from pathlib import Path
 from typing import Any
 
+from utopia import reading_files
+from utopia.reading_files import NotTextError, decode
 
-class NotTextError(ValueError):
-    """The file is in another encoding. `line` has the first character that cannot be read."""
-
-    def __init__(self, line: int) -> None:
-        super().__init__(f"line {line} is not UTF-8 text; save the file as UTF-8")
-        self.line = line
+__all__ = ["NotTextError", "decode", "has_odd_space", "read", "unquoted_sign", "wrong_line"]
 
 
 def read(path: Path) -> str:
     """Return the text of a file, with "\\n" at the end of each line. Raise OSError or NotTextError."""
-    return decode(path.read_bytes())
-
-
-def decode(data: bytes) -> str:
-    """Return the text, with "\\n" at the end of each line. Raise NotTextError."""
-    try:
-        text = data.decode(json.detect_encoding(data))  # JSON and YAML recognize encodings in the same way
-    except UnicodeDecodeError as error:
-        raise NotTextError(data[: error.start].count(b"\n") + 1) from error
-    return text.replace("\r\n", "\n").replace("\r", "\n")
+    return decode(reading_files.read(path))
 
 
 def wrong_line(error: Any, text: str) -> tuple[int, str]:
@@ -43,6 +28,16 @@ def wrong_line(error: Any, text: str) -> tuple[int, str]:
         odd = (index for index, line in enumerate(lines[:number], 1) if has_odd_space(line.partition(":")[2][:1]))
         number = max(odd, default=number)
     return number, lines[number - 1] if 0 < number <= len(lines) else ""
+
+
+def unquoted_sign(line: str, problem: str) -> str:
+    """Return the sign at the start of a value that YAML could not read because of it, or an empty text."""
+    if not re.search(
+        r"alphabetic or numeric|cannot start any token|undefined alias|comment or (a )?line break", problem
+    ):
+        return ""
+    found = re.search(r"(?::\s|-\s|[\[,])\s*([*&@%`|>])", line[:1000])
+    return found[1] if found else ""
 
 
 def has_odd_space(line: str) -> bool:

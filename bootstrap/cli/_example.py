@@ -5,6 +5,7 @@ from __future__ import annotations
 from bootstrap.base import paths
 from bootstrap.base.errors import UsageError
 from bootstrap.base.report import Report
+from utopia import reading_files
 
 _NAME, _DOMAIN = "prod", b"\ndomain: prod.example.com\n"
 
@@ -17,7 +18,9 @@ def check(env: str, report: Report) -> None:
     from bootstrap.topology import config
 
     path = config.locate(env)
-    if not path.is_relative_to(paths.PILLAR) or _DOMAIN not in path.read_bytes():  # edited in a checkout
+    if not path.is_relative_to(paths.PILLAR) or _DOMAIN not in reading_files.start(
+        path, reading_files.MOST_BYTES
+    ):  # edited in a checkout
         return
     what = f"this folder has no {env}/cluster.yaml, so the name {env} means the shipped example"
     try:

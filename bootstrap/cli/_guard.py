@@ -9,6 +9,7 @@ from pathlib import Path
 
 from bootstrap.base import terminal
 from bootstrap.base.errors import UsageError
+from utopia import reading_files
 
 _UNREADABLE = re.compile(r"^production\s*:\s*(?!false\b)\S", re.MULTILINE | re.IGNORECASE)
 
@@ -73,4 +74,7 @@ def is_production_file(path: Path) -> bool:
     document = pure_yaml.read(path, str(path))
     if isinstance(document.data, dict):
         return document.data.get("production", False) is not False
-    return bool(_UNREADABLE.search(path.read_text(encoding="utf-8", errors="replace")))
+    try:
+        return bool(_UNREADABLE.search(reading_files.text(path, errors="replace")))
+    except reading_files.UnreadableError:  # too large to tell
+        return True

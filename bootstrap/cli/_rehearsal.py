@@ -9,8 +9,6 @@ from dataclasses import replace
 from ipaddress import IPv4Network
 from pathlib import Path
 
-import yaml
-
 from bootstrap.backups import service
 from bootstrap.backups.source import Contents, Source
 from bootstrap.base import engine, paths
@@ -24,10 +22,11 @@ from bootstrap.phases import custody, execute
 from bootstrap.phases.rehearsal import removal, steps, topology
 from bootstrap.preflight import host_facts
 from bootstrap.state.journal import Journal
-from bootstrap.topology import backup, plan
+from bootstrap.topology import backup, plan, pure_yaml
 from bootstrap.topology.model import Cluster
 from services.backup.parts.topology import MAIN
 from services.backup.repository.manifest import Manifest
+from utopia import reading_files
 from utopia.sizes import byte_size
 
 _SHOWN = 20  # differences of one part; --json has all
@@ -42,10 +41,12 @@ def run(real: Cluster, args: argparse.Namespace, report: Report) -> ExitStatus:
     folder.mkdir(exist_ok=True)
     engine.ensure(lambda _node, text: report.progress("engine", text), image.programs())
     with removal.afterwards(name, folder / "lock", lambda text: Report().progress("rehearsal", text)):
-        domain = yaml.safe_load(contents.topology[MAIN])["domain"]
+        domain = pure_yaml.values(contents.topology[MAIN])["domain"]
         document = topology.document(real, domain, parts, topology.free_network(_used_networks(real)))
         made = plan.make(topology.written(folder / name, document, contents.release_anew))
-        given = {secret: Path(getattr(source.access, key)).read_bytes() for key, secret in backup.given(real).items()}
+        given = {
+            secret: reading_files.read(Path(getattr(source.access, key))) for key, secret in backup.given(real).items()
+        }
         hosts = set(source.data_hosts(chosen).values())
         context = steps.Rehearsal(made, report.progress, contents, given, real=real, data_hosts=hosts)
         phases, log = steps.phases(made, chosen.name, parts), folder / "last-run.log"

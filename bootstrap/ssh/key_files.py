@@ -9,15 +9,15 @@ from pathlib import Path
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import serialization
 
+from utopia import pem_file, reading_files
+
 _AGENT = "ssh-add it, and write driver.agent: true"
-_OPENSSH = re.compile(rb"-----BEGIN OPENSSH PRIVATE KEY-----(.*)-----END", re.DOTALL)
-_PEM = re.compile(rb"-----BEGIN (RSA|EC) PRIVATE KEY-----")
 
 
 def problem(path: str) -> tuple[str, str] | None:
     """Return the cause and the remedy, or None for a key that we can offer."""
     try:
-        content = Path(path).read_bytes()
+        content = reading_files.read(Path(path))
     except OSError as error:
         return f"the file cannot be read: {error.strerror}", "correct `key` in the topology, or the file's owner"
     if re.match(rb"(ssh|ecdsa|sk)-", content):
@@ -31,8 +31,11 @@ def problem(path: str) -> tuple[str, str] | None:
 
 
 def _of_private_key(content: bytes) -> tuple[str, str] | None:
-    if found := _OPENSSH.search(content):
-        body = base64.b64decode(found[1])
+    blocks = dict(pem_file.blocks(reading_files.decode(content, "replace")))
+    if blocks and (b"\0" in content or not re.search(rb"(?m)^-----END", content)):
+        return "the key is in UTF-16, or its lines are indented or joined", "copy the original file again"
+    if found := blocks.get("OPENSSH PRIVATE KEY"):
+        body = base64.b64decode("".join(found.splitlines()[1:-1]))
         if re.search(rb"sk-[\w-]+@openssh\.com", body):
             return "the key is on a hardware token, which only the SSH agent can use", _AGENT
         if b"ssh-dss" in body:
@@ -41,5 +44,7 @@ def _of_private_key(content: bytes) -> tuple[str, str] | None:
         return None
     serialization.load_pem_private_key(content, None)
     return (
-        None if _PEM.search(content) else ("the key has the format PKCS#8", f"{_AGENT}; or convert it: ssh-keygen -p")
+        None
+        if blocks.keys() & {"RSA PRIVATE KEY", "EC PRIVATE KEY"}
+        else ("the key has the format PKCS#8", f"{_AGENT}; or convert it: ssh-keygen -p")
     )

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from bootstrap.base import terminal
 from bootstrap.base.errors import SudoError
+from utopia import reading_files
 
 ASK = "ask"
 PIPE_VARIABLE = "UTOPIA_SUDO_PIPE"  # contains the number of a file descriptor, never a password
@@ -102,12 +103,11 @@ def _asked() -> str:
 def _read(path: Path) -> str:
     try:
         facts = path.stat()
-        text = path.read_text(encoding="utf-8")
+        password = reading_files.one_line(path)
     except OSError as error:
         raise SudoError(
-            "the file with sudo's password cannot be read",
+            f"the file with sudo's password cannot be read: {error.strerror or error}",
             where=str(path),
-            lines=[error.strerror or str(error)],
             next_step="write the password there (one line, mode 0600), or set driver.sudo_password: ask",
         ) from error
     if facts.st_mode & (stat.S_IRWXG | stat.S_IRWXO):
@@ -116,11 +116,4 @@ def _read(path: Path) -> str:
             where=f"{path}, mode {stat.S_IMODE(facts.st_mode):04o}",
             next_step=f"chmod 600 {path}; and think about whether the password is still a secret",
         )
-    lines = text.splitlines()
-    if len(lines) != 1 or not lines[0]:
-        raise SudoError(
-            "the file with sudo's password must hold exactly one line",
-            where=str(path),
-            next_step="write the password there, and nothing else",
-        )
-    return lines[0]
+    return password

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from bootstrap.base import paths
-from utopia import atomic
+from utopia import atomic, pem_file
 
 FILE = "shared/accepted-certificates"  # in the state folder: a SHA-256 in each line
 
@@ -29,7 +29,7 @@ def fault(text: str) -> str:
 
 def has(env: str, text: str) -> bool:
     """Return whether a run has accepted exactly this certificate, chain and key."""
-    return _digest(text) in _read(env)
+    return bool({_digest(text), _digest(pem_file.normal(text).strip())} & _read(env))
 
 
 def keep(env: str, texts: Iterable[str]) -> None:

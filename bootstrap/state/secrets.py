@@ -15,11 +15,11 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import accepted_certificates, secrets_key
-from bootstrap.topology import backup, edge_certificates, other_registries
+from bootstrap.topology import backup, edge_certificates
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
 from services.backup.repository.errors import InvalidError
-from utopia import atomic
+from utopia import atomic, pem_file, reading_files
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
 GIVEN = "given-"  # prefix of secrets that the operator supplies; they are never generated
@@ -95,9 +95,11 @@ class Secrets:
             return secrets_key.read(self._env).keys[0].hex()
         self.require([name])
         try:
-            value = path.read_text()
+            value = reading_files.text(path, errors="replace")
         except FileNotFoundError:
             raise MissingSecretError(path, "missing") from None
+        if name.startswith(edge_certificates.SECRET):
+            value = pem_file.normal(value)  # HAProxy reads only the usual layout
         if name.startswith(GIVEN):
             value = value.strip()
         if not value:
@@ -143,7 +145,11 @@ def _look_at(env: str, path: Path) -> FileFinding | None:
     mode = path.stat().st_mode & 0o777
     if mode & 0o077:
         return FileFinding(file, keys, f"mode {mode:04o}", "can be read by others", f"chmod 600 {path}")
-    if not (text := path.read_text(errors="replace").strip()):
+    try:
+        text = reading_files.text(path, errors="replace").strip()
+    except reading_files.UnreadableError as error:
+        return FileFinding(file, keys, None, f"cannot be read: {error}", put)
+    if not text:
         return FileFinding(file, keys, None, "is empty, and only you can supply it", put)
     return FileFinding(file, keys, None, problem, put) if (problem := _misshapen(env, path.name, text)) else None
 
@@ -152,8 +158,6 @@ def _misshapen(env: str, name: str, text: str) -> str:
     """Return why a service could not use a secret, or ""."""
     if name.startswith(edge_certificates.SECRET):
         return _against_certificate(env, text)
-    if name.startswith(other_registries.PREFIX) and "\ufffd" in text:
-        return "must be text in UTF-8"
     if name == backup.PASSWORD and (len(text) < _SHORTEST or not text.isprintable() or "\ufffd" in text):
         return f"must be one line of at least {_SHORTEST} characters"
     if name == backup.SSH_KEY and not _is_open_key(text):
@@ -163,7 +167,7 @@ def _misshapen(env: str, name: str, text: str) -> str:
             s3_keys(text)
     except InvalidError:
         return "must be one line, ACCESS_KEY:SECRET_KEY"
-    return ""
+    return "must be text in UTF-8" if "\ufffd" in text else ""
 
 
 def _against_certificate(env: str, text: str) -> str:

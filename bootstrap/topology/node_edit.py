@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 
-from bootstrap.topology import ranges
+from bootstrap.topology import pure_yaml, ranges
 
 _PLACES = (("nodes",), ("driver", "hosts"), ("driver", "publish"))  # mappings whose keys name nodes
 _LAST_NUMBER = re.compile(r"(.*?)([0-9]+)([^0-9]*)")
@@ -36,7 +36,7 @@ def without(text: str, names: Collection[str]) -> str:
 def _edit_one(text: str, place: Sequence[str], names: Collection[str]) -> str | None:
     """Return the text after the first entry of a mapping has lost `names`, or None if no entry has one."""
     parent: Any = None
-    mapping: Any = yaml.compose(text, Loader=yaml.SafeLoader)
+    mapping: Any = pure_yaml.tree(text)
     for step in place:
         parent, mapping = next(((key, value) for key, value in _entries(mapping) if key.value == step), (None, None))
     for index, (key, value) in enumerate(_entries(mapping)):
@@ -111,7 +111,7 @@ def _line_end(text: str, position: int) -> int:
 
 def _expanded(text: str, names: Collection[str]) -> Any:
     """Return the document with one entry per node, in their order, and without `names`."""
-    document = yaml.safe_load(text)
+    document = pure_yaml.values(text)
     for *above, last in _PLACES:
         holder = document.get(above[0]) if above else document
         if isinstance(holder, dict) and isinstance(holder.get(last), dict):

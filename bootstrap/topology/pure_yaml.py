@@ -17,6 +17,7 @@ import yaml
 from bootstrap.topology import misread
 from bootstrap.topology.finding import FileFinding, Keys
 from utopia import yaml_file
+from utopia.reading_files import UnreadableError
 
 _LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # the C parser is ten times as fast, if available
 _JINJA = re.compile(r"\{\{|\{%|\{#")
@@ -56,6 +57,8 @@ def read(path: Path, file: str, *, dates: bool = False, may_be_empty: bool = Fal
     document = Document(file)
     try:
         text = yaml_file.read(path)
+    except UnreadableError as error:
+        return _refused(document, 0, f"cannot be read: {error}", "check that this is the right file")
     except OSError as error:
         reason = error.strerror or str(error)
         return _refused(document, 0, f"cannot be read: {reason}", "create the file, or make it readable")
@@ -70,6 +73,16 @@ def read(path: Path, file: str, *, dates: bool = False, may_be_empty: bool = Fal
                 "write the value itself; what can be derived is derived by `bootstrap plan`",
             )
     return document if document.findings else _parse(document, text, dates, may_be_empty)
+
+
+def values(content: str | bytes) -> Any:
+    """Return the values in a file that `read` has accepted before: in a backup, or during an edit."""
+    return yaml.safe_load(content if isinstance(content, str) else yaml_file.decode(content))
+
+
+def tree(text: str) -> Any:
+    """Return the nodes of such a file, with their positions in `text`."""
+    return yaml.compose(text, Loader=yaml.SafeLoader)
 
 
 def _parse(document: Document, text: str, dates: bool, may_be_empty: bool) -> Document:
@@ -127,11 +140,13 @@ def _syntax_fix(near: str, problem: str) -> str:
         return "type the spaces of this line again: one of them is another character, such as a no-break space"
     if _UNQUOTED_RANGE.search(near):
         return 'put the range between quotes, as in "agent-[1:20]"'
+    if sign := yaml_file.unquoted_sign(near, problem):
+        return f"put quotes around the value that begins with {sign}"
     if "single document" in problem:
         return "keep one document per file: remove the second ---"
-    if "mapping values are not allowed" in problem:
-        return "put quotes around a value that holds a colon, or correct the indentation"
-    return "correct the YAML at or just above this line: indentation, quotes, brackets"
+    colon = "put quotes around a value that holds a colon, or correct the indentation"
+    general = "correct the YAML at or just above this line: indentation, quotes, brackets"
+    return colon if "mapping values are not allowed" in problem else general
 
 
 def _refused(

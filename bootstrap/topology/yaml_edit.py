@@ -7,10 +7,12 @@ from collections.abc import Mapping
 
 import yaml
 
+from bootstrap.topology import pure_yaml
+
 
 def set_texts(text: str, key: str, values: Mapping[str, str]) -> str:
     """Return `text` with every value of `values` in the mapping `key`. Other entries stay."""
-    root = yaml.compose(text, Loader=yaml.SafeLoader)
+    root = pure_yaml.tree(text)
     if not isinstance(root, yaml.MappingNode):
         raise TypeError("not a mapping")
     found = next((value for name, value in root.value if name.value == key), None)
@@ -20,9 +22,9 @@ def set_texts(text: str, key: str, values: Mapping[str, str]) -> str:
         edited = _changed(text, found, values)
     else:
         edited = _filled(text, found, values)
-    before = yaml.safe_load(text)
+    before = pure_yaml.values(text)
     wanted = {**before, key: {**(before.get(key) or {}), **values}}
-    if yaml.safe_load(edited) != wanted:
+    if pure_yaml.values(edited) != wanted:
         raise ValueError(f"{key} is written in a way that cannot be edited here")
     return edited
 

@@ -20,7 +20,10 @@ from bootstrap.base import paths
 
 FILE = "utopia-services_1.tar"
 SCRIPT = "package/dist/htmx.min.js"
-SHARED = ("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/suggestions.py")  # used by all services
+SHARED = (  # used by all services
+    *("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/suggestions.py"),
+    *("utopia/pem_file.py", "utopia/reading_files.py", "utopia/screen/__init__.py", "utopia/screen/harmless.py"),
+)
 DEFINITION = ("utopia/definition/", "utopia/yaml_file.py")
 SCHEDULERS_STORE = ("services/scheduler/__init__.py", "services/scheduler/storage/", "services/scheduler/instances/")
 # Used by one service, besides its own folder.

@@ -27,6 +27,7 @@ path name: The name of the application, account or token.
 path release: The number of a release. For events, `current` is the one in progress.
 path rule: The name of a house rule.
 path run: The id of a run.
+path ticket: 16 random hexadecimal digits, chosen by the client.
 path team: The name of a team.
 path version: The rest of the wheel's name, which may be empty.
 query after: The number of events that the client has already.
@@ -54,6 +55,7 @@ body why: The reason, on one line.
 body certificates.pem: The certificate, its chain and its key, as PEM.
 body company_login.code: The code that the browser shows after `GET /login/company?terminal=CHALLENGE`.
 body company_login.verifier: The secret whose S256 hash was `CHALLENGE`.
+body deployments.leave: Give up the place.
 body deployments.do: The action.
 body deployments.base: "`base` of a plan. The request is refused if the application has changed since."
 body deployments.image: "For `deploy`: the image, instead of the file's."
@@ -127,6 +129,9 @@ POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment 
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
   A stream of events, also after the deployment's end. The release `current` is the one in progress.
 DELETE /v1/apps/{team}/{name}/deployments/current: The deployment that is being stopped.
+POST /v1/apps/{team}/{name}/turns/{ticket}: >-
+  Takes or renews a place among the clients that wait to deploy. `ahead` lists who comes first.
+  A place expires within 30 s, or with `leave`.
 GET /v1/apps: "`apps`, each with its number of healthy instances, release and `problem`."
 GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings.
 GET /v1/apps/{team}/{name}/why: What is wrong, and what to do next. `notes` names the last release if it was rolled back.

@@ -17,6 +17,9 @@ utopia NOT_ROLLED_BACK: "The deployment failed and was **not** rolled back: act 
 utopia CONTINUES: "`--timeout` has passed; the deployment continues. `data backup`: the connection was lost."
 utopia NO_PERMISSION: Not logged in, or no permission, also for a file on your machine.
 utopia INTERRUPTED: You pressed Ctrl-C; a deployment continues.
+utopia OUTPUT_LOST: >-
+  The output could not be written, for example on a full disk. The message says whether the work is done. `exec`, `job run`
+  and `run` also return it when their reader exits.
 
 bootstrap: >-
   With `--json`, an error has the fields `error`, `status`, `what`, `where`, `lines`, `cause` and `next`. After any error you

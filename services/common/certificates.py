@@ -17,10 +17,11 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from utopia import pem_file
+
 MOST_BYTES = 64 * 1024
 MOST_NAMES = 250  # they are one line in HAProxy's list, which has 64 KB
 NAME = re.compile(r"(?=.{1,253}$)(\*\.)?[a-z0-9_]([a-z0-9_.-]*[a-z0-9_])?")
-_BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]{1,40})-----((?:(?!-----).)*)-----END \1-----", re.DOTALL)
 _MALFORMED = (ValueError, TypeError, UnsupportedAlgorithm, x509.InvalidVersion, x509.DuplicateExtension)
 
 
@@ -83,6 +84,8 @@ def check(text: str, now: float) -> Certificate:
     """Return what an edge can serve, with the chain in its order. Raise CertificateError with all causes."""
     if len(text) > MOST_BYTES:
         raise CertificateError(f"certificates and key have more than {MOST_BYTES // 1024} KB")
+    if "BEGIN" in text and (problem := pem_file.problem(text)):
+        raise CertificateError(problem)
     found, keys = _blocks(text)
     causes = []
     try:
@@ -114,16 +117,20 @@ def load(pem: str) -> None:
         try:
             ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(file.name, password="")
         except ssl.SSLError as error:
-            raise CertificateError(f"OpenSSL rejects it: {str(error.reason).lower().replace('_', ' ')}") from None
+            reason = error.reason.lower().replace("_", " ") if error.reason else "it cannot read the PEM text"
+            raise CertificateError(f"OpenSSL rejects it: {reason}") from None
 
 
 def _blocks(text: str) -> tuple[list[x509.Certificate], list[str]]:
-    """Return the certificates, at least one, and the keys without empty lines."""
-    blocks = [(one[1], "".join(f"{line}\n" for line in one[0].splitlines() if line)) for one in _BLOCK.finditer(text)]
+    """Return the certificates, at least one, and the keys in the usual layout."""
+    blocks = pem_file.blocks(text)
     try:
         found = [x509.load_pem_x509_certificate(block.encode()) for kind, block in blocks if kind == "CERTIFICATE"]
     except _MALFORMED:
         raise CertificateError("a certificate is damaged") from None
+    if blocks and not found:
+        kinds = ", ".join(dict.fromkeys(block.kind for block in blocks[:10]))
+        raise CertificateError(f"there is no certificate in PEM format, only: {kinds}")
     if not found:
         raise CertificateError("there is no certificate in PEM format, which starts with -----BEGIN CERTIFICATE-----")
     return found, [block for kind, block in blocks if kind.endswith("PRIVATE KEY")]
@@ -132,6 +139,8 @@ def _blocks(text: str) -> tuple[list[x509.Certificate], list[str]]:
 def _of_key(found: Sequence[x509.Certificate], keys: Sequence[str]) -> x509.Certificate:
     if len(keys) != 1:
         raise CertificateError(f"expected one private key in PEM format, found {len(keys)}")
+    if "OPENSSH" in keys[0].partition("\n")[0]:
+        raise CertificateError("the key is in OpenSSH's format; expected the key of the certificate, in PEM format")
     try:
         public = serialization.load_pem_private_key(keys[0].encode(), None).public_key()
     except TypeError:

@@ -7,7 +7,6 @@ status. Heavy imports belong into `run`, so that every command starts fast.
 from __future__ import annotations
 
 import importlib
-import os
 import signal
 import sys
 from collections.abc import Sequence
@@ -15,6 +14,7 @@ from itertools import takewhile
 from pathlib import Path
 
 from utopia import __version__, file_access
+from utopia.cli import _lost_output
 from utopia.cli._parser import Parser, common, parse
 from utopia.completion import REQUEST, candidates
 from utopia.errors import Exit, UsageError, UtopiaError
@@ -65,9 +65,11 @@ def main(argv: Sequence[str] | None = None) -> int:
     except KeyboardInterrupt:
         screen.remark("")
         return Exit.INTERRUPTED
-    except BrokenPipeError:  # the reader of our output has exited
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        return Exit.OK
+    except OSError as error:
+        if not error.filename:
+            raise
+        screen.error(UtopiaError(f"cannot use {error.filename}", Exit.INVALID, cause=error.strerror or ""))
+        return Exit.INVALID
 
 
 def _run(words: list[str], screen: Screen) -> int:
@@ -86,7 +88,7 @@ def _run(words: list[str], screen: Screen) -> int:
     if words[0] not in names:
         raise UsageError(f"there is no command `utopia {words[0]}`", suggest(words[0], names, "utopia "))
     args = parse(parser_of(words[0]), words[1:], screen)
-    return int(args.run(args, screen))
+    return _lost_output.run(args, screen)
 
 
 def _overview() -> list[str]:

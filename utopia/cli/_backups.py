@@ -6,7 +6,7 @@ import argparse
 import time
 from typing import Any
 
-from utopia.cli._parser import common
+from utopia.cli._parser import common, wait_option
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
@@ -25,6 +25,7 @@ def add_actions(actions: argparse._SubParsersAction[Any]) -> None:
     restoring.add_argument("--to", default="", metavar="HOST", help="default: the host that has the data")
     restoring.add_argument("--plan", action="store_true", help="only show what would happen")
     restoring.add_argument("--yes", action="store_true", help="do not ask")
+    wait_option(restoring)
     for each, action in ((taking, _take), (listing, _list), (restoring, _restore)):
         common(each, below=True)
         each.set_defaults(action=action)
@@ -101,7 +102,7 @@ def _restore(args: argparse.Namespace, screen: Screen) -> int:
             "a restore replaces the data, and there is no terminal to ask; nothing was changed",
             "run the same command with --yes, or with --plan",
         )
-    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args))
+    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait)
     request = {"do": "restore", "backup": args.name, "to": args.to}
     question = f"Replace the data of {deployment.app}, and restart it?"
     try:

@@ -3,18 +3,23 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
 from typing import Any
 
 from utopia.console import saved_rules
 from utopia.console.client import AwayError, Console, app_path
 from utopia.console.following import BACK, LOST, follow
-from utopia.errors import Exit, UtopiaError
+from utopia.console.turn import Turn
+from utopia.errors import DeclinedError, Exit, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 
 Json = dict[str, Any]
+
+_ASK_SECONDS = 1.0  # between requests while others are ahead
+_OUTDATED = "was changed since this plan was made"  # the words of all consoles
 
 
 @dataclass(slots=True, kw_only=True)
@@ -31,6 +36,55 @@ class Deployment:
     wait: float = 0.0
     detach: bool = False
     verdict: bool | None = False
+    _turn: Turn | None = field(default=None, init=False)
+    _deadline: float = field(default=0.0, init=False)  # of `wait`
+    _shown: list[str] = field(default_factory=list, init=False)
+
+    @contextmanager
+    def queued(self, do: str) -> Iterator[None]:
+        """With `wait`, hold a place until the deployment starts. Enter this before slow steps, such as a build."""
+        if self._turn or not self.wait:
+            yield
+            return
+        self._turn = turn = Turn(self.console, self.app, do)
+        if not turn.is_held:
+            self.screen.warn("this console is too old to keep waiting deployments in their order")
+        try:
+            yield
+        finally:
+            turn.leave()
+            self._turn, self._deadline = None, 0.0
+
+    def wait_for_turn(self) -> None:
+        """Return when all who came earlier have started their deployments, or have left."""
+        while self._turn:
+            try:
+                if not (ahead := self._turn.ahead()):
+                    return
+            except UtopiaError as error:
+                if error.status != Exit.UNREACHABLE or not self._may_wait():
+                    raise
+                self._show_once([f"Still waiting: {error.what}."])
+                time.sleep(_ASK_SECONDS)
+                continue
+            text = f"{len(ahead)} earlier deployment{'s' if ahead[1:] else ''} by {', '.join(dict.fromkeys(ahead))}"
+            if not self._may_wait():
+                raise _waited(f"this one is still behind {text}")
+            self._show_once([f"Waiting behind {text}."])
+            time.sleep(_ASK_SECONDS)
+
+    def _may_wait(self) -> bool:
+        self._deadline = self._deadline or time.monotonic() + self.wait
+        return time.monotonic() < self._deadline
+
+    def _show_once(self, lines: list[str]) -> None:
+        if lines != self._shown:
+            self.screen.lines(lines)
+        self._shown = lines
+
+    def _leave(self) -> None:
+        if self._turn:
+            self._turn.leave()
 
     def plan(self, request: Mapping[str, Any]) -> Json:
         """Return what the request would change, and show it."""
@@ -42,7 +96,7 @@ class Deployment:
         self._save_rules(request, plan)
         self.screen.json({"plan": plan})
         if not plan["running"] or plan.get("stops"):
-            self.screen.lines(layout.plan(plan))
+            self._show_once(layout.plan(plan))
             if plan.get("failed_as"):
                 self.screen.warn(f"release {plan['failed_as']} has failed with this image; see `utopia releases`")
         return plan
@@ -58,32 +112,56 @@ class Deployment:
 
         A person answers the `question` in production, or if it stops a deployment. `agree` replaces this rule.
         """
-        plan = self.free_plan(request)
-        if not plan["changed"] and not plan.get("stops"):
-            if plan.get("watch"):
-                return _Follower(self, int(plan["release"]), stops=False).run(plan["watch"])
-            self.screen.gap()
-            self.screen.line("Nothing to change.")
-            return Exit.OK
+        with self.queued(request["do"]):
+            while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
+                try:
+                    started = self._started(self._agreed(request, plan, question, agree))
+                except UtopiaError as error:
+                    is_late = error.status == Exit.IN_PROGRESS or _OUTDATED in error.what  # another one was faster
+                    if not (is_late and self._may_wait()):
+                        raise
+                    time.sleep(_ASK_SECONDS)
+                else:
+                    self._leave()
+                    return self._followed(started)
+            self._leave()
+        if plan.get("watch"):
+            return _Follower(self, int(plan["release"]), stops=False).run(plan["watch"])
+        self.screen.gap()
+        self.screen.line("Nothing to change.")
+        return Exit.OK
+
+    def _agreed(
+        self, request: Mapping[str, Any], plan: Json, question: str, agree: Callable[[Json], bool] | None
+    ) -> Json:
+        """Return the request that starts exactly this plan. Raise UtopiaError if it does not fit, or is declined."""
+        for option in ("only", "why") if plan.get("stops") else ():
+            if request.get(option):
+                self.screen.warn(f"--{option} has no effect, because this stops the deployment in progress")
         check_capacity(plan)
         self.screen.gap()
         asked = question and (plan["production"] or plan.get("stops")) and self.screen.asks
         if not (agree(plan) if agree else not asked or self.screen.confirm(question)):
-            return Exit.OK
+            raise DeclinedError
         if request["do"] == "deploy" and plan.get("image"):  # a tag may move between the plan and the start
             request = {**request, "image": plan["image"]}
         if plan.get("move"):  # the console might choose another host now
             request = {**request, "to": plan["move"]["to"]}
         if request["do"] == "restore":  # or a newer backup
             request = {**request, "backup": plan["move"]["backup"]}
-        return self.start({**request, "base": plan["base"]})
+        return {**request, "base": plan["base"]}
 
     def start(self, request: Mapping[str, Any]) -> int:
         """Start the deployment without showing its plan."""
+        return self._followed(self._started(request))
+
+    def _started(self, request: Mapping[str, Any]) -> Json:
         try:
-            started = self.console.post(app_path(self.app, "deployments"), request)
+            return dict(self.console.post(app_path(self.app, "deployments"), request))
         except AwayError as error:
-            started = self._begun(request, error)
+            return self._begun(request, error)
+
+    def _followed(self, started: Json) -> int:
         if started.get("stops"):
             return self.follow(int(started["running"]["release"]), stops=True)
         release = int(started["release"])
@@ -101,7 +179,8 @@ class Deployment:
         except AwayError:
             plan = {"running": None, "base": None}
         running = plan["running"]
-        if running and running["by"] == self.console.environment.person:
+        is_alike = running and (plan.get("stops") or running["why"] == request.get("why", ""))  # CI shares one name
+        if is_alike and running["by"] == self.console.environment.person:
             return {"release": running["release"], "running": running, "stops": plan.get("stops")}
         if plan["base"] == request.get("base"):
             raise away
@@ -119,14 +198,17 @@ class Deployment:
 
     def free_plan(self, request: Mapping[str, Any]) -> Json:
         """Return the plan when no other deployment is in progress."""
-        deadline = time.monotonic() + self.wait
         while True:
+            self.wait_for_turn()
             plan = self.plan(request)
             if not plan["running"] or plan.get("stops"):
                 return plan
-            if self.wait and time.monotonic() < deadline:
+            self._shown = []
+            if self._may_wait():
                 self.screen.lines(_other(plan))
-                self._wait(deadline)
+                self._wait(self._deadline)
+            elif self.wait:
+                raise _waited(_other(plan)[0], plan["running"])
             else:
                 self._choose(plan)
 
@@ -261,6 +343,16 @@ def check_capacity(plan: Json) -> None:
             cause=capacity.get("cause", ""),
             next_steps=capacity.get("next", ()),
         )
+
+
+def _waited(cause: str, running: Json | None = None) -> UtopiaError:
+    return UtopiaError(
+        "another deployment is in progress, and the time of --wait is over; nothing was changed",
+        Exit.IN_PROGRESS,
+        cause=cause,
+        next_steps=["try again later, or with a longer --wait"],
+        more={"running": running},
+    )
 
 
 def _other(plan: Json) -> list[str]:

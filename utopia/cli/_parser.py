@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import re
 from collections.abc import Sequence
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from utopia.cli import _unused
 from utopia.errors import UsageError
@@ -16,7 +16,12 @@ _UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
 class Parser(argparse.ArgumentParser):
-    """Raises UsageError where argparse would print and exit."""
+    """Raises UsageError where argparse would print and exit. `command_name` in its result is such as "data move"."""
+
+    def __init__(self, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self.register("action", None, _unused.Recorded)
+        self.set_defaults(command_name=self.prog.partition(" ")[2])
 
     def error(self, message: str) -> NoReturn:
         """Raise the error with the way to the help."""
@@ -38,6 +43,11 @@ def image_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--build", action=argparse.BooleanOptionalAction, help="always build the image, or never")
 
 
+def wait_option(parser: argparse.ArgumentParser) -> None:
+    """Add `--wait`. Every command that starts a deployment needs it, because the refusal suggests it."""
+    parser.add_argument("--wait", type=duration, default=0, metavar="10m", help="wait for earlier deployments to end")
+
+
 def tag(text: str) -> str:
     """Return the tag of an image, which may have a digest after it."""
     if not re.fullmatch(r"(\w[\w.-]{0,127}(@sha256:[0-9a-f]{64})?)?", text, re.ASCII):
@@ -53,6 +63,7 @@ def parse(parser: Parser, words: Sequence[str], screen: Screen | None = None) ->
     args, rest = parser.parse_known_args(words)
     if rest:
         raise UsageError(*unexpected(parser, rest))
+    _unused.check_empty(args)
     if screen:
         screen.file = args.file
         for text in _unused.options(parser, args):

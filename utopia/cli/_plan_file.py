@@ -6,20 +6,25 @@ import json
 from pathlib import Path
 from typing import Any
 
+from utopia import reading_files
 from utopia.errors import Exit, UtopiaError
 
 
 def write(path: str, app: str, request: dict[str, Any]) -> None:
     """Save the request that was planned."""
-    Path(path).write_text(json.dumps({"app": app, "request": request}, indent=1) + "\n", encoding="utf-8")
+    try:
+        Path(path).write_text(json.dumps({"app": app, "request": request}, indent=1) + "\n", encoding="utf-8")
+    except OSError as error:
+        error.filename = path  # a full disk names no file
+        raise
 
 
 def read(path: str) -> tuple[str, dict[str, Any]]:
     """Return TEAM/NAME and the request."""
     try:
-        document = json.loads(Path(path).read_text(encoding="utf-8"))
-        return str(document["app"]), dict(document["request"])
-    except (OSError, ValueError, KeyError, TypeError) as error:
+        document = json.loads(reading_files.text(path))
+        return str(document["app"]), {**document["request"], "do": document["request"]["do"]}
+    except (OSError, ValueError, KeyError, TypeError, RecursionError) as error:
         raise UtopiaError(
             f"{path} is not a plan", Exit.INVALID, cause=str(error), next_steps=[f"utopia plan --out {path}"]
         ) from error

@@ -18,9 +18,11 @@ if TYPE_CHECKING:
     from utopia.machine.images import Registry
 
 
-def deploy(args: argparse.Namespace, screen: Screen, console: Console) -> tuple[dict[str, Any], Application]:
-    """Return the request and the application of the file."""
-    text = _context.text(args)
+def deploy(
+    args: argparse.Namespace, screen: Screen, console: Console, text: str | None = None
+) -> tuple[dict[str, Any], Application]:
+    """Return the request and the application of the file. `text`: its content, if it was read already."""
+    text = _context.text(args) if text is None else text
     about = console.get("/v1/about")
     app = _context.checked(args, screen, text, about["environment"])
     _context.check_app(args, args.file, app.id)

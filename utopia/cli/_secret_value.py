@@ -7,7 +7,7 @@ import contextlib
 import getpass
 import sys
 
-from utopia import variables
+from utopia import reading_files, variables
 from utopia.errors import Exit, UtopiaError
 
 _LONGEST_TYPED = 1000  # bytes; a terminal of macOS drops what follows 1,024 in one line
@@ -19,7 +19,7 @@ def read(name: str, *, exact: bool) -> bytes:
     if sys.stdin.isatty():
         value = _typed(name)
     else:
-        value = sys.stdin.buffer.read(variables.MOST_VALUE_BYTES + 3)  # a line end, and one byte too many
+        value = reading_files.start("-", variables.MOST_VALUE_BYTES + 3)  # a line end, and one byte too many
         value = value if exact else cleaned(name, value)
     if problem := variables.secret_problem(value):
         raise _refused(name, problem)

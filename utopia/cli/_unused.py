@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Iterator
+from typing import Any
+
+from utopia.errors import UsageError
 
 _OF_LOGIN = ("user", "password_stdin", "token_stdin", "ca")
 _NEVER = {"login": ("app", "file"), "admin": ("app", "file"), "completion": ("env", "app", "file")}
@@ -13,15 +16,48 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "login": {"list": ("url", "env", *_OF_LOGIN), "url": ("env",), "token_stdin": ("user", "password_stdin")},
     "run": {"build": ("tag",)},
     "init": {"source": ("context",)},
+    "config": {"later": ("wait", "verdict")},
+    "secret": {"later": ("wait", "verdict")},
+    "data": {"plan": ("yes",)},
+    "certificate": {"team": ("app", "file")},
+    "webhook": {"team": ("app", "file")},
     "status": {"app": ("all",), "all": ("file",)},
 }
 _SPELLINGS = {"url": "a URL", "source": "--from"}
+# An unset variable of a script gives an empty value. Here, the default would replace or delete something else.
+_NEVER_EMPTY = {
+    "deploy": ("plan",),
+    "plan": ("out",),
+    "remove": ("app",),
+    "data remove": ("app", "former"),
+    "data restore": ("app",),
+}
+_WRITTEN = "written for "
+
+
+class Recorded(argparse.Action):
+    """Stores a value as argparse does, and records each use of an option."""
+
+    def __call__(
+        self, parser: argparse.ArgumentParser, args: argparse.Namespace, value: Any, option: str | None = None
+    ) -> None:
+        """Keep one list for each parser, because the values of an action replace those of its command."""
+        setattr(args, self.dest, value)
+        if option:
+            vars(args).setdefault(_WRITTEN + parser.prog, []).append((self.dest, value))
+
+
+def check_empty(args: argparse.Namespace) -> None:
+    """Raise UsageError for an empty value that is dangerous to ignore."""
+    for name, values in _written(args).items():
+        if values[-1] == "" and name in _NEVER_EMPTY.get(args.command_name, ()):
+            raise UsageError(f"{_spelled(name)} is empty; nothing was changed", "give it a value, or leave it out")
 
 
 def options(parser: argparse.ArgumentParser, args: argparse.Namespace) -> Iterator[str]:
     """Yield one sentence for each option without an effect."""
     command = parser.prog.split()[-1]
-    given = {name for name, value in vars(args).items() if value != parser.get_default(name)}
+    given = {name for name, value in vars(args).items() if _is_given(parser, name, value)}
     reasons = dict.fromkeys(_NEVER.get(command, ()), f"on `{parser.prog}`")
     if "app" in given and command not in _READ_THE_FILE:
         reasons.setdefault("file", "with --app")
@@ -30,6 +66,23 @@ def options(parser: argparse.ArgumentParser, args: argparse.Namespace) -> Iterat
             reasons = dict.fromkeys(weaker, f"with {_spelled(stronger)}") | reasons
     for name in sorted(given & reasons.keys()):
         yield f"{_spelled(name)} has no effect {reasons[name]}"
+    for name, values in _written(args).items():
+        if any(value != values[-1] for value in values):
+            yield f"{_spelled(name)} is given {len(values)} times; only the last value has an effect"
+        elif values[-1] == "":
+            yield f"{_spelled(name)} has no effect, because its value is empty"
+
+
+def _is_given(parser: argparse.ArgumentParser, name: str, value: object) -> bool:
+    # The parser of a command does not know the defaults of its actions. They are empty; but `--no-verdict` is False.
+    return value != parser.get_default(name) and (bool(value) or name in ("build", "verdict"))
+
+
+def _written(args: argparse.Namespace) -> dict[str, list[object]]:
+    found: dict[str, list[object]] = {}
+    for name, value in (use for key, uses in vars(args).items() if key.startswith(_WRITTEN) for use in uses):
+        found.setdefault(name, []).append(value)
+    return found
 
 
 def _spelled(name: str) -> str:

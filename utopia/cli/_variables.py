@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import argparse
 import contextlib
-import sys
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from utopia import definition, env_file, yaml_file
+from utopia import definition, env_file, reading_files, yaml_file
 from utopia.cli import _context
 from utopia.errors import Exit, UtopiaError
+from utopia.screen.output import Screen
 
 Check = Callable[[str, str], str]
 
@@ -44,17 +44,13 @@ def from_file(
     """Return the variables of a .env file, or of standard input for `-`. Raise UtopiaError with all its errors."""
     name = "standard input" if path == "-" else path
     try:
-        if path == "-":
-            data = sys.stdin.buffer.read(env_file.MOST_BYTES + 1)
-        else:
-            with Path(path).open("rb") as file:
-                data = file.read(env_file.MOST_BYTES + 1)
+        data = reading_files.start(path, env_file.MOST_BYTES + 1)
     except OSError as error:
         raise UtopiaError(
             f"cannot read {name}; nothing was changed", Exit.INVALID, cause=error.strerror or ""
         ) from error
     try:
-        return env_file.read(data, check, wanted)
+        return env_file.read(data, check, wanted, lambda each: Screen().warn(f"{name}, line {each.line}: {each.text}"))
     except env_file.EnvFileError as error:
         number = len(error.problems)
         errors = (

@@ -6,6 +6,7 @@ import argparse
 import time
 from collections.abc import Callable
 from typing import Any
+from urllib.parse import quote
 
 from utopia.cli import _admin_rules
 from utopia.cli._parser import common
@@ -81,7 +82,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     screen.file = getattr(args, "rules", screen.file)  # the file that findings are about
     document, lines = args.action(_context.console(args), args)
     screen.json(document)
-    screen.lines(lines)
+    screen.line("\n".join(lines))  # at once, so that `| head -n 1` does not look like a lost token
     return Exit.OK
 
 
@@ -106,7 +107,7 @@ def _add_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]
 
 
 def _remove_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
-    answer = console.delete(f"/v1/people/{args.name}")
+    answer = console.delete(f"/v1/people/{quote(args.name, safe='')}")
     lines = [f"{args.name} has no access any more."]
     if answer.get("company"):
         lines.append("Also remove the person from the groups at the company's provider, or they can log in again.")
@@ -132,7 +133,7 @@ def _add_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
 
 
 def _remove_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
-    answer = console.delete(f"/v1/tokens/{args.team}/{args.name}")
+    answer = console.delete(f"/v1/tokens/{quote(args.team, safe='')}/{quote(args.name, safe='')}")
     return answer, [f"The token {args.name} is not valid any more."]
 
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import argparse
-from pathlib import Path
 
 from utopia.cli._parser import common
-from utopia.errors import Exit, UsageError
+from utopia.errors import DeclinedError, Exit, UsageError
 from utopia.screen.output import Screen
 
 HELP = "Add, list or remove certificates for your host names"
@@ -80,8 +79,7 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
     if screen.asks and not args.yes and (before := console.get("/v1/certificates"))["production"]:
         question = f"Remove the certificate {args.name} and its key on {before['environment']}?"
         if not screen.confirm(question):
-            screen.line("Nothing was changed.")
-            return Exit.OK
+            raise DeclinedError
     removed = console.delete(f"/v1/certificates/{team}/{quote(args.name, safe='')}")
     screen.json(removed)
     screen.line(f"Removed the certificate {removed['name']} of team {team} on {removed['environment']}.")
@@ -89,21 +87,14 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _read(name: str) -> str:
-    import sys
+    from utopia import pem_file
 
     if "-----" in name:
         raise UsageError("expected the name of a file, not its content; nothing was changed", "use --key - < FILE")
     try:
-        with sys.stdin.buffer if name == "-" else Path(name).open("rb") as file:
-            data = file.read(_MOST_BYTES + 1)
+        return pem_file.read(name, _MOST_BYTES)
     except OSError as error:
         raise UsageError(f"cannot read {name}: {error.strerror}; nothing was changed") from None
-    if len(data) > _MOST_BYTES or b"-----BEGIN " not in data:
-        what = f"{name} is not a PEM file of at most {_MOST_BYTES // 1024} KB; nothing was changed"
-        if name.lower().endswith((".cer", ".crt", ".der")):
-            raise UsageError(what, "convert it: openssl x509 -inform DER -in FILE -out certificate.pem")
-        raise UsageError(what, "convert a .pfx or .p12 file: openssl pkcs12 -in FILE -noenc -out all.pem")
-    return data.decode("ascii", errors="replace")
 
 
 def _day(moment: float) -> str:

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from utopia.cli._parser import common, duration
+from utopia.cli._parser import common, wait_option
 from utopia.cli._repeating import command
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
@@ -50,7 +50,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for each in (setting, unsetting, importing, redoing):
         each.add_argument("--later", action="store_true", help="apply it with the next deployment")
         each.add_argument("--why", default="", metavar="TEXT", help="the reason, for the history")
-        each.add_argument("--wait", type=duration, default=0, metavar="10m", help="wait for another deployment to end")
+        wait_option(each)
         text = "wait until the watch after the deployment is over; default: only without a terminal"
         each.add_argument("--verdict", action=argparse.BooleanOptionalAction, help=text)
 
@@ -211,13 +211,17 @@ def _change(args: argparse.Namespace, screen: Screen, edits: Mapping[str, str | 
 
     console, app = _context.console(args), _context.app(args)
     request = {"config": edits, "why": args.why, **_file(args)}
-    if not args.later and _read(args)["exists"]:
-        wanted = {"do": "config", **request}
-        # Without a difference to the live release, a change that waits may still be cancelled.
-        plan = console.post(app_path(app, "plan"), wanted)
-        if plan["changed"] or plan["running"]:
-            return Deployment(screen=screen, console=console, app=app, wait=args.wait, verdict=args.verdict).run(wanted)
-    answer = console.request("PATCH", app_path(app, "config"), request)
+    wait = 0 if args.later else args.wait
+    deployment = Deployment(screen=screen, console=console, app=app, wait=wait, verdict=args.verdict)
+    with deployment.queued("config"):
+        deployment.wait_for_turn()  # an earlier client may change the same variables
+        if not args.later and _read(args)["exists"]:
+            wanted = {"do": "config", **request}
+            # Without a difference to the live release, a change that waits may still be cancelled.
+            plan = console.post(app_path(app, "plan"), wanted)
+            if (deployment.free_plan(wanted) if plan["running"] else plan)["changed"]:
+                return deployment.run(wanted)
+        answer = console.request("PATCH", app_path(app, "config"), request)
     screen.json(answer)
     for text in answer["warnings"]:
         screen.warn(text)

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 from utopia.cli import _backups
-from utopia.cli._parser import common
-from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.cli._parser import common, wait_option
+from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 from utopia.sizes import byte_size
@@ -29,6 +29,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     moving.add_argument("--to", default="", metavar="HOST", help="default: a host with room that is not drained")
     moving.add_argument("--plan", action="store_true", help="only show what would happen")
     moving.add_argument("--yes", action="store_true", help="do not ask")
+    wait_option(moving)
     _backups.add_actions(actions)
     removal = actions.add_parser("remove", help="delete a folder for good")
     removal.add_argument("--host", default="", help="default: the only host with a folder of the application")
@@ -74,7 +75,7 @@ def _move(args: argparse.Namespace, screen: Screen) -> int:
             "run the same command with --yes, or with --plan",
         )
     args.app = args.name or args.app
-    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args))
+    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait)
     request = {"do": "move", "to": args.to}
     if args.plan:
         deployment.free_plan(request)
@@ -98,8 +99,7 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
     screen.lines(_table([folder]))
     environment = console.environment.name or console.environment.url
     if not (args.yes or screen.confirm_name(f"Delete this data on {environment} for good?", app)):
-        screen.line("Nothing was deleted.")
-        return Exit.OK
+        raise DeclinedError
     answer = console.delete(f"{path}/{quote(folder['host'], safe='')}" + (args.former and f"/{folder['name']}"))
     screen.json(answer)
     screen.gap()

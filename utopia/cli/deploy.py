@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import duration, image_options
+from utopia.cli._parser import duration, image_options, wait_option
 from utopia.screen.output import Screen
 
 HELP = "Deploy, show the progress, and roll back on failure"
@@ -15,7 +15,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     image_options(parser)
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--plan", metavar="PLAN", help="deploy what `utopia plan --out PLAN` has shown, or nothing")
-    parser.add_argument("--wait", type=duration, default=0, metavar="10m", help="wait for another deployment to end")
+    wait_option(parser)
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
     parser.add_argument("--detach", action="store_true", help="do not watch the deployment")
     parser.add_argument(
@@ -38,9 +38,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         _context.check_app(args, args.plan, app)
         screen.file = request.get("path", args.file)
     else:
-        request, application = _request.deploy(args, screen, console)
-        app = application.id
-    request = {**request, "why": args.why, "rollback": not args.no_rollback}
+        text = _context.text(args)
+        app = _context.identity(text, args.file) if args.wait else ""
     deployment = Deployment(
         screen=screen,
         console=console,
@@ -50,4 +49,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         detach=args.detach,
         verdict=args.verdict,
     )
-    return deployment.run(request)
+    with deployment.queued("deploy"):  # before the build: a faster build must not overtake
+        if not args.plan:
+            request, application = _request.deploy(args, screen, console, text)
+            deployment.app = application.id
+        return deployment.run({**request, "why": args.why, "rollback": not args.no_rollback})

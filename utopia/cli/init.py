@@ -201,7 +201,7 @@ def _procfile(screen: Screen, folder: Path) -> dict[str, Any]:
         found = procfile.settings(yaml_file.read(path), path.name)
     except DefinitionError as error:
         raise _context.invalid(error) from error
-    except yaml_file.NotTextError as error:
+    except (OSError, yaml_file.NotTextError) as error:
         raise UtopiaError(f"cannot read {path}", Exit.INVALID, cause=str(error)) from error
     if taken := [f"`{key}`" for key, value in found.items() if value]:
         screen.line(f"The Procfile gives {', '.join(taken)}.")

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import argparse
 import sys
-from pathlib import Path
 from typing import Any
 
-from utopia import __version__
+from utopia import __version__, reading_files
 from utopia.errors import Exit, UsageError
 from utopia.screen.output import Screen
 
@@ -48,7 +47,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     environment = Environment(about["environment"], url, ca=ca, registry=(about["registry"] or {}).get("push", ""))
     console = Console(environment)
     if args.token_stdin:
-        token = sys.stdin.readline().strip()
+        token = _piped("token").strip()
         person = Console(replace(environment, token=token)).get("/v1/me")
         answer: dict[str, Any] = {"token": token, "expires": 0, "person": person}
     elif code:
@@ -99,17 +98,29 @@ def _address(args: argparse.Namespace) -> str:
 def _certificates(path: str) -> str:
     import ssl
 
+    from utopia import pem_file
+
+    step = "choose a file with certificates in PEM format"
     try:
-        text = Path(path).read_text(encoding="ascii")
+        text = "".join(block.text for block in pem_file.blocks(pem_file.read(path)) if "CERTIFICATE" in block.kind)
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
-    except (OSError, ValueError) as error:
-        raise UsageError(f"cannot read {path}", "choose a file with certificates in PEM format") from error
+    except (ssl.SSLError, ValueError) as error:
+        raise UsageError(f"cannot read {path}: it has no certificate, or a damaged one", step) from error
+    except OSError as error:
+        raise UsageError(f"cannot read {path}: {error.strerror}", step) from error
     return text
+
+
+def _piped(what: str) -> str:
+    try:
+        return reading_files.first_line()
+    except OSError as error:
+        raise UsageError(f"cannot read the {what} from standard input: {error.strerror}") from None
 
 
 def _password(args: argparse.Namespace) -> str:
     if args.password_stdin:
-        return sys.stdin.readline().rstrip("\n")
+        return _piped("password")
     return _asked("Password (hidden): ", hidden=True)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
+from utopia.cli._parser import wait_option
 from utopia.errors import UsageError
 from utopia.screen.output import Screen
 
@@ -14,6 +15,7 @@ HELP = "Stop an application for good, and free its host names"
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--yes", action="store_true", help="do not ask")
+    wait_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -30,4 +32,5 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             return True
         return screen.confirm_name("Remove it?", app) if plan["production"] else screen.confirm("Remove it?")
 
-    return Deployment(screen=screen, console=_context.console(args), app=app).run({"do": "remove"}, agree=agree)
+    deployment = Deployment(screen=screen, console=_context.console(args), app=app, wait=args.wait)
+    return deployment.run({"do": "remove"}, agree=agree)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import duration
+from utopia.cli._parser import duration, wait_option
 from utopia.screen.output import Screen
 
 HELP = "Return to the last good release. During a deployment: stop it"
@@ -16,6 +16,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--only", choices=["image"], help="keep the settings, and return to the image alone")
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
+    wait_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -25,4 +26,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     request = {"do": "rollback", "release": args.release, "only": args.only or "", "why": args.why}
     deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), timeout=args.timeout)
+    if args.release is not None:
+        deployment.wait = args.wait
+    elif args.wait:
+        screen.warn("--wait has no effect without N: this stops a deployment in progress")
     return deployment.run(request, "Roll back?")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 
+from utopia.cli._parser import wait_option
 from utopia.errors import Exit, UsageError
 from utopia.screen.output import Screen
 
@@ -14,6 +15,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("instances", metavar="N", help="a number, or `file` for the one in utopia.yaml")
     parser.add_argument("more", nargs="*", metavar="PROCESS=N", help="for processes, such as web=2 worker=3")
+    wait_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -23,8 +25,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     wanted = [_wanted(word) for word in (args.instances, *args.more)]
     if len({process or "web" for process, _ in wanted}) < len(wanted):
-        raise UsageError("a process has two numbers", "utopia scale 3", "utopia scale web=3 worker=2")
-    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args))
+        raise UsageError("a process has two numbers", "utopia scale N", "utopia scale PROCESS=N OTHER=N")
+    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait)
     for index, (process, instances) in enumerate(wanted):
         if index:
             screen.gap()
@@ -37,7 +39,9 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 def _wanted(word: str) -> tuple[str, int | None]:
     """Return the process, if one is named, and its number. None stands for that of the file."""
-    process, _, number = word.rpartition("=")
+    process, equals, number = word.rpartition("=")
+    if equals and not process:
+        raise UsageError(f"`{word}` names no process", "utopia scale PROCESS=N")
     if number != "file" and not number.isdecimal():
-        raise UsageError(f"`{word}` is not a number of instances", "utopia scale 3", "utopia scale file")
+        raise UsageError(f"`{word}` is not a number of instances", "utopia scale N", "utopia scale file")
     return process, None if number == "file" else int(number)

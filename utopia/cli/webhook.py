@@ -6,13 +6,13 @@ import argparse
 from collections.abc import Mapping
 from typing import Any
 
+from utopia import reading_files
 from utopia.cli._parser import common
 from utopia.errors import Exit, UsageError
 from utopia.screen.output import Screen
 
 HELP = "Send results of deployments and failed jobs to your team's chat"
 
-_MOST_BYTES = 8192
 _WAYS = ("utopia webhook set          asks for the address", "utopia webhook set < FILE   reads it")
 _ASK = "ask an operator to add your receiver to the setting `webhooks` of utopia-console"
 
@@ -96,7 +96,9 @@ def _address() -> str:
     try:
         if sys.stdin.isatty():
             return getpass.getpass("Address of the webhook (hidden): ").strip()
-        return sys.stdin.buffer.read(_MOST_BYTES).decode("utf-8-sig").strip()
+        return reading_files.one_line("-").strip()
+    except OSError as error:
+        raise UsageError(f"cannot read the address: {error.strerror}; nothing was changed", *_WAYS) from None
     except (EOFError, UnicodeError):
         raise UsageError("expected the address as one line of UTF-8; nothing was changed", *_WAYS) from None
 

@@ -6,7 +6,6 @@ the stack.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -14,7 +13,7 @@ from typing import Any
 import yaml
 
 from utopia.definition.finding import DefinitionError, Finding, shown
-from utopia.yaml_file import has_odd_space, wrong_line
+from utopia.yaml_file import has_odd_space, unquoted_sign, wrong_line
 
 MOST_CHARACTERS = 100_000
 _DEEPEST = 10
@@ -55,8 +54,10 @@ def parse(text: str, path: str, deepest: int = _DEEPEST) -> Item:
             reason = "one of its spaces is another character, such as a no-break space"
         elif "\t" in near[: len(near) - len(near.lstrip())]:
             reason = "the line is indented with a tab; YAML needs spaces"
-        elif re.search(r"[\s\[,]\*\.", near):
-            reason = "a value that begins with * needs quotes: '*.shop.example.com'"
+        elif sign := unquoted_sign(near, str(reason)):
+            reason = f"a value that begins with {sign} needs quotes"
+        elif "mapping values" in str(reason) and near.count(": ") > 1:
+            reason = "a value with `: ` in it needs quotes"
         raise _error(path, line, near.strip(), "valid YAML", why=str(reason)) from None
 
 

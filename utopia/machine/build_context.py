@@ -7,6 +7,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from utopia import reading_files
+
 _ENV_FILES = (".env", ".env.*", "*.env")
 _WITHOUT_VALUES = frozenset({"example", "sample", "template", "dist"})
 _COPY = re.compile(r"^[ \t]*(?:COPY|ADD)[ \t]+((?:--\S+[ \t]+)*)(.*)", re.MULTILINE | re.IGNORECASE)
@@ -41,7 +43,7 @@ def ignore_file(context: Path, dockerfile: Path) -> Path:
 def is_ignored(context: Path, dockerfile: Path, name: str) -> bool:
     """Return whether the builder does not get this path of the context. The last line that matches decides."""
     file = ignore_file(context, dockerfile)
-    lines = file.read_text(encoding="utf-8-sig", errors="replace").splitlines() if file.is_file() else []
+    lines = reading_files.text(file, errors="replace").splitlines() if file.is_file() else []
     for line in (each.strip() for each in reversed(lines) if not each.startswith("#")):
         pattern = line.removeprefix("!").strip()
         if _clean(pattern) != "." and _matches(pattern, name):

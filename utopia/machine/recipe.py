@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from utopia import reading_files
 from utopia.definition import Build, BuildSecret
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import build_context
@@ -134,4 +135,4 @@ def _path(folder: Path, written: str) -> Path:
 
 
 def _text(path: Path) -> str:
-    return path.read_text(encoding="utf-8-sig", errors="replace")
+    return reading_files.decode(reading_files.start(path, reading_files.MOST_BYTES), "replace")

@@ -6,6 +6,7 @@ import json
 import re
 from pathlib import Path
 
+from utopia import reading_files
 from utopia.definition import command
 
 PROGRAM = '''\
@@ -46,7 +47,7 @@ _LANGUAGES = {  # a file of the project -> base image, and the command that inst
 def proposal(folder: Path) -> list[str]:
     """Return a Dockerfile to start from, if the folder has a Procfile with a web process."""
     file = folder / "Procfile"
-    text = file.read_text(encoding="utf-8-sig", errors="replace") if file.is_file() else ""
+    text = reading_files.text(file, errors="replace") if file.is_file() else ""
     web = re.search(r"^web:[ \t]*(\S.*)", text, re.MULTILINE)
     if web is None:
         return []

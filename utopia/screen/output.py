@@ -3,27 +3,28 @@
 from __future__ import annotations
 
 import codecs
+import errno
 import io
 import json
 import os
-import re
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, TextIO
 
-from utopia.errors import UtopiaError
-from utopia.screen import layout
+from utopia.errors import DeclinedError, UtopiaError
+from utopia.screen import harmless, layout
 
 _RED, _BOLD, _PLAIN = "\x1b[31m", "\x1b[1m", "\x1b[0m"
-_CONTROL = re.compile(r"(\x1b\[[0-9;]*m)|[\x00-\x08\x0b-\x1f\x7f-\x9f]")  # the first part: colours
 
 
 class Screen:
     """Results go to standard output, errors and remarks to standard error.
 
     With `as_json`, standard output has one JSON document per line, and nothing else.
+
+    A closed or full output does not stop the work: `lost` then has the error. With `stops`, it is raised, too.
     """
 
     def __init__(self, *, as_json: bool = False) -> None:
@@ -31,6 +32,11 @@ class Screen:
         self._last = ""  # line
         self.file = "utopia.yaml"  # that findings are about
         self._decoders = [codecs.getincrementaldecoder("utf-8")("replace") for _ in range(2)]  # for `output`
+        self.stops = False
+        self.lost: OSError | None = None if sys.stdout else BrokenPipeError(errno.EPIPE, "it is closed")
+        for name in ("stdin", "stdout", "stderr"):
+            if getattr(sys, name) is None:  # closed before the start, as with `>&-`
+                setattr(sys, name, os.fdopen(os.open(os.devnull, os.O_RDWR), "r+", encoding="utf-8"))
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper) and stream.errors != "backslashreplace":
                 stream.reconfigure(errors="backslashreplace")  # the encoding may lack a character
@@ -43,13 +49,13 @@ class Screen:
     def json(self, document: Any) -> None:
         """Print a document for programs. Without `--json`, print nothing."""
         if self.as_json:
-            print(json.dumps(document), flush=True)
+            self._write(sys.stdout, f"{json.dumps(document)}\n")
 
     def lines(self, lines: Iterable[str]) -> None:
         """Print lines for people."""
         if not self.as_json:
             for line in lines:
-                print(_harmless(line), flush=True)
+                self._write(sys.stdout, f"{harmless.coloured(line)}\n")
                 self._last = line
 
     def line(self, text: str = "") -> None:
@@ -70,18 +76,23 @@ class Screen:
     def part(self, text: str) -> None:
         """Print the beginning of a line, while its end is not known."""
         if not self.as_json:
-            print(text, end="", flush=True)
+            self._write(sys.stdout, text)
 
     def output(self, data: bytes, *, errors: bool = False) -> None:
         """Pass on the output of a command. Files and pipes get the same bytes; a terminal gets harmless text."""
         stream = sys.stderr if errors else sys.stdout
         if self.as_json:
             return
-        if stream.isatty():
-            stream.write("\r".join(map(_harmless, self._decoders[errors].decode(data).split("\r"))))
-        else:
-            stream.buffer.write(data)
-        stream.flush()
+        try:
+            if stream.isatty():
+                stream.write("\r".join(map(harmless.coloured, self._decoders[errors].decode(data).split("\r"))))
+            else:
+                stream.buffer.write(data)
+            stream.flush()
+        except OSError as error:  # this output is the work, and may be endless
+            self.lost = error
+            _discard(stream)
+            raise
 
     @contextmanager
     def work(self, text: str) -> Iterator[None]:
@@ -101,13 +112,13 @@ class Screen:
         if self.as_json or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
             started = time.monotonic()
             self.line(text)
-            yield lambda line: self.remark(f"  {_CONTROL.sub('', line)}")
+            yield lambda line: self.remark(f"  {harmless.plain(line)}")
             self.line(f"  done after {time.monotonic() - started:.0f} s")
             return
         import shutil
 
         def show(line: str) -> None:
-            whole = f"{text} {' '.join(_CONTROL.sub('', line).split())}"
+            whole = f"{text} {' '.join(harmless.plain(line).split())}"
             self.part(f"\r\x1b[K{whole[: shutil.get_terminal_size().columns - 1]}")
 
         with self.work(text):
@@ -122,7 +133,7 @@ class Screen:
 
     def remark(self, text: str) -> None:
         """Print a line that is not part of the result."""
-        print(text, file=sys.stderr, flush=True)
+        self._errors([text])
 
     def error(self, error: UtopiaError, path: str = "") -> None:
         """Print an error, and first what is wrong in the file."""
@@ -139,14 +150,14 @@ class Screen:
     def ask(self, question: str, keys: str) -> str:
         """Return the first letter of the answer if it is one of `keys`. Ask again for other answers."""
         while True:
-            answer = input(question).strip().lower()[:1]
+            answer = _answer(question).strip().lower()[:1]
             if answer and answer in keys:
                 return answer
 
     def choose(self, question: str, choices: Sequence[str]) -> str:
         """Return one of the choices, by its name or the beginning of it."""
         while True:
-            answer = input(f"{question} ({', '.join(choices)}): ").strip()
+            answer = _answer(f"{question} ({', '.join(choices)}): ").strip()
             found = [choice for choice in choices if choice == answer] or [
                 choice for choice in choices if answer and choice.startswith(answer)
             ]
@@ -156,7 +167,7 @@ class Screen:
     def confirm_name(self, question: str, name: str) -> bool:
         """Ask a person to type a name, before something that cannot be undone."""
         self.gap()
-        return input(f"{question} Type {name} to go on: ").strip() == name
+        return _answer(f"{question} Type {name} to go on: ").strip() == name
 
     def confirm(self, question: str) -> bool:
         """Ask a person whether to go on."""
@@ -164,12 +175,32 @@ class Screen:
         return self.ask(f"{question} (y/n) ", "yn") == "y"
 
     def _errors(self, lines: Iterable[str]) -> None:
-        print("\n".join(map(_harmless, lines)), file=sys.stderr, flush=True)
+        self._write(sys.stderr, harmless.coloured("\n".join(lines)) + "\n")
+
+    def _write(self, stream: TextIO, text: str) -> None:
+        try:
+            stream.write(text)
+            stream.flush()
+        except OSError as error:
+            _discard(stream)
+            if stream is sys.stdout:
+                self.lost = error
+                if self.stops:
+                    raise
 
 
-def _harmless(text: str) -> str:
-    """Remove what would control the terminal, apart from colours: log lines are written by applications of others."""
-    return _CONTROL.sub(lambda found: found[1] or "", text)
+def _discard(stream: TextIO) -> None:
+    """Send the rest to nowhere. Otherwise Python fails on the stream's buffer when it exits."""
+    nowhere = os.open(os.devnull, os.O_WRONLY)
+    os.dup2(nowhere, stream.fileno())
+    os.close(nowhere)
+
+
+def _answer(question: str) -> str:
+    try:
+        return input(harmless.plain(question))
+    except EOFError:
+        raise DeclinedError from None
 
 
 def _styled(text: str) -> str:

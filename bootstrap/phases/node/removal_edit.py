@@ -12,7 +12,7 @@ from pathlib import Path
 from bootstrap.base.errors import RefusedError, UsageError
 from bootstrap.topology import config, node_edit
 from bootstrap.topology.model import Cluster
-from utopia import atomic
+from utopia import atomic, reading_files
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +25,7 @@ class Edit:
 
     def write(self) -> None:
         """Change the file. Raise UsageError if someone else has changed it."""
-        if self.path.read_bytes().decode() != self.old:
+        if _text(self.path) != self.old:
             raise UsageError(f"{self.path} was changed during this run", next_step="run the same command again")
         atomic.write(self.path, self.new, mode=stat.S_IMODE(self.path.stat().st_mode))
 
@@ -36,7 +36,7 @@ def prepare(cluster: Cluster, names: Collection[str]) -> tuple[Cluster, Edit | N
     if not listed:
         return cluster, None
     path = cluster.path.resolve()
-    old = path.read_bytes().decode()
+    old = _text(path)
     if not os.access(path, os.W_OK) or not os.access(path.parent, os.W_OK):
         raise _by_hand(path, listed, "you may not write this file or its folder")
     try:
@@ -44,6 +44,12 @@ def prepare(cluster: Cluster, names: Collection[str]) -> tuple[Cluster, Edit | N
     except ValueError as error:
         raise _by_hand(path, listed, str(error)) from None
     return replace(_validated(path, new, listed), path=cluster.path), Edit(path, old, new)
+
+
+def _text(path: Path) -> str:
+    """Return UTF-8 unchanged, so that the edit keeps its line ends. A file in UTF-16 becomes UTF-8."""
+    data = reading_files.read(path)
+    return reading_files.decode(data) if b"\0" in data else data.decode()
 
 
 def _validated(path: Path, text: str, names: Collection[str]) -> Cluster:

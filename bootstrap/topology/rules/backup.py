@@ -12,7 +12,7 @@ from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, unknown
 from services.backup import settings as service
 from services.backup.repository import destination
-from services.common.pem import is_certificate
+from services.common import pem
 
 _KEYS = ("settings", COMPONENT)
 # A destination is not in these, nor above them: the system needs them, or runs delete what they do not know there.
@@ -38,8 +38,8 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
     for key, problem in wrong.items():  # no value is shown: a destination may contain a password
         yield draft.finding((*_KEYS, key), None, problem, f"correct it; {paths.doc('operate/backup.md')} has examples")
     yield from _keep(draft, given.get("keep"))
-    if given.get("ca") is not None and not is_certificate(given["ca"]):
-        fix = "write `ca: |`, and below it the lines of the certificate's PEM file"
+    if given.get("ca") is not None and not pem.is_certificate(given["ca"]):
+        fix = f"{pem.fault(given['ca'])}; write `ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*_KEYS, "ca"), None, "must be the text of a CA's certificate", fix)
     if given.get("log_index") is True and draft.complete and not any(draft.with_role("elasticsearch")):
         message = "without effect: no node has the role elasticsearch"

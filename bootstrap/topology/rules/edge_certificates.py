@@ -10,7 +10,7 @@ from bootstrap.topology import edge_certificates
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.edge_certificates import COMPONENT, SECRET
 from bootstrap.topology.finding import FileFinding, unknown
-from services.common.pem import is_certificate
+from services.common import pem
 from services.router.settings import Acme
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")
@@ -40,8 +40,8 @@ def acme(draft: Draft) -> Iterator[FileFinding]:
     known = (draft.defaults(COMPONENT) or {})["acme"]
     for key in sorted(map(str, given.keys() - known.keys())):
         yield unknown(draft.file, (*keys, key), key, known, kind="setting", of="acme")
-    if given.get("ca") is not None and not is_certificate(given["ca"]):
-        fix = "write `ca: |`, and below it the lines of the certificate's PEM file"
+    if given.get("ca") is not None and not pem.is_certificate(given["ca"]):
+        fix = f"{pem.fault(given['ca'])}; write `ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
     derived = edge_certificates.acme({key: text for key, text in given.items() if isinstance(text, str)}, "example")
     for key, problem in Acme(**derived).problems().items() if derived else ():

@@ -10,7 +10,7 @@ from bootstrap.base import paths
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, Keys, unknown
 from bootstrap.topology.other_registries import COMPONENT, KEY, PREFIX
-from services.common.pem import is_certificate
+from services.common import pem
 
 _LABEL = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?"
 _HOST = re.compile(rf"(?=.*[.:]){_LABEL}(\.{_LABEL})*(:(?P<port>[1-9][0-9]{{0,4}}))?")  # Docker needs a dot or a port
@@ -52,8 +52,8 @@ def _entry(draft: Draft, keys: Keys, entry: Mapping[Any, Any]) -> Iterator[FileF
         if not _matches(_SECRET, entry.get("password")):
             fix = f"write {PREFIX}NAME, and put the password into the file secrets/{PREFIX}NAME of the state folder"
             yield draft.finding((*keys, "password"), None, "must be the name of a secret", fix)
-    if "ca" in entry and not is_certificate(entry["ca"]):
-        fix = "write `ca: |`, and below it the lines of the certificate's PEM file"
+    if "ca" in entry and not pem.is_certificate(entry["ca"]):
+        fix = f"{pem.fault(entry['ca'])}; write `ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from bootstrap.topology.console import COMPONENT
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding
-from services.common.pem import is_certificate
+from services.common import pem
 from services.console.webhook_addresses import entry_problem
 
 _KEYS = ("settings", COMPONENT)
@@ -23,6 +23,6 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         if problem := entry_problem(entry) if isinstance(entry, str) else "must be a text":
             fix = "write how allowed addresses begin, such as https://chat.example.com/hooks/"
             yield draft.finding((*_KEYS, "webhooks", index), None, problem, fix)
-    if ca is not None and not is_certificate(ca):
-        fix = "write `webhooks_ca: |`, and below it the lines of the certificate's PEM file"
+    if ca is not None and not pem.is_certificate(ca):
+        fix = f"{pem.fault(ca)}; write `webhooks_ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*_KEYS, "webhooks_ca"), None, "must be the text of a CA's certificate", fix)

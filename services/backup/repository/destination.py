@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from services.backup.repository.errors import InvalidError
+from utopia import reading_files
 
 FORMS = "an absolute folder, sftp:user@host:/path, sftp://user@host:port//path or s3:https://host/bucket/prefix"
 _HOST = r"(?P<host>[A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])"
@@ -127,9 +128,9 @@ def _secret(path: str, what: str) -> str:
     if not path:
         raise InvalidError(f"the destination needs a file with {what}")
     try:
-        text = Path(path).read_text(encoding="utf-8-sig").strip()  # as restic reads a file with a password
-    except (OSError, UnicodeDecodeError) as error:
-        raise InvalidError(f"cannot read {what} in {path}: {getattr(error, 'strerror', '') or 'not UTF-8'}") from None
+        text = reading_files.text(Path(path)).strip()  # as restic reads a file with a password
+    except OSError as error:
+        raise InvalidError(f"cannot read {what} in {path}: {error.strerror}") from None
     if not text or "\0" in text:
         raise InvalidError(f"cannot use {what} in {path}: the file is empty, or is no text")
     return text

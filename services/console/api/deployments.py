@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+from dataclasses import dataclass
 from functools import partial
 
 from aiohttp import web
@@ -13,11 +15,12 @@ from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit,
 from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
 from services.console.errors import ConsoleError, Exit
+from services.console.records import turns
 from services.console.records.documents import Json
 from services.console.records.running import Running
 from services.console.releases import plan as planning
 from services.console.releases import requests, stream
-from services.console.releases.request import Request
+from services.console.releases.request import ACTIONS, Request
 
 _APP = "/v1/apps/{team}/{name}"
 _PLANS = {"move": move_plan.make, "restore": restore_plan.make}
@@ -74,6 +77,22 @@ def _details(wanted: Request, plan: Json | None = None) -> Json:
     return details
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class _Turn:
+    do: str
+    leave: bool = False
+
+
+async def turn(request: web.Request) -> web.Response:
+    """Take, renew or leave a place among the clients that wait to deploy. Return who is ahead."""
+    wanted = await body(request, _Turn)
+    person = permit(request, wanted.do if wanted.do in ACTIONS else "deploy", request.match_info["team"])
+    place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name, time.time())
+    if wanted.leave:
+        await turns.leave(*place)
+    return web.json_response({"ahead": [] if wanted.leave else await turns.hold(*place)})
+
+
 async def events(request: web.Request) -> web.StreamResponse:
     """Send the events of a release's deployment, or of the one in progress."""
     release, text = request.match_info["release"], request.query.get("after", "0")
@@ -102,6 +121,7 @@ async def halt(request: web.Request, app: str) -> Running:
 ROUTES = (
     web.post(f"{_APP}/plan", plan),
     web.post(f"{_APP}/deployments", start),
+    web.post(_APP + "/turns/{ticket:[0-9a-f]{16}}", turn),
     web.get(_APP + r"/deployments/{release:current|\d{1,9}}/events", events),
     web.delete(f"{_APP}/deployments/current", stop),
 )

@@ -5,19 +5,18 @@ All events of a deployment share one node in ZooKeeper, so they get only a part 
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass, replace
 
 from services.console.platform.context import Console
 from services.console.runs import sandbox
 from services.console.runs.run import Attempt
 from services.console.runs.sandbox import STDERR, STDOUT, STREAMS
+from utopia.screen import harmless
 
 MOST_LINES, MOST_BYTES = 300, 32 * 1024
 LONGEST = 500  # characters of a line
 LAST_LINES, LAST_BYTES = 15, 4 * 1024  # of each stream
 MARK = "|"  # starts each event that is a line of output
-_CONTROL = re.compile(r"\x1b\[[0-9;]*[A-Za-z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -60,7 +59,7 @@ async def last_lines(console: Console, attempt: Attempt, shown: Shown) -> list[s
 def lines_of(data: bytes) -> list[str]:
     """Return output as lines of plain text. Of a line that redraws itself, only the last state stays."""
     rows = data.decode(errors="replace").removesuffix("\n").split("\n") if data else []
-    texts = (_CONTROL.sub("", row.rstrip("\r").rpartition("\r")[2]) for row in rows)
+    texts = (harmless.plain(row.rstrip("\r").rpartition("\r")[2]) for row in rows)
     return [text if len(text) <= LONGEST else f"{text[: LONGEST - 3]}..." for text in texts]
 
 

@@ -86,7 +86,7 @@
   findings: ["4 : each setting once; it is in line 3, too; "]
 - title: not YAML
   file: "port: 80: 81"
-  findings: ["3 : valid YAML; mapping values are not allowed in this context; "]
+  findings: ["3 : valid YAML; a value with `: ` in it needs quotes; "]
 - title: aliases
   file: |
     config: &all {A: b}

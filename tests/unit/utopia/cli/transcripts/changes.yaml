@@ -41,11 +41,12 @@ transcripts:
     typed: ["n"]
     console: [{POST /v1/apps/shop/cart/plan: {<<: *back, changes: []}}]
     sent: [{do: rollback, release: 42, only: image}]
-    status: 0
+    status: 2
     screen: |
       shop/cart on prod      release 45 -> 46, a copy of release 42 (was live for 3 days)
 
       Roll back? (y/n) n
+      error: you did not confirm it; nothing was changed
 
   - title: a rollback stops the deployment in progress
     command: rollback -a shop/cart
@@ -110,7 +111,7 @@ transcripts:
     status: 2
     screen: |
       error: `ten` is not a number of instances
-        next:  utopia scale 3
+        next:  utopia scale N
                utopia scale file
 
   - title: a restart that is not rolled back
@@ -161,12 +162,13 @@ transcripts:
     command: remove -a shop/cart
     typed: ["yes"]
     console: [{POST /v1/apps/shop/cart/plan: *gone}]
-    status: 0
+    status: 2
     screen: |
       shop/cart on prod      shop/cart is removed
         instances   6 -> 0
 
       Remove it? Type shop/cart to go on: yes
+      error: you did not confirm it; nothing was changed
 
   - title: no answer to a request that has started a deployment
     command: scale -a shop/cart 10

@@ -45,13 +45,13 @@ transcripts:
     command: data remove -a shop/db
     typed: ["y"]
     console: [{GET /v1/apps/shop/db/data: *one}]
-    status: 0
+    status: 2
     screen: |
       application   host      size    state
       shop/db       agent-2   8 KiB   left behind
 
       Delete this data on prod for good? Type shop/db to go on: y
-      Nothing was deleted.
+      error: you did not confirm it; nothing was changed
 
   - title: no data is deleted without a terminal
     command: data remove -a shop/db

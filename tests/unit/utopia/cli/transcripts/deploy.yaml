@@ -264,12 +264,16 @@ transcripts:
     file: *file
     command: deploy --wait 10m
     console:
+      - POST /v1/apps/shop/cart/turns/TICKET: {ahead: []}
       - *about
+      - POST /v1/apps/shop/cart/turns/TICKET: {ahead: []}
       - POST /v1/apps/shop/cart/plan: *busy
       - GET /v1/apps/shop/cart/deployments/current/events:
           - {n: 7, at: 80, text: 6 of 6 healthy, lines: []}
           - {n: 8, at: 81, end: {status: 0, text: ""}}
+      - POST /v1/apps/shop/cart/turns/TICKET: {ahead: []}
       - POST /v1/apps/shop/cart/plan: {<<: *missing, changed: false}
+      - POST /v1/apps/shop/cart/turns/TICKET: {ahead: []}
     status: 0
     screen: |
       dev2 is deploying shop/cart on prod: release 45, fix rounding

@@ -1,0 +1,50 @@
+"""Hold a place among the clients that wait to deploy an application, so that the newest change is applied last."""
+
+from __future__ import annotations
+
+import os
+import threading
+from contextlib import suppress
+
+from utopia.console.client import AwayError, Console, app_path
+from utopia.errors import UtopiaError
+
+_RENEW_SECONDS = 8.0  # a place lasts for 30 s
+
+
+class Turn:
+    """A place, from now until `leave`. `is_held` is False at once if the console is older than 0.4.0."""
+
+    def __init__(self, console: Console, app: str, do: str) -> None:
+        self._console, self._do = console, do
+        self._path = app_path(app, "turns", os.urandom(8).hex())
+        self._left = threading.Event()
+        self._renewing = threading.Thread(target=self._renew, daemon=True)
+        self.is_held = True
+        self.ahead()
+        if self.is_held:
+            self._renewing.start()
+
+    def ahead(self) -> list[str]:
+        """Return the people whose turn comes first. Raise UtopiaError."""
+        try:
+            return list(self._console.post(self._path, {"do": self._do})["ahead"]) if self.is_held else []
+        except AwayError as error:
+            if not error.lines[0].endswith("status 404"):
+                raise
+            self.is_held = False
+            return []
+
+    def leave(self) -> None:
+        """Let the next client go on."""
+        self._left.set()
+        if self.is_held:
+            self._renewing.join()  # a late renewal would take a new place
+            self.is_held = False
+            with suppress(UtopiaError):  # then the place expires
+                self._console.post(self._path, {"do": self._do, "leave": True})
+
+    def _renew(self) -> None:
+        while not self._left.wait(_RENEW_SECONDS):
+            with suppress(UtopiaError):  # the command's own next request reports it
+                self.ahead()
