@@ -39,7 +39,7 @@ def run(context: Context, phases: Sequence[Phase], report: Report) -> Outcome:
     from bootstrap.base import paths
     from bootstrap.cli import _address
     from bootstrap.cli.cluster import LOG
-    from bootstrap.phases import custody, state_copy, upgrade
+    from bootstrap.phases import custody, pinned, state_copy, upgrade
     from bootstrap.phases.execute import exclusive, execute
     from bootstrap.state import state_folder
     from bootstrap.state.journal import Journal
@@ -51,9 +51,13 @@ def run(context: Context, phases: Sequence[Phase], report: Report) -> Outcome:
         state_folder.check(plan.cluster)
         _address.follow(plan.cluster)
         has_admin = state_copy.admin_of(plan.cluster) not in context.absent  # else a phase replaces it
+        if context.changes_nodes and not has_admin:
+            pinned.check_without_lock(context)
         with custody.held(context, report.warning, now=has_admin):
             if has_admin:
                 upgrade.compare(context)
+                if context.changes_nodes:
+                    pinned.check(context)
             with report.run(plan.env, len(phases), folder / LOG):
                 return execute(replace(plan, phases=tuple(phases)), phases, context, Journal(folder))
 

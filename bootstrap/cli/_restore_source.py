@@ -20,6 +20,8 @@ from bootstrap.cli.backup import LATEST
 from bootstrap.state import lineage
 from bootstrap.topology import backup, component_settings, config
 from bootstrap.topology.model import Cluster
+from bootstrap.topology.pinned import changes
+from bootstrap.topology.pinned.table import DOMAIN, INDEX_PREFIX
 from bootstrap.topology.release_record import Record
 from bootstrap.topology.rules.nodes import is_environment_name
 from services.backup.parts.topology import MAIN
@@ -57,13 +59,16 @@ class Request:
                 where=str(self.path),
                 next_step=f"write settings: {{{backup.COMPONENT}: {{destination: {self.source.access.destination}}}}}",
             )
-        if cluster.domain != (domain := yaml.safe_load(contents.topology[MAIN])["domain"]):
-            raise RefusedError(
-                f"the backup is of the domain {domain}, and the topology has {cluster.domain}; nothing was changed",
-                where=str(self.path),
-                cause="the names of images and routes contain the domain",
-                next_step=f"write domain: {domain}",
-            )
+        saved, wanted = changes.values(yaml.safe_load(contents.topology[MAIN])), changes.wanted(cluster)
+        loads_logs = contents.manifest.of("logs") and not self.args.part and cluster.with_role(INDEX_PREFIX.role)
+        for pin in (DOMAIN, INDEX_PREFIX) if loads_logs else (DOMAIN,):
+            if (old := saved[pin.key]) != (new := wanted[pin.key]):
+                raise RefusedError(
+                    f"the backup is of the {pin.key} {old}, and the topology has {new}; nothing was changed",
+                    where=str(self.path),
+                    cause=pin.why,
+                    next_step=f"write {pin.key}: {old}",
+                )
         return cluster
 
     def written(self, contents: Contents, record: Record) -> Cluster:

@@ -53,6 +53,14 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="ROLE[,ROLE]",
         help="let these roles change their provider, with the effects that a run without this option lists",
     )
+    parser.add_argument(
+        "--accept-change",
+        type=_names,
+        action="extend",
+        default=[],
+        metavar="SETTING[,SETTING]",
+        help="change these pinned settings, although the data that depends on them does not move",
+    )
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -60,11 +68,12 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.base import paths
     from bootstrap.cli import _address, _chosen_nodes, _login
     from bootstrap.cli.verify import known
-    from bootstrap.phases import Context, custody, focus, machines, switch, upgrade
+    from bootstrap.phases import Context, custody, focus, machines, pinned, switch, upgrade
     from bootstrap.phases.execute import exclusive, execute, select
     from bootstrap.state import state_folder
     from bootstrap.state.journal import Journal
     from bootstrap.topology import config, plan
+    from bootstrap.topology.pinned.changes import NAMES
 
     checked = config.check(args.env)
     if checked.cluster is None:
@@ -73,18 +82,23 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     phases = select(made, only=args.only, start=args.start, skip=args.skip)
     known("service", args.restart_anyway, services(made.cluster), f"bootstrap plan --env {args.env}")
     known("role", args.accept_switch, list(switch.ROLES), "bootstrap cluster --help")
+    known("pinned setting", args.accept_change, NAMES, f"read {paths.doc(pinned.PAGE)}")
     left_out = _chosen_nodes.left_out(made.cluster, args.node)
     context = Context(made, report.progress, restart_anyway=args.restart_anyway, absent=left_out)
     context.accept_downtime = tuple(args.accept_downtime)
     context.accept_switch = tuple(args.accept_switch)
+    context.accept_change = tuple(args.accept_change)
     context.has_few_nodes = bool(left_out) and len(made.cluster.nodes) - len(left_out) <= focus.NODES
     context.skips_dead = True
     context.changes_nodes = any(phase.kind in upgrade.CHANGING for phase in phases)
     folder = paths.state_dir(made.env)
     _announce(args, checked, report)
     with exclusive(folder), closing(context), custody.held(context, report.warning, now=False):
-        state_folder.claim(made.cluster)
+        state_folder.check(made.cluster)
         _address.follow(made.cluster)
+        if context.changes_nodes or any(phase.kind == "machines" for phase in phases):
+            pinned.check_early(context)
+        state_folder.claim(made.cluster)
         if any(phase.kind != "artifacts" for phase in phases) and phases[0].kind != "machines":
             machines.enter(context)
         upgrade.check_choice(context, phases)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus
@@ -26,7 +27,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
     if problem := editor_schema.refresh(first_topology.SCHEMA, config.locate(args.env)):
         report.line(f"warning: {problem}")
-    checked = config.check(args.env)
+    checked = _with_pinned(config.check(args.env))
     if checked.cluster is None:
         for warning in checked.warnings:
             report.line(f"warning: {warning}")
@@ -37,6 +38,31 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.line(f"warning: {warning}")
     report.line(_summary(checked))
     return ExitStatus.OK
+
+
+def _with_pinned(checked: Checked) -> Checked:
+    """Add the changes of pinned settings since the last run. They are warnings where only the nodes can decide."""
+    from bootstrap.state import node_records, pinned_values, state_folder
+    from bootstrap.topology.finding import FileFinding
+    from bootstrap.topology.pinned import changes
+
+    cluster = checked.cluster
+    if cluster is None or not state_folder.belongs_to(cluster) or not (given := pinned_values.read(checked.env)):
+        return checked
+    in_use = bool(node_records.read(checked.env, node_records.AGENTS))
+    found = [
+        FileFinding(
+            str(cluster.path),
+            (),
+            None,
+            f"{change.what}, but {change.why}",
+            f"write the old value again, or: {change.way}",
+            severity="error" if change.for_life and in_use else "warning",
+        )
+        for change in changes.find(given, cluster)
+    ]
+    failed = any(each.severity == "error" for each in found)
+    return replace(checked, cluster=None if failed else cluster, findings=(*checked.findings, *found))
 
 
 def _document(checked: Checked) -> dict[str, object]:

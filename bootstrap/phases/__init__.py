@@ -74,6 +74,8 @@ class Context:
         self.changes_nodes = True  # whether phases follow that absent nodes can make unsafe
         self.accept_downtime: tuple[str, ...] = ()  # applications and roles that may stop for a while
         self.accept_switch: tuple[str, ...] = ()  # roles that may get another provider
+        self.accept_change: tuple[str, ...] = ()  # pinned settings that may change without their data
+        self.leaving: tuple[str, ...] = ()  # nodes whose machines this run removes or replaces
         self.has_few_nodes = False  # whether the command has chosen so few that phase salt looks for a focus
         self.focus: frozenset[str] | None = None  # the only phases of roles with work, if phase salt found out
         self.restores = False  # whether this run may continue an unfinished restore

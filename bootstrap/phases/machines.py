@@ -5,7 +5,7 @@ from __future__ import annotations
 from bootstrap import drivers
 from bootstrap.drivers import Created
 from bootstrap.drivers.ssh import SshDriver
-from bootstrap.phases import Context, PhaseResult, presence, state_copy, upgrade
+from bootstrap.phases import Context, PhaseResult, pinned, presence, state_copy, upgrade
 from bootstrap.phases.node import known
 from bootstrap.topology import config, parts
 from bootstrap.topology.plan import Phase
@@ -18,6 +18,7 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     context.hosts.write_ssh_config()
     _take_over(context)
     upgrade.compare(context)
+    pinned.check(context)
     config.remember_ids(context.cluster)
     return PhaseResult(changes=created.changes, warnings=known.remember(context))
 
@@ -27,6 +28,8 @@ def enter(context: Context) -> None:
     context.lose(presence.find_dead(context))
     presence.refuse_dead_admin(context)
     _take_over(context)
+    if context.changes_nodes:
+        pinned.check(context)
 
 
 def _take_over(context: Context) -> None:

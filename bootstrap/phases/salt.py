@@ -25,7 +25,7 @@ from bootstrap.salt import units
 from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
 from bootstrap.ssh import file_tree
-from bootstrap.state import state_folder
+from bootstrap.state import pinned_values, state_folder
 from bootstrap.topology import engines
 from bootstrap.topology.model import CA_FILE
 from bootstrap.topology.plan import Phase, is_closed
@@ -67,6 +67,7 @@ class _Bootstrap:
         self._refuse_other_state(wanted, seen)
         if any(path.startswith(salt_files.PILLAR) for path in salt_master.difference(wanted.served, seen).files):
             self.warnings += switch.begin(self.context)  # no provider changes without a new pillar
+        pinned_values.keep(self.context.cluster)
         self.context.share_state()  # first, so that no interruption loses a secret that a node has
         upgrade.begin(self.context)
         upgrading = bool(self.context.cluster.upgrade_from)  # a fingerprint does not show an older Salt

@@ -9,7 +9,8 @@ from __future__ import annotations
 import base64
 import binascii
 import hashlib
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from bootstrap.base import paths
@@ -35,6 +36,18 @@ def record(env: str, machines: Iterable[Machine]) -> Path:
     if content != before or not path.exists():
         atomic.write(path, content)
     return path
+
+
+@contextmanager
+def preserved(env: str) -> Iterator[None]:
+    """Undo what connections in the block record."""
+    path = paths.state_path(env) / "ssh" / "known_hosts"
+    before = path.read_text() if path.exists() else ""
+    try:
+        yield
+    finally:
+        if before:
+            atomic.write(path, before)
 
 
 def forget(env: str, addresses: Collection[str]) -> None:

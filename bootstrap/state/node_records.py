@@ -21,7 +21,8 @@ AGENTS = "agents"  # id, and `declared`: the names of the resources that the top
 RENEWING = "renewing"  # id: the agent id that is being given up
 REBOOTING = "rebooting"  # boot: the one before the command; at: its last progress (Unix time)
 REPLACING = "replacing"  # no facts: the old machine has left, and the new one is not finished
-KINDS = (NODES, AGENTS, RENEWING, REBOOTING, REPLACING)
+PINNED = "pinned"  # see pinned_values.py
+KINDS = (NODES, AGENTS, RENEWING, REBOOTING, REPLACING, PINNED)
 
 Facts = Mapping[str, Any]
 _lock = threading.Lock()

@@ -38,10 +38,16 @@ def lock_out_older(env: str) -> None:
 
 def check(cluster: Cluster) -> None:
     """Raise UsageError if the folder belongs to other machines: another file, driver or network."""
+    if not belongs_to(cluster):
+        facts = _facts(cluster)
+        raise _taken(cluster.env, _read(cluster.env), f"{facts['path']} ({facts['driver']}, {facts['network']})")
+
+
+def belongs_to(cluster: Cluster) -> bool:
+    """Return whether the folder is free, or was claimed by this file or by one with the same driver and network."""
     before, facts = _read(cluster.env), _facts(cluster)
     alike = all(before.get(key) == facts[key] for key in ("driver", "network"))
-    if before and before["path"] != facts["path"] and not alike:
-        raise _taken(cluster.env, before, f"{facts['path']} ({facts['driver']}, {facts['network']})")
+    return not before or before["path"] == facts["path"] or alike
 
 
 def check_file(env: str, path: Path) -> None:

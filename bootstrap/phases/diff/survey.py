@@ -16,7 +16,7 @@ from bootstrap.base.events import amount
 from bootstrap.base.process import Result
 from bootstrap.health.diagnosis import masks
 from bootstrap.health.mesos import AGENT
-from bootstrap.phases import Context, key_record, presence, salt_wanted
+from bootstrap.phases import Context, key_record, pinned, presence, salt_wanted
 from bootstrap.phases.diff import changes, lines
 from bootstrap.phases.diff.changes import Change, Drift
 from bootstrap.phases.node import identity
@@ -48,8 +48,10 @@ def run(context: Context, nodes: Sequence[str]) -> dict[str, Drift]:
     keys = paths.state_path(context.cluster.env) / "salt" / "minions"
     known = [node for node in nodes if (keys / f"{node}.pub").exists()]
     found: dict[str, Drift] = {}
+    pinned.check_early(context)
     if known:
         context.lose(presence.find_dead(context))
+        pinned.check_without_lock(context)
         found = {node: Drift("dead", detail=context.dead[node]) for node in known if node in context.dead}
         found |= _Survey(context, context.present(known)).run()
     return {node: found.get(node, Drift("new")) for node in nodes}

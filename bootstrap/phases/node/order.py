@@ -34,6 +34,8 @@ class Operation(Context):
     def __init__(self, order: Order, progress: Callable[..., None]) -> None:
         super().__init__(plan.make(order.after), progress)
         self.order = order
+        self.leaving = order.nodes if order.action in ("remove", "replace") else ()
+        self.changes_nodes = bool(self.leaving)  # a drain applies no states, and may prepare a pinned change
         self.accept_downtime = (*order.accepted, *(name for name in order.lost if name not in order.after.roles))
 
     @cached_property

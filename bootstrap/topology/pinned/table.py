@@ -1,0 +1,97 @@
+"""List the settings that stored data depends on. tests/unit/topology/pinned/free.yaml lists all others."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from utopia.names import data_folder
+
+# Shell conditions that hold on a node with such data.
+SCHEDULER_RAN = "systemctl is-enabled -q utopia-scheduler || systemctl is-enabled -q marathon"
+_TASKS_RUN = '[ -n "$(docker ps -q --filter name=^mesos-)" ]'
+
+_NEW_ENVIRONMENT = "set up a new environment with it, and deploy the applications there"
+_RESTORE = "take a backup, switch the machines off, and run `bootstrap restore` with the new value on bare machines"
+_WITHOUT_TASKS = (
+    "drain all agents (`bootstrap node drain` with --accept-downtime mesos-agent), repeat this command, and resume them"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Pin:
+    """A setting. `key`: a field of cluster.yaml, or COMPONENT.KEY. `role`: its nodes have the data.
+
+    `way`: how an operator gets another value. `stored`: a shell condition; by default, that the role's unit is enabled.
+    `unit`: the services that use it, if it is a folder. `overridden_by`: a free-form key that replaces it.
+    `default`: that of the program, if we have none. `for_life`: no work on the nodes allows another value.
+    """
+
+    key: str
+    role: str
+    why: str
+    way: str = _RESTORE
+    stored: str = ""
+    unit: str = ""
+    overridden_by: str = ""
+    default: str = ""
+    for_life: bool = False
+
+
+def _folder(key: str, role: str, content: str, unit: str, *, overridden_by: str = "", default: str = "") -> Pin:
+    return Pin(key, role, f"the folder has {content}", unit=unit, overridden_by=overridden_by, default=default)
+
+
+DOMAIN = Pin(
+    "domain",
+    "marathon",
+    "the names of images and routes contain the domain",
+    f"{_NEW_ENVIRONMENT}. For other host names of an application, `routes` in its utopia.yaml is enough",
+    SCHEDULER_RAN,
+    for_life=True,
+)
+NETWORK = Pin("network", "admin", "the machines were created in this network", stored="true", for_life=True)
+INDEX_PREFIX = Pin(
+    "elasticsearch.index.prefix",
+    "elasticsearch",
+    "searches, retention and backups find the log lines by it",
+    "give up the present lines with `bootstrap cluster --accept-change elasticsearch.index.prefix`, "
+    "then delete their indices",
+)
+PINS = (
+    Pin("name", "zookeeper", "backups, the CA and the log index have the name", _NEW_ENVIRONMENT, for_life=True),
+    DOMAIN,
+    NETWORK,
+    INDEX_PREFIX,
+    _folder("zookeeper.data_dir", "zookeeper", "all releases", "zookeeper", overridden_by="config.dataDir"),
+    _folder("zookeeper.log_dir", "zookeeper", "the latest changes", "zookeeper", overridden_by="config.dataLogDir"),
+    _folder("mesos-master.flags.work_dir", "mesos-master", "the list of agents", "mesos-master"),
+    _folder("mesos-agent.flags.work_dir", "mesos-agent", "the agent's identity and tasks", "mesos-agent"),
+    _folder("docker.config.data-root", "docker", "the containers", "docker.socket docker", default="/var/lib/docker"),
+    _folder("utopia-registry.data_dir", "registry", "the images of all releases", "utopia-registry docker-registry"),
+    _folder("elasticsearch.data_dir", "elasticsearch", "the logs", "elasticsearch", overridden_by="config.path.data"),
+    _folder("elasticsearch.snapshot_dir", "elasticsearch", "snapshots", "elasticsearch"),
+    _folder("rsyslog.state_dir", "logs", "read positions and unsent lines", "rsyslog"),
+    _folder("fluentd.state_dir", "logs", "read positions and unsent lines", "fluentd"),
+    _folder("fluentd-aggregator.state_dir", "log-aggregator", "unsent lines", "fluentd-aggregator"),
+    _folder("haproxy.certificates", "ingress", "certificates", "haproxy"),
+    _folder("artifact-server.root", "admin", "the files that nodes install", "nginx"),
+    Pin("fluentd.user", "logs", "this user owns the unsent lines"),
+    Pin("elasticsearch.config.cluster.name", "elasticsearch", "members join only a cluster of their own name"),
+    Pin("mesos-master.flags.registry", "mesos-master", "the list of agents is stored there"),
+    Pin("mesos-master.flags.zk", "mesos-master", "the masters find their copies of the list of agents there"),
+    Pin("mesos-agent.flags.master", "mesos-agent", "only these masters know the agent's tasks"),
+    Pin("mesos-agent.flags.hostname", "mesos-agent", "releases with `data` name their host", _NEW_ENVIRONMENT),
+    Pin("utopia-scheduler.config.secrets_key_file", "marathon", "its key opens all secrets", "use `bootstrap rotate`"),
+    Pin("utopia-scheduler.config.checkpoint", "marathon", "Mesos keeps the first value", default="True"),
+    Pin("marathon.flags.checkpoint", "marathon", "Mesos keeps the first value"),
+    Pin("marathon.flags.mesos_role", "marathon", "stored definitions name it", _NEW_ENVIRONMENT, default="*"),
+    Pin(
+        "docker.config.userns-remap",
+        "docker",
+        "it decides who owns the files in `data` folders",
+        _NEW_ENVIRONMENT,
+        f'{_TASKS_RUN} || [ -n "$(ls {data_folder("")})" ]',
+    ),
+    Pin("docker.config.storage-driver", "docker", "containers are stored in its format", _WITHOUT_TASKS, _TASKS_RUN),
+    Pin("container-names.address", "docker", "running containers resolve names there", _WITHOUT_TASKS, _TASKS_RUN),
+)
