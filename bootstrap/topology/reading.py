@@ -117,6 +117,8 @@ def _entry(key: str, fields: Fields, roles: Mapping[str, Role], everywhere: tupl
     fields.only(*_NODE)
     names = _expand(fields, "", key)
     pattern = fields.text("address", required="add its address") or ""
+    if fields.raw.get("address") == "":
+        fields.add("address", None, "is empty", "add its address")
     texts = _expand(fields, "address", pattern) if pattern else ()
     if names and texts and len(texts) != len(names):
         fields.add(

@@ -503,6 +503,12 @@ cases:
     expect:
       - 'nodes.edge-1.address: is missing; add its address'
 
+  - case: empty address
+    change:
+      nodes/edge-1/address: ''
+    expect:
+      - 'nodes.edge-1.address: is empty; add its address'
+
   - case: address as a number
     change:
       nodes/edge-1/address: 10.1
