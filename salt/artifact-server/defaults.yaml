@@ -2,5 +2,5 @@
 packages: [nginx-light]  # Debian packages to install
 root: /srv/utopia/artifacts  # folder of the files
 port: 8443
-certificate: /etc/utopia/tls/server.crt  # placed by `bootstrap`, issued by the environment's CA
+certificate: /etc/utopia/tls/server.crt  # for TLS; placed by `bootstrap`, issued by the environment's CA
 key: /etc/utopia/tls/server.key  # private key of that certificate

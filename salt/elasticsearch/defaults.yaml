@@ -1,12 +1,12 @@
 # A member of the log index. `settings: {elasticsearch: {...}}` of an environment overrides these keys.
 packages: [unzip]  # Debian packages to install
 java: /usr/lib/jvm/default-java  # folder of Java; "": the one in the full archive
-heap: ''  # for example 4g; '': half of the machine's memory, at most 30 GB, so that pointers stay compressed
+heap: ''  # size of the Java heap, such as 4g; '': half of the machine's memory, at most 30 GB, so that pointers stay compressed
 java_options: []  # additional lines of jvm.options
 data_dir: /var/lib/elasticsearch  # folder of the indices
 log_dir: /var/log/elasticsearch  # folder of its own logs
 snapshot_dir: /var/lib/elasticsearch-snapshots  # folder of snapshots; several members need a mount that they share
-# Of the user elasticsearch, on every member. Debian's tools count up from 100 and down from 999, so 520 is usually free.
+# Id of the user elasticsearch, on every member. Debian's tools count up from 100 and down from 999, so 520 is usually free.
 uid: 520
 gid: 520  # id of that user's group
 ready_timeout: 300  # seconds until a started member has joined a cluster that is not red; busy hosts are slow

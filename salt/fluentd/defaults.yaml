@@ -1,6 +1,6 @@
 # The log shipper of the provider fluentd. Its package comes from your mirror.
 # `settings: {fluentd: {...}}` of an environment overrides these keys.
-user: _fluentd  # created by the package
+user: _fluentd  # user of the service, created by the package
 state_dir: /var/lib/log-shipper  # positions, buffers and dead letters
 # Most disk space for lines that wait while the log index does not answer.
 buffer_megabytes: 2048

@@ -1,5 +1,5 @@
 # The Mesos agent. `settings: {mesos-agent: {...}}` of an environment overrides these keys.
-ports: '[31000-31999]'  # for tasks, if the topology has no resources
+ports: '[31000-31999]'  # ports for tasks, if the topology has no resources
 operator_login: false  # true: agents also accept the login `operator`. Then each of them has its password
 exec: false  # true: teams can run commands in their instances with `utopia exec` (docs/operate/people.md)
 # Flags of mesos-agent (`mesos-agent --help`), each rendered as MESOS_<FLAG>. Address, hostname, master, attributes and

@@ -3,6 +3,6 @@
 packages: [docker-registry]  # Debian packages to install
 data_dir: /var/lib/docker-registry  # folder of the images
 keep_days: 30  # days that an image stays after its push, if no release needs it
-# Of the user docker-registry. They are the same on every node, so that restored images keep their owner.
+# Ids of the user docker-registry. They are the same on every node, so that restored images keep their owner.
 uid: 620
 gid: 620  # id of that user's group

@@ -1,6 +1,6 @@
 # The provider utopia-router of the role ingress. `settings: {utopia-router: {...}}` of an environment overrides these keys.
 open_files: 65536  # limit of open files of the service
-certificates: []  # of the company, by name. The secret given-certificate-NAME has certificate, chain and key
+certificates: []  # certificates of the company, by name. The secret given-certificate-NAME has certificate, chain and key
 acme:  # routes get and renew their certificates by themselves
   server: ''  # the URL of an ACME directory. With it, you accept the CA's terms
   email: ''  # for the CA's notices; default: hostmaster@DOMAIN
@@ -10,11 +10,11 @@ acme:  # routes get and renew their certificates by themselves
 config:
   api_plain_http: false  # write true for old clients of the API that do not speak TLS
   default_routes: true  # an application without a rule gets the path of its id, as with Bamboo's default template
-  groups: ['*']  # of marathon-lb's HAPROXY_GROUP
+  groups: ['*']  # the values of marathon-lb's HAPROXY_GROUP that it serves
   service_ports: true  # applications with marathon-lb's labels answer on their service ports
   tcp_ports: [1024, 65535]  # lowest and highest that applications may have
   domains: {}  # domain: the only group of applications that may use it. {shop.example: /shop}
-  resync_seconds: 60  # between two complete readings of Marathon, in case an event was lost
+  resync_seconds: 60  # time between two complete readings of Marathon, in case an event was lost
   drain_seconds: 60  # most seconds for open requests of a removed server
   reload_seconds: 2  # least time between two reloads
   old_processes_megabytes: null  # above it, HAProxy's oldest replaced processes end; null: a third of the memory

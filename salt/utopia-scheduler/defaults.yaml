@@ -9,7 +9,7 @@ config:
   seal_variables: true  # `env` of containers is encrypted on its way to the agent, as secrets always are
   lenient_definitions: false  # true in environments that releases up to 0.2.0 created: it accepts what they accepted
   mesos_role: '*'  # the Mesos role whose resources it uses
-  mesos_user: nobody  # of tasks without a user of their own
+  mesos_user: nobody  # user of tasks without a user of their own
   # What applications may do on their hosts, by group: `/` is for all. docs/operate/rules.md explains each permission.
   policy:
     /:
@@ -26,4 +26,4 @@ config:
   local_port_min: 10000  # lowest service port that is assigned
   local_port_max: 20000  # highest service port that is assigned
   reconciliation_interval: 600000  # milliseconds between two comparisons of all tasks with Mesos
-  kill_drain_seconds: 3  # between the event for routers and the signal to the task
+  kill_drain_seconds: 3  # time between the event for routers and the signal to the task

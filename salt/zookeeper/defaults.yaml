@@ -14,10 +14,10 @@ config:
   secureClientPort: 2281
   serverCnxnFactory: org.apache.zookeeper.server.NettyServerCnxnFactory  # the default cannot use TLS
   ssl.clientAuth: none  # clients have passwords
-  maxClientCnxns: 300  # per source address, which agents and schedulers of a host share
+  maxClientCnxns: 300  # most connections per source address, which agents and schedulers of a host share
   autopurge.snapRetainCount: 5  # snapshots that stay
-  autopurge.purgeInterval: 1  # hours; with 0, the server's default, old files fill the disk
-  4lw.commands.whitelist: srvr,mntr,ruok,conf  # without those that list the clients
+  autopurge.purgeInterval: 1  # hours between two clean-ups; with 0, the server's default, old files fill the disk
+  4lw.commands.whitelist: srvr,mntr,ruok,conf  # allowed status commands, without those that list the clients
   admin.enableServer: 'false'  # its port 8080 is Marathon's
   tcpKeepAlive: 'true'  # detect dead connections between members
   standaloneEnabled: 'true'  # a single member runs without an election
