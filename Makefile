@@ -4,7 +4,7 @@ BIN    := .venv/bin
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule test-box kvm-access bench bench-roll bench-node bench-first-run destroy clean
+.PHONY: help cluster test check lint reference docs site unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases services services-agents services-scheduler services-console services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests molecule test-box kvm-access bench bench-roll bench-node bench-first-run destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -35,6 +35,19 @@ lint: .venv/ready
 
 reference: .venv/ready  ## generate docs/reference/ and the JSON Schemas from the code
 	@$(BIN)/python -m reference
+
+.venv-docs/ready: packaging/manual/requirements.lock | .venv/ready
+	@echo "preparing .venv-docs" >&2
+	@$(BIN)/python -m venv --clear --without-pip .venv-docs
+	@$(BIN)/pip --python .venv-docs install --quiet --disable-pip-version-check --no-compile --require-hashes -r $<
+	@touch $@
+
+docs: .venv-docs/ready  ## the manual as a site with search, in build/site; a broken link or anchor is an error
+	@NO_MKDOCS_2_WARNING=1 .venv-docs/bin/mkdocs build 2>&1
+	@echo "read it: python3 -m http.server --bind 127.0.0.1 --directory build/site"
+
+site: docs
+	@$(BIN)/python -m pytest -q tests/manual_site
 
 unit: unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler
 
@@ -152,5 +165,5 @@ destroy: .venv/ready  ## remove the machines of ENV
 	@$(BIN)/bootstrap destroy --env $(ENV)
 
 clean:           ## remove what was built in this checkout
-	@rm -rf .venv .venv-molecule build dist .pytest_cache .mypy_cache .ruff_cache *.egg-info
+	@rm -rf .venv .venv-docs .venv-molecule build dist .pytest_cache .mypy_cache .ruff_cache *.egg-info
 	@find . -name __pycache__ -type d -prune -exec rm -rf {} +

@@ -42,7 +42,7 @@ CHECK: tuple[Lane, ...] = (
 # Long lanes first, so that all workers end at about the same time. Tests of services mostly wait, so there are more
 # workers than processors. An idle cluster needs processor time too, so `local` starts after the parts that compute.
 # Two clusters at once are too slow for the limits of their services.
-BEFORE_LOCAL: tuple[Lane, ...] = (("e2e-installed",), ("machines", "guest-disks"), ("e2e-others",), *CHECK)
+BEFORE_LOCAL: tuple[Lane, ...] = (("e2e-installed",), ("machines", "guest-disks"), ("e2e-others",), *CHECK, ("site",))
 WITH_LOCAL: tuple[Lane, ...] = (
     ("e2e-local",),
     ("services-others",),

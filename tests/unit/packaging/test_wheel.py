@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 import sys
 import sysconfig
+import tarfile
 import zipfile
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from bootstrap.base import paths
 
 CLI_WHEEL = paths.CHECKOUT / "packaging" / "services" / "cli_wheel.py"
 FOR_CONTRIBUTORS = (".", "tests/", "molecule/", "Makefile", "README.md", "CONTRIBUTING.md", "requirements.lock")
+FOR_CONTRIBUTORS += ("reference/", "mkdocs.yml")
 HASHES = """
 from bootstrap.artifacts import builders, wheelhouse
 from bootstrap.base import paths
@@ -70,6 +72,13 @@ def test_the_wheel_has_one_top_level_package(wheel: Path) -> None:
         f"utopia_bootstrap-{__version__}.dist-info",
     }
     assert [name for name in names if "__pycache__" in name] == []
+
+
+def test_an_installation_packs_the_manual_for_the_console(installed: Installation, tmp_path: Path) -> None:
+    script = installed.packages / "bootstrap/_shipped/packaging/services/release.py"
+    run(installed.bin / "python", "-B", script, "--output", tmp_path, cwd=tmp_path)
+    with tarfile.open(tmp_path / "utopia-services_1.tar") as release:
+        assert b'"start/first-application"' in release.extractfile("manual/pages.json").read()
 
 
 def test_every_file_of_the_product_is_installed_unchanged(installed: Installation) -> None:
