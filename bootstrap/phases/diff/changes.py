@@ -14,6 +14,11 @@ Result = Mapping[str, Any]  # of one state, see on_node.py
 _FOLLOWS = "One or more requisite failed"
 _SERVICES = ("restart", "readiness")  # modules whose states only report on services
 _ATTRIBUTES = ("mode", "user", "group")
+_OF_FILES = {
+    "file.absent": "would be removed",
+    "file.directory": "the folder would be created or corrected",
+    "file.symlink": "the link would be set",
+}
 # Commands that run once, by the start of the name of their mark -> the end of the path that they rewrite.
 _INSTALLS = {"mesos-": "/utopia-mesos.list", ".made-of-": "/python/.stamp"}
 
@@ -64,7 +69,7 @@ def read(results: Sequence[Result], templates: Mapping[str, bytes], masks: Masks
         comment = str(result["comment"])
         if result["result"] is False:
             if not comment.startswith(_FOLLOWS):
-                found.append(Change("failing", result["id"], lines.message(comment, masks)))
+                found.append(Change("failing", _subject(result, masks), lines.message(comment, masks)))
         elif result["function"] == "readiness.wait" and result["result"] is None:
             found.append(Change("unready", result.get("unit") or result["name"], lines.message(comment, masks)))
         elif _would_change(result) and result["function"].partition(".")[0] not in _SERVICES:
@@ -81,7 +86,7 @@ def _change(result: Result, templates: Mapping[str, bytes], masks: Masks) -> Cha
     if function == "units.running" and "restarted" in str(result["comment"]):
         return Change("restart", result["name"], "its files change")
     if function != "file.managed":
-        return Change("state", result["id"], ", ".join(sorted(changes)) if function == "pkg.installed" else "")
+        return Change("state", _subject(result, masks), _difference(result, masks))
     if result.get("download") or "newfile" in changes:
         return Change("file", result["name"], "is downloaded" if result.get("download") else "is new")
     detail = ", ".join(f"gets {key} {changes[key]}" for key in _ATTRIBUTES if key in changes)
@@ -91,6 +96,30 @@ def _change(result: Result, templates: Mapping[str, bytes], masks: Masks) -> Cha
         return Change("file", result["name"], detail, lines.public(changes["diff"], masks))
     source = str(result.get("source", "")).removeprefix("salt://")
     return Change("file", result["name"], detail, lines.private(changes["diff"], _text(templates, source)))
+
+
+def _subject(result: Result, masks: Masks) -> str:
+    """Return what a state is about: a path, a unit, a user. The text of an operator's command may have a secret."""
+    module = result["function"].partition(".")[0]
+    if module == "pkg":
+        return "packages"
+    if module in ("cmd", "once"):
+        return f'the command "{result["id"]}"'
+    return lines.message(str(result["name"] or result["id"]), masks)
+
+
+def _difference(result: Result, masks: Masks) -> str:
+    """Return what would change. Of Salt's changes, only attributes are shown: the rest may be lines of a file."""
+    function, changes = result["function"], result["changes"] or {}
+    if function == "pkg.installed" and changes:
+        return f"{', '.join(sorted(changes))} would be installed"
+    if function.startswith(("cmd.", "once.")):
+        return "would run"
+    if function.startswith("file."):
+        own = changes[result["name"]] if isinstance(changes.get(result["name"]), dict) else changes
+        attributes = ", ".join(f"gets {key} {own[key]}" for key in _ATTRIBUTES if key in own)
+        return attributes or _OF_FILES.get(function, "its content would change")
+    return lines.message(" ".join(str(result["comment"]).split()), masks) or "would change"
 
 
 def _text(templates: Mapping[str, bytes], source: str) -> str:

@@ -61,7 +61,7 @@ def test_problems_are_reported_without_secrets_and_without_their_consequences():
         Change("file", "/etc/a", "", (lines.HIDDEN,)),
         Change("file", "/var/cache/a.tar", "is downloaded"),
         Change("unready", "web", "refused"),
-        Change("failing", "log in", "[masked] is wrong"),
+        Change("failing", 'the command "log in"', "[masked] is wrong"),
     ]
 
 
