@@ -36,7 +36,7 @@
 roles:
   base:
     summary: Host baseline under every other role
-    components: [base, firewall]
+    components: [base, firewall, node-proof]
     ports: {ssh: 22/tcp}
     callers: {ssh: [operator]}
     requires: {memory: 512, disk: {/var: 2, /opt: 1}, run: [/opt]}

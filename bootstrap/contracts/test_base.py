@@ -6,11 +6,13 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+import pytest
 from testinfra.host import Host
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
 from bootstrap.contracts.settling import settles
+from bootstrap.contracts.under_way import UnderWay
 from bootstrap.health.net import open_ports
 from bootstrap.ssh.packet_filter import own_address
 from bootstrap.topology import firewall
@@ -69,7 +71,7 @@ def test_ports(
         component_settings(name).get("libprocess_port", 0) for name in made.node_pillar[node.name]["components"]
     }
     agent, edge = "mesos-agent" in node.roles, "ingress" in node.roles
-    allowed |= firewall.opened_ports(cluster)
+    allowed |= firewall.opened_ports(cluster) | {firewall.PROOF_PORT, firewall.PROOF_CONTAINER_PORT}
     # Without our filter, no setting lists the fixed ports of applications in the host's network.
     tasks_from = TASKS_FROM if node.name in firewall.filtered(cluster) else 0
     strange = sorted(
@@ -100,6 +102,13 @@ def test_packet_filter(facts: Facts, node: Node, cluster: Cluster) -> None:
     assert not reached, f"this computer can connect to {', '.join(map(str, reached))}, which only nodes may do"
 
 
+def test_proof(begun: UnderWay, node: Node) -> None:
+    """It passes its proof. An agent pulls, starts a container, resolves names in it, and is reached from an edge"""
+    assert begun.proofs
+    if why := begun.proofs.result().get(node.name):
+        pytest.fail(why, pytrace=False)
+
+
 def test_packages(facts: Facts, component_settings: Callable[[str], dict[str, Any]]) -> None:
     """The packages of the baseline are installed"""
     wrong = missing(facts, component_settings("base")["packages"])
@@ -119,9 +128,6 @@ def test_name(facts: Facts, node: Node) -> None:
     assert facts.text("hostname") == node.name
     found = {line.split()[0] for line in facts.lines("own-address")}
     assert found == {str(node.address)}, f"{node.name} resolves to {', '.join(sorted(found)) or 'nothing'}"
-    assert not re.search(r"^127\.0\.1\.1\b", facts.text("hosts"), re.MULTILINE), (
-        "/etc/hosts has Debian's 127.0.1.1 line"
-    )
 
 
 def test_names_of_all(facts: Facts, cluster: Cluster) -> None:

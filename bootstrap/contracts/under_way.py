@@ -20,7 +20,7 @@ from bootstrap.contracts import mesos_smoke, node_facts
 from bootstrap.contracts.mesos_smoke import Smoke
 from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import Selection
-from bootstrap.health import canary, log_index
+from bootstrap.health import canary, log_index, proof
 from bootstrap.health.net import Answer, Login, get
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state.secrets import Secrets
@@ -56,6 +56,7 @@ class UnderWay:
     containers: Future[PerNode[CommandResult]] | None = None
     canaries: Future[dict[str, float]] | None = None
     metrics: Future[PerNode[dict[str, Answer]]] | None = None
+    proofs: Future[dict[str, str]] | None = None
 
 
 @contextmanager
@@ -71,10 +72,11 @@ def start(
     chosen = {node.name for role in cluster.roles for node in selection.nodes(role)}
     base = component_settings.of(cluster, "base")
     command = node_facts.script([node.name for node in cluster.nodes], [*base["sysctl"], *base["sysctl_host"]])
-    with ThreadPoolExecutor(6) as pool:
+    with ThreadPoolExecutor(7) as pool:
         begun = UnderWay(pool.submit(at_once, chosen, lambda name: node_facts.gather(hosts(name), name, command)))
         if selection.nodes(BASE_ROLE):
             begun.hunts = pool.submit(_after, begun.facts, _hunt, cluster, chosen, sudo_of)
+            begun.proofs = pool.submit(proof.problems_now, cluster, selection.nodes(BASE_ROLE))
         if agents := [node.name for node in selection.nodes(AGENT_ROLE)]:
             begun.smoke = pool.submit(_smoke, cluster, agents, image)
         if selection.nodes(log_index.ROLE):

@@ -1,20 +1,42 @@
-"""Check that the machines answer on their SSH port."""
+"""Check that the machines answer on their SSH port, and pass their proof."""
 
 from __future__ import annotations
 
-from bootstrap.health import Health, View
+from concurrent.futures import ThreadPoolExecutor
+
+from bootstrap.health import Health, View, proof
 from bootstrap.health.net import open_ports
+from bootstrap.topology.model import Node
+from services.common.node_proof import Proof
 
 ROLE = "base"
+_ENGINE, _AGENT = "docker", "mesos-agent"
+_OF_ANY_NODE = ("filter", "hosts", "resolver", "proof")  # steps; the others are those of agents
+_WITHOUT_PROOF = ("0.1.0", "0.2.0", "0.3.0")
 
 
 def check(view: View) -> list[Health]:
     """Check every node of the environment."""
     port = view.cluster.port(ROLE, "ssh")
     targets = [(str(node.address), port) for node in view.cluster.nodes]
-    found = open_ports(targets, greeting=b"SSH-2.0-", seconds=view.seconds)
-    return [
-        Health(ROLE, node.name, "failed", f"SSH {why}", view.converge) if why else Health(ROLE, node.name, "ok", "SSH")
-        for node in view.cluster.nodes
-        for why in (found[str(node.address), port],)
-    ]
+    with ThreadPoolExecutor(1) as pool:
+        ssh = pool.submit(open_ports, targets, greeting=b"SSH-2.0-", seconds=view.seconds)
+        proofs = {} if view.cluster.upgrade_from in _WITHOUT_PROOF else proof.last(view.cluster, view.seconds)
+    found = []
+    for node in view.cluster.nodes:
+        if why := ssh.result()[str(node.address), port]:
+            found.append(Health(ROLE, node.name, "failed", f"SSH {why}", view.converge))
+        else:
+            found += _judge(view, node, proofs.get(node.name, Proof({}, {}, None)))
+    return found
+
+
+def _judge(view: View, node: Node, result: Proof) -> list[Health]:
+    def finding(role: str, fine: str) -> Health:
+        wrong = "; ".join(why for step, why in result.problems.items() if (step in _OF_ANY_NODE) == (role == ROLE))
+        return Health(role, node.name, "failed", wrong, view.converge) if wrong else Health(role, node.name, "ok", fine)
+
+    found = [finding(ROLE, "SSH")]
+    if _AGENT in node.roles and result.failing is not None:
+        found.append(finding(_ENGINE, "; ".join(["a test container works", *result.unproven.values()])))
+    return found

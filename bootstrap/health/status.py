@@ -102,7 +102,9 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     for role, answer in answers.items():
         late = Health(role, "", "failed", f"not all of it answered within {seconds:g} s", view.converge)
         found += [late] if answer is None else answer
-    found = [_explain(entry, stopped, view) for entry in found + _unasked(cluster)]
+    asked = {(entry.role, entry.node) for entry in found}
+    found += [entry for entry in _unasked(cluster) if (entry.role, entry.node) not in asked]
+    found = [_explain(entry, stopped, view) for entry in found]
     if len(stopped) == len(cluster.nodes):
         found = [Health("base", "", "failed", f"none of its {len(stopped)} machines runs", view.converge)]
     order = role_order(cluster)

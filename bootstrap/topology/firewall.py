@@ -13,6 +13,8 @@ from bootstrap.topology.model import BASE_ROLE, CALLERS, Cluster, Node, Role
 COMPONENT = "firewall"
 OFF = "`settings: {firewall: {enabled: false}}`"  # for messages
 EVERY_NODE, _OPERATOR, USERS, NETWORK = CALLERS
+# Of node-proof, and of the container that it starts on agents. Applications get no port below 1024.
+PROOF_PORT, PROOF_CONTAINER_PORT = 841, 842
 _AGENT, _MASTER, _MARATHON = "mesos-agent", "mesos-master", "marathon"
 _TASKS = "31000-32000"  # the range of an agent, if the topology does not set one
 _SERVICES = "10000-20000"  # service ports of applications at the edges
@@ -51,6 +53,15 @@ class Rule:
         }
 
 
+# Not in the role table: who calls this port depends on the other roles of its node.
+_OF_PROOFS = (
+    Rule(BASE_ROLE, "proof", str(PROOF_PORT), "tcp", (_OPERATOR,)),
+    Rule(sites.INGRESS, "proof", str(PROOF_PORT), "tcp", (_AGENT, _OPERATOR)),
+    Rule(_AGENT, "proof", str(PROOF_PORT), "tcp", (_MARATHON, _OPERATOR)),
+    Rule(_AGENT, "proof-container", str(PROOF_CONTAINER_PORT), "tcp", (sites.INGRESS, _OPERATOR)),
+)
+
+
 def rules(roles: Mapping[str, Role], tasks: Iterable[str] = (_TASKS,)) -> tuple[Rule, ...]:
     """Return one rule per port of the table, and one per range of ports for tasks and services."""
     found = [
@@ -69,7 +80,7 @@ def rules(roles: Mapping[str, Role], tasks: Iterable[str] = (_TASKS,)) -> tuple[
         found += [Rule(_AGENT, "tasks", ports, protocol, (EVERY_NODE, _OPERATOR)) for ports in tasks]
     if sites.INGRESS in roles:
         found.append(Rule(sites.INGRESS, "services", _SERVICES, "tcp", (_AGENT, _OPERATOR)))
-    return tuple(found)
+    return (*found, *(rule for rule in _OF_PROOFS if rule.role in roles))
 
 
 def of(cluster: Cluster) -> tuple[Rule, ...]:

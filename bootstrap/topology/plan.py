@@ -39,7 +39,7 @@ _LOGS = "logs"
 _AGGREGATOR = "log-aggregator"
 _SHIPPER_LOGIN = "elasticsearch-shipper"
 # In addition to those of the roles.
-_OWN_UNITS = ("haproxy-stand-in", "log-canary", "salt-api", "salt-master", "salt-minion")
+_OWN_UNITS = ("haproxy-stand-in", "log-canary", "node-proof", "salt-api", "salt-master", "salt-minion")
 _SMOKE_ROLES = (_MARATHON, sites.INGRESS, _AGENT)  # an application can be deployed and called if all of them exist
 
 
@@ -217,6 +217,7 @@ def _pillar(cluster: Cluster) -> dict[str, Any]:
         "console": console.of(cluster),
         "registry": registry.of(cluster),
         "firewall": firewall.pillar(cluster),
+        "proof": {"port": firewall.PROOF_PORT, "container_port": firewall.PROOF_CONTAINER_PORT},
         "elasticsearch": _elasticsearch(cluster),
         "logs": _logs(cluster),
         "artifacts": {"url": _artifacts_url(cluster), "files": {}},  # phase `artifacts` adds the files

@@ -1,4 +1,8 @@
-"""Load images into this node's Docker engine."""
+"""Load images into this node's Docker engine, and repair its network."""
+
+from pathlib import Path
+
+NETWORK = "/usr/lib/utopia/docker-network"
 
 
 def loaded(name, archive):
@@ -17,3 +21,32 @@ def loaded(name, archive):
         output = load["stderr"] or load["stdout"]
         return {**ret, "result": False, "comment": f"loading {archive} did not give the image {name}: {output}"}
     return {**ret, "comment": f"loaded from {archive}", "changes": {"image": name}}
+
+
+def connected(name):
+    """Repair the bridge at once. Mark the service `name` for a restart if it has lost what it writes at its start."""
+    ret = {"name": name, "result": True, "comment": "its network is whole", "changes": {}}
+    if not Path(NETWORK).exists():  # in a dry run
+        return {**ret, "result": None, "comment": "its network would be checked"}
+    checked = _network("check")
+    if not checked["retcode"]:
+        return ret
+    faults = "; ".join(checked["stdout"].splitlines())
+    if not faults:
+        return {**ret, "result": False, "comment": f"its network cannot be checked: {checked['stderr']}"}
+    return {**ret, "result": None, "comment": faults} if __opts__["test"] else _repaired(name, faults)
+
+
+def _repaired(name, faults):
+    ret = {"name": name, "result": True, "changes": {}}
+    if (done := _network("connect"))["retcode"]:
+        return {**ret, "result": False, "comment": f"{faults}, and the repair failed: {done['stderr']}"}
+    if _network("lost")["stdout"]:
+        __states__["restart.needed"](name, faults)
+    elif left := _network("loose")["stdout"]:
+        return {**ret, "result": False, "comment": f"{left}; `bootstrap node reboot` creates the network again"}
+    return {**ret, "comment": faults, "changes": {"network": faults}}
+
+
+def _network(command):
+    return __salt__["cmd.run_all"]([NETWORK, command], python_shell=False, ignore_retcode=True)

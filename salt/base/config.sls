@@ -1,18 +1,5 @@
 {%- set base = pillar.settings.base %}
 
-write the nodes into the hosts file:
-  file.managed:
-    - name: /etc/hosts
-    - source: salt://base/files/hosts
-    - template: jinja
-
-check that the machine has its name:
-  machine.named:
-    - name: {{ pillar.node.name }}
-    - address: {{ pillar.node.address }}
-    - require:
-      - file: write the nodes into the hosts file
-
 limit the size of the journal:
   file.managed:
     - name: /etc/systemd/journald.conf.d/60-utopia.conf
@@ -42,7 +29,8 @@ write the network settings of the kernel:
     - context: {{ {'settings': base.sysctl} | json }}
 
 apply the network settings of the kernel:
-  cmd.run:
-    - name: sysctl --quiet --load /etc/sysctl.d/60-utopia-network.conf
-    - onchanges:
+  machine.tuned:
+    - name: /etc/sysctl.d/60-utopia-network.conf
+    - settings: {{ base.sysctl | json }}
+    - require:
       - file: write the network settings of the kernel

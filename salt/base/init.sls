@@ -1,6 +1,7 @@
 include:
   - base.apt
   - base.install
+  - base.names
   - base.config
 {%- if pillar.node.lab %}
   - base.lab

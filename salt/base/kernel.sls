@@ -9,9 +9,10 @@ write the kernel settings of the host:
     - context: {{ {'settings': base.sysctl_host} | json }}
 
 apply the kernel settings of the host:
-  cmd.run:
-    - name: sysctl --quiet --load /etc/sysctl.d/61-utopia-host.conf
-    - onchanges:
+  machine.tuned:
+    - name: /etc/sysctl.d/61-utopia-host.conf
+    - settings: {{ base.sysctl_host | json }}
+    - require:
       - file: write the kernel settings of the host
 
 # Releases up to 0.2.0 gave Vagrant's virtual machines this unit of base.lab. It would restore an outdated file.
@@ -20,7 +21,8 @@ keep the hosts file at boot:
     - name: /etc/systemd/system/sysinit.target.wants/utopia-hosts.service
 
 switch swap off:
-  machine.without_swap
+  machine.without_swap:
+    - name: swap
 
 keep swap off after a boot:
   file.replace:

@@ -1,11 +1,5 @@
 # Docker writes the hosts file of a container at each start. So restore ours at boot.
 
-keep a copy of the hosts file:
-  file.managed:
-    - name: /etc/utopia/hosts
-    - source: salt://base/files/hosts
-    - template: jinja
-
 write the unit that restores the hosts file:
   file.managed:
     - name: /etc/systemd/system/utopia-hosts.service

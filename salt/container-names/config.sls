@@ -13,3 +13,7 @@ install the program that finds applications:
     - source: salt://container-names/files/edge_names.py
     - mode: '0755'
     - makedirs: True
+
+give the name server for containers its address:
+  machine.on_loopback:
+    - name: {{ names.address }}

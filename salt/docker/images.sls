@@ -1,4 +1,6 @@
 {%- set task_image = salt['pillar.get']('artifacts:files:task-image:image') %}
+{#- The proof of an agent would pull it again at once. #}
+{%- set proven = [pillar.registry.pull ~ '/base/debian:latest'] if pillar.registry else [] %}
 {%- set images = pillar.settings.docker.images %}
 
 install what removes unused images:
@@ -12,7 +14,7 @@ configure the removal of unused images:
   file.managed:
     - name: /etc/docker/images.json
     - makedirs: True
-    - contents: {{ dict(images, keep=images.keep + ([task_image] if task_image else [])) | json | json }}
+    - contents: {{ dict(images, keep=images.keep + proven + ([task_image] if task_image else [])) | json | json }}
     - check_cmd: /usr/lib/utopia/docker-images --check
     - require:
       - file: install what removes unused images

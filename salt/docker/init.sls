@@ -1,5 +1,6 @@
 include:
   - docker.install
   - docker.config
+  - docker.tools
   - docker.service
   - docker.images

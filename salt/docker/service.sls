@@ -1,18 +1,16 @@
 {%- set docker = pillar.settings.docker %}
 
-install what restarts docker without a failed request:
-  file.managed:
-    - name: /usr/lib/utopia/restart/docker
-    - source: salt://docker/files/restart
-    - makedirs: True
-    - mode: '0755'
-
 mark docker for a restart when it runs with old files:
   restart.marked:
     - name: docker
     - files:
       - /etc/docker/daemon.json
       - /var/lib/dpkg/info/docker.io.list
+
+# Docker starts it too, but only at its own start.
+start containerd:
+  units.running:
+    - name: containerd
 
 start docker:
   units.running:
@@ -36,6 +34,13 @@ load the task image:
       - file: fetch the task image
       - readiness: wait until docker is ready
 {%- endif %}
+
+repair the network of docker:
+  engine.connected:
+    - name: docker
+    - require:
+      - file: install what checks the network of docker
+      - readiness: wait until docker is ready
 
 report whether docker waits for a restart:
   restart.pending:

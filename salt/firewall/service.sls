@@ -18,5 +18,6 @@ filter packets from boot on:
 # Phase `firewall` does it: only a new SSH connection proves that they shut nobody out.
 tell whether the rules are in force:
   packet_filter.in_force:
+    - name: packet filter
     - require:
       - file: write the rules of the packet filter

@@ -23,6 +23,7 @@ from services.exporter.sources import (
     log_index,
     log_shipper,
     mesos,
+    proof,
     snapshots,
     zookeeper,
 )
@@ -74,6 +75,13 @@ def sources(settings: Settings) -> Mapping[str, Source]:
         found[name] = _answers(endpoint)
     if program := settings.log_shipper:
         found["log-shipper"] = lambda metrics: log_shipper.collect(metrics, program)
+    return found | _of_host(settings)
+
+
+def _of_host(settings: Settings) -> dict[str, Source]:
+    found: dict[str, Source] = {}
+    if settings.proof:
+        found["node-proof"] = lambda metrics: proof.collect(metrics, settings.proof)
     if settings.tls_ports:
         found["certificates"] = lambda metrics: certificates.collect(metrics, settings.tls_ports, settings.tls_ca)
     if settings.units:

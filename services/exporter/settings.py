@@ -39,6 +39,7 @@ class Settings:
     markers: str = ""  # folder of services that wait for a restart
     units: bool = False  # whether systemd is asked for failed units
     statistics: tuple[str, ...] = ()  # files of other programs in the text format, *.prom
+    proof: str = ""  # address:port of node-proof
 
 
 def load(path: str | Path) -> Settings:

@@ -204,6 +204,10 @@ def assemble(
     async def expire_drains() -> None:
         await expiry.run(engine.drains, agents)
 
+    async def follow_proofs() -> None:
+        await engine.proofs.run(agents, settings.agent_proof_port or 0)
+
+    more = [follow_proofs] if settings.agent_proof_port else []
     engine.registry.listen(changed)
     root.listen(lambda group: engine.failures.keep_only(group.all_apps().keys()))
     root.listen(lambda group: engine.timetable.follow(group.all_apps()))
@@ -211,7 +215,7 @@ def assemble(
     measuring.connect(metrics, root, engine, deployments)
     metrics.gauge("marathon.leadership.duration.gauge.seconds", lambda: clock.since(started_at))
     metrics.gauge("marathon.http.event-streams.active.gauge", lambda: bus.subscribers)
-    ended = asyncio.create_task(engine.run(mover.run, expire_drains), name="engine")
+    ended = asyncio.create_task(engine.run(mover.run, expire_drains, *more), name="engine")
     return Core(
         settings, store, bus, root, engine, deployments, readiness, metrics, started_at, ended, mover, reporter, agents
     )

@@ -150,6 +150,7 @@ class Settings:
     framework_id_file: str | None = None  # shows that an empty store is lost; without it, that is a first start
     lenient_definitions: bool = False  # accept what releases up to 0.2.0 accepted: definitions/rules_new.py
     seal_variables: bool = False  # with a key: `env` of containers travels like secrets, and needs our agents
+    agent_proof_port: int | None = None  # of node-proof on the agents; with it, failing agents get no new instances
 
     @property
     def zk_address(self) -> ZkAddress:
@@ -188,6 +189,7 @@ class Settings:
 
 _RANGES: Mapping[str, tuple[float, float]] = {
     **dict.fromkeys(("http_port", "advertise_port", "local_port_min", "local_port_max"), (1, 65_535)),
+    "agent_proof_port": (1, 65_535),
     "zk_session_timeout": (1_000, 600_000),
     "zk_connection_timeout": (100, 600_000),
     "zk_max_versions": (1, 100_000),

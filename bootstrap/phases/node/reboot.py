@@ -7,6 +7,7 @@ from functools import partial
 
 from bootstrap.base.errors import HostKeyError, MachinesError, OperatorError, SaltError, UnreachableError
 from bootstrap.drivers import docker
+from bootstrap.health import proof
 from bootstrap.phases import Context, safety
 from bootstrap.phases.node import index, services, waiting
 from bootstrap.phases.node.drain import drain
@@ -18,6 +19,7 @@ from bootstrap.topology.plan import Phase
 BOOT_SECONDS = 900.0  # the firmware of a server can take many minutes
 _STOP_SECONDS = 300.0
 _PING_SECONDS = 8.0
+_PROOF_SECONDS = 30.0
 # A container keeps the boot id of its host, but its first process is new. Field 22 of stat is the start time.
 _BOOT = "echo $(cat /proc/sys/kernel/random/boot_id) $(sed 's/.*) //' /proc/1/stat | cut -d ' ' -f 20)"
 # A timer, so that the command can still report its status.
@@ -58,6 +60,7 @@ def finish(context: Context, phase: Phase, nodes: Sequence[str], minions: Sequen
     )
     if index.among(context, nodes):
         index.await_copies(context, phase.name)
+    _await_proofs(context, phase.name, nodes)
     resume(context, phase, nodes)
 
 
@@ -118,6 +121,18 @@ def _await_boots(context: Context, phase: str, old: Mapping[str, str]) -> None:
         seconds=BOOT_SECONDS,
         what=f"{', '.join(old)} did not boot",
         next_step="look at the machine's console; then run the same command again",
+    )
+
+
+def _await_proofs(context: Context, phase: str, names: Sequence[str]) -> None:
+    nodes = [node for node in context.cluster.nodes if node.name in names]
+    waiting.until_nothing(
+        lambda: [f"{name}: {why}" for name, why in proof.problems_now(context.cluster, nodes).items()],
+        partial(context.progress, phase),
+        seconds=_PROOF_SECONDS * engines.slowness(context.cluster),
+        what=f"{', '.join(names)} booted, but did not pass the proof",
+        next_step="find the tool that changes this at boot, such as cloud-init, and switch that off; "
+        f"bootstrap cluster repairs the node; an agent stays drained until bootstrap node resume {names[0]}",
     )
 
 

@@ -33,7 +33,7 @@ def names(subject: Subject) -> Iterator[HostFinding]:
                 f"{name} resolves to {', '.join(found)}",
                 wanted,
                 "what registers with its own name would be known as loopback to the others",
-                "nothing to do: the host baseline writes /etc/hosts again; elsewhere, remove the 127.0.1.1 line",
+                "the run corrects /etc/hosts. If cloud-init writes that file at boot, set `manage_etc_hosts: false`",
             )
         elif found and wanted not in found and name != subject.facts.hostname:
             yield subject.error(

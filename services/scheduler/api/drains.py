@@ -27,8 +27,10 @@ _FIELDS = {"by": shapes.string(most=200), "stop": shapes.array(shapes.string(lea
 
 
 async def get_all(context: Context, request: web.Request) -> web.StreamResponse:  # noqa: ARG001
-    """Return all drains."""
-    return answers.document({"drains": await _documents(context, context.core.engine.drains.all())})
+    """Return all drains. `failing`, if there are any: other hosts that get no new instances, with the reason."""
+    engine = context.core.engine
+    failing = {"failing": engine.proofs.barred} if engine.proofs.barred else {}
+    return answers.document({"drains": await _documents(context, engine.drains.all()), **failing})
 
 
 async def get(context: Context, request: web.Request, host: str) -> web.StreamResponse:

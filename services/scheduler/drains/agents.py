@@ -26,6 +26,7 @@ class Agent:
     region: str | None
     zone: str | None
     free: Mapping[str, int]
+    address: str = ""
 
     @classmethod
     def parse(cls, document: Mapping[str, Any]) -> Agent:
@@ -40,6 +41,7 @@ class Agent:
             domain.get("region", {}).get("name"),
             domain.get("zone", {}).get("name"),
             {name: thousandths(total.get(name, 0)) - thousandths(used.get(name, 0)) for name in SCALARS},
+            document.get("pid", "").rpartition("@")[2].rpartition(":")[0],
         )
 
 

@@ -22,6 +22,7 @@ from services.scheduler.instances.timers import Timers
 from services.scheduler.launching.health_checker import HealthChecker
 from services.scheduler.launching.killer import TAKEOVER_DRAINS, Killer
 from services.scheduler.launching.launcher import Launcher
+from services.scheduler.launching.proofs import Proofs
 from services.scheduler.launching.queue import LaunchQueue
 from services.scheduler.launching.reconcile import Reconciler
 from services.scheduler.launching.statuses import Statuses
@@ -85,6 +86,7 @@ class Engine:
         self._subscribed = asyncio.Event()
         self.registry = Registry(store, bus, instances)
         self.drains = book.Book(store, self.registry, drains)
+        self.proofs = Proofs(self.drains, self._judge_again)
         self.queue = LaunchQueue()
         self.failures = Failures(store, failures)
         self.mesos = framework.client(settings, framework_id, {app.role for app in apps().values()})
@@ -118,7 +120,9 @@ class Engine:
                 seal_variables=settings.seal_variables and settings.secrets_key_file is not None,
             ),
             unfit=lambda instance, message: self.failures.record(instance, "TASK_ERROR", message),
-            policy=Policy(draining_seconds=settings.draining_seconds, barred=self.drains.bars),
+            policy=Policy(
+                draining_seconds=settings.draining_seconds, barred=self.drains.bars, failing=self.proofs.bars
+            ),
             max_instances_per_offer=settings.max_instances_per_offer,
             decline_seconds=settings.decline_offer_duration / 1000,
             revive_interval=settings.min_revive_offers_interval / 1000,

@@ -139,6 +139,7 @@ class Policy:
     draining_seconds: float = 0.0  # do not launch this long before a planned maintenance
     scarce_gpus: bool = True  # keep agents with GPUs for applications that need GPUs
     barred: Barred = nowhere
+    failing: Barred = nowhere  # unlike with `barred`, the instances there stay, and count for constraints
 
 
 def match(
@@ -163,7 +164,7 @@ def match(
         reasons.append(Reason.UNFULFILLED_ROLE)
     if not _in_region(app, offer, policy) or not tally.accepts(offer):
         reasons.append(Reason.UNFULFILLED_CONSTRAINT)
-    if policy.barred(app, offer.hostname) or _in_maintenance(offer, now, policy):
+    if policy.barred(app, offer.hostname) or policy.failing(app, offer.hostname) or _in_maintenance(offer, now, policy):
         reasons.append(Reason.AGENT_MAINTENANCE)
     scalars: list[tuple[int, int]] = []
     for name, wanted in _wanted(app):

@@ -19,6 +19,14 @@ groups:
     expr: >-
       utopia_part_up == 0 or
       (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)
+  - alert: NodeProofFails
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.node }} fails the step {{ $labels.step }} of its proof"
+      runbook: "bootstrap status --env prod has the reason; bootstrap cluster --env prod repairs it, or says how"
+    expr: >-
+      utopia_proof_step_failed == 1
   - alert: DiskFilling
     for: 5m
     labels: {severity: critical}

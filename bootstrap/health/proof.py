@@ -1,0 +1,61 @@
+"""Query the nodes for the proofs that they work: see salt/node-proof."""
+
+from __future__ import annotations
+
+import asyncio
+import resource
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bootstrap.health.net import SECONDS, open_ports, words
+from bootstrap.topology.firewall import PROOF_PORT
+from bootstrap.topology.model import Cluster, Node
+from bootstrap.topology.sites import INGRESS
+from services.common import node_proof
+from services.common.node_proof import Proof
+
+_FRESH_SECONDS = 120.0  # the first pull may be slow
+_FRESH_AT_ONCE = 100  # each agent calls the registry
+_NO_EDGE = "edges"  # the step that fails if no edge answers the agent
+
+
+def last(cluster: Cluster, seconds: float) -> dict[str, Proof]:
+    """Return the last result of every node, within about `seconds`. A missing one has a problem."""
+    at_once = max(1, min(5000, resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 2 - 100))
+    found = asyncio.run(_fetch(cluster.nodes, seconds, at_once, fresh=False))
+    has_edge = any(found[edge.name].failing is not None for edge in cluster.with_role(INGRESS))
+    return found if has_edge else _without_edges(found)
+
+
+def problems_now(cluster: Cluster, nodes: Sequence[Node]) -> dict[str, str]:
+    """Let nodes do their proof now. Return the reasons of those that fail."""
+    found = asyncio.run(_fetch(nodes, _FRESH_SECONDS, _FRESH_AT_ONCE, fresh=True))
+    if any(_NO_EDGE in proof.problems for proof in found.values()):
+        edges = [(str(edge.address), PROOF_PORT) for edge in cluster.with_role(INGRESS)]
+        if all(open_ports(edges, seconds=SECONDS).values()):
+            found = _without_edges(found)
+    return {name: "; ".join(proof.problems.values()) for name, proof in found.items() if proof.problems}
+
+
+def _without_edges(found: dict[str, Proof]) -> dict[str, Proof]:
+    """Blame no agent for edges that do not answer this computer either."""
+    excused = {}
+    for name, proof in found.items():
+        problems = dict(proof.problems)
+        if why := problems.pop(_NO_EDGE, ""):
+            excused[name] = replace(proof, problems=problems, unproven={**proof.unproven, _NO_EDGE: why})
+    return found | excused
+
+
+async def _fetch(nodes: Sequence[Node], seconds: float, at_once: int, *, fresh: bool) -> dict[str, Proof]:
+    places = asyncio.Semaphore(at_once)
+
+    async def one(node: Node) -> Proof:
+        try:
+            async with asyncio.timeout(None if fresh else seconds), places:
+                return await node_proof.fetch(str(node.address), PROOF_PORT, seconds, fresh=fresh)
+        except (OSError, ValueError) as error:
+            why = words(error) if isinstance(error, OSError) else "is answered by something else"
+            return Proof({"proof": f"no proof that it works: node-proof (port {PROOF_PORT}) {why}"}, {}, None)
+
+    return dict(zip((node.name for node in nodes), await asyncio.gather(*map(one, nodes)), strict=True))

@@ -1,0 +1,15 @@
+install what restarts docker without a failed request:
+  file.managed:
+    - name: /usr/lib/utopia/restart/docker
+    - source: salt://docker/files/restart
+    - makedirs: True
+    - mode: '0755'
+
+install what checks the network of docker:
+  file.managed:
+    - name: /usr/lib/utopia/docker-network
+    - source: salt://docker/files/network
+    - template: jinja
+    - makedirs: True
+    - mode: '0755'
+    - context: {{ {'config': pillar.settings.docker.config} | json }}
