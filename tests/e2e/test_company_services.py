@@ -120,7 +120,7 @@ def test_without_the_settings_nothing_is_left(company: Company) -> None:
 
     env, folder = company.env, f"/etc/docker/certs.d/{company.registry.host}"
     assert env.run("cluster", "--json").expect().document["changes"] == 0
-    running = env.on("agent-1", "docker ps -q")
+    running = env.on("agent-1", "docker ps -q --filter name=mesos-")
     env.on("agent-1", f"cp /etc/utopia/ca.crt {folder}/own.crt")
     env.change(change)
     env.run("cluster").expect()
@@ -129,5 +129,5 @@ def test_without_the_settings_nothing_is_left(company: Company) -> None:
         env.on("agent-1", f"grep -c {company.registry.host} /etc/mesos/registries/config.json || true").strip() == "0"
     )
     assert json.loads(env.on("control-1", "cat /etc/utopia-console/registries.json")) == {}
-    assert env.on("agent-1", "docker ps -q") == running
+    assert env.on("agent-1", "docker ps -q --filter name=mesos-") == running
     assert "Notifications are off" in company.utopia("webhook", "show")

@@ -94,7 +94,7 @@ def test_a_container_is_killed(local: Cluster, marathon: MarathonApi, lasting: s
     task = next(iter(marathon.app(lasting)["tasks"]))
     agent = agent_of(local, task)
     find = f"docker inspect --format '{{{{json .Config.Env}}}}' $c | grep -q MESOS_TASK_ID={task['id']}"
-    on_node(agent, f"for c in $(docker ps --quiet); do if {find}; then docker kill $c; fi; done")
+    on_node(agent, f"for c in $(docker ps --quiet --filter name=mesos-); do if {find}; then docker kill $c; fi; done")
 
     def replaced() -> bool:
         app = marathon.app(lasting)

@@ -91,7 +91,10 @@ def each_once(env: BackupLab) -> int:
     """Check that the index has each number that was written so far, and none twice. Return the application's last."""
     sources = {
         ADMIN: (f"journalctl -o cat -n 1 -u {UNIT}", {"unit": f"{UNIT}.service", "node": ADMIN}),
-        AGENT: ("docker ps -q | xargs -n1 docker logs --tail 3", {"app": "/shop/count", "stream": "stdout"}),
+        AGENT: (
+            "docker ps -q --filter name=mesos- | xargs -n1 docker logs --tail 3",
+            {"app": "/shop/count", "stream": "stdout"},
+        ),
     }
     for node, (command, terms) in sources.items():
         last = int(re.findall(r"number (\d+)", env.on(node, command))[-1])

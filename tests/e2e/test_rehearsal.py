@@ -73,7 +73,7 @@ def facts(env: BackupLab) -> object:
     """Return what a rehearsal must not change."""
     files = (path for path in env.destination.rglob("*") if path.is_file())
     stored = {path: hashlib.sha256(path.read_bytes()).digest() for path in files}
-    return stored, shared_files.read(NAME), env.on(HOST, "docker ps --quiet")
+    return stored, shared_files.read(NAME), env.on(HOST, "docker ps --quiet --filter name=mesos-")
 
 
 @contextmanager

@@ -46,12 +46,14 @@ async def candidates(console: Console, spec: Spec, source: str, wanted: str) -> 
     others = [each for each in known if each.hostname != source and wanted in ("", each.hostname)]
     if wanted and not others:
         return [], [Offer(wanted, obstacle=f"{wanted}: no host with this name is connected")]
+    closed = {host: f"it fails its proof: {why}" for host, why in (await drains.failing(console)).items()}
+    closed |= dict.fromkeys(drained, "it is drained")
     fitting: list[str] = []
     refused: list[Offer] = []
     for agent in sorted(others, key=lambda each: (-each.free["mem"], each.hostname)):
         if len(fitting) == ASKED:
             break
-        if reason := "it is drained" if agent.hostname in drained else _misfit(spec, agent):
+        if reason := closed.get(agent.hostname) or _misfit(spec, agent):
             refused.append(Offer(agent.hostname, obstacle=f"{agent.hostname}: {reason}"))
         else:
             fitting.append(agent.hostname)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from services.console.errors import AwayError
-from services.console.explain import drained, shortage
+from services.console.explain import drained, failing_hosts, shortage
 from services.console.explain.placement import Need, Present, simulate
 from services.console.platform import drains, mesos
 from services.console.platform.context import Console
@@ -33,8 +33,11 @@ async def capacity(
     except AwayError:
         return UNKNOWN
     closed = drains.closed(known, definition)
-    agents = [each for each in agents if each.hostname not in closed]
+    failing = failing_hosts.avoided(await drains.failing(console), definition)
+    agents = [each for each in agents if each.hostname not in closed and each.hostname not in failing]
     found = await asyncio.to_thread(_assess_all, definition, agents, live, workers or {})
+    if failing and not found["fits"]:
+        found |= {"lines": [*found["lines"], *failing_hosts.lines(failing)], "next": [failing_hosts.NEXT]}
     if found["fits"] or not closed:
         return found
     own = drains.pinned_to(definition)

@@ -77,10 +77,14 @@ def with_drains(app: App, queue: Json, agents: Sequence[Agent] | None, known: dr
     others = [each for each in agents if each.hostname not in closed]
     if not others:
         return Problem("No host can run an instance: all hosts are drained.", next=[OPERATOR])
-    # The scheduler's reason for these hosts is known now.
-    rest = [{"reason": name, "declined": n} for name, n in _declined(queue).items() if name != "AgentMaintenance"]
-    problem = explain(app, {"processedOffersSummary": {"rejectSummaryLastOffers": rest}}, others)
+    problem = explain(app, without_maintenance(queue), others)
     return problem and replace(problem, lines=[*problem.lines, drained.left_out(closed)])
+
+
+def without_maintenance(queue: Json) -> Json:
+    """Return the scheduler's reasons without the one for hosts that the caller explains itself."""
+    rest = [{"reason": name, "declined": n} for name, n in _declined(queue).items() if name != "AgentMaintenance"]
+    return {"processedOffersSummary": {"rejectSummaryLastOffers": rest}}
 
 
 def _declined(queue: Json) -> Counter[str]:

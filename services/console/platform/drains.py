@@ -15,12 +15,24 @@ PATH = "/v2/drains"
 
 async def read(console: Console) -> dict[str, Json]:
     """Return the drains by host. Raise AwayError."""
+    return {each["host"]: each for each in (await _document(console)).get("drains", ())}
+
+
+async def failing(console: Console) -> dict[str, str]:
+    """Return the hosts that get no new instances because they fail their proof, with the reason, as far as known."""
+    try:
+        return dict((await _document(console)).get("failing", {}))
+    except AwayError:
+        return {}
+
+
+async def _document(console: Console) -> Json:
     answer = await console.shared.get(PATH, lambda: console.marathon.request("GET", PATH))
     if answer.status in (404, 405):  # the original Marathon, or an older release
         return {}
     if answer.status != 200:
         raise AwayError(console.marathon.name, f"it answered {PATH} with status {answer.status}")
-    return {each["host"]: each for each in answer.document["drains"]}
+    return dict(answer.document)
 
 
 async def known(console: Console) -> dict[str, Json]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.console.errors import AwayError
-from services.console.explain import waiting
+from services.console.explain import failing_hosts
 from services.console.platform import drains, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
@@ -24,7 +24,7 @@ async def reason(console: Console, app: App, before: Progress, now: Progress) ->
     except AwayError:
         agents = None
     known = await drains.known(console)
-    problem = waiting.with_drains(app, queue, agents, known)
+    problem = failing_hosts.why_waiting(app, queue, agents, known, await drains.failing(console))
     if problem is None or problem.text in now.reported:
         return []
     now.reported.append(problem.text)

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import hashlib
+import re
 
 import pytest
 
+from bootstrap.base import paths
 from bootstrap.health.diagnosis.masks import Masks
 from bootstrap.phases.diff import changes, lines, on_node
 from bootstrap.phases.diff.changes import Change, Drift
@@ -94,3 +96,14 @@ def test_an_artifact_is_compared_by_its_checksum_and_never_downloaded(tmp_path, 
     calls = ["managed", given, {"source_hash": hashlib.sha256(b"new").hexdigest()}]
     assert on_node.prepare("file", calls, {})["download"] is download
     assert "https://" not in str(calls)
+
+
+def test_every_kind_of_state_shows_its_difference_and_not_its_id():
+    tree = "".join(path.read_text() for path in paths.SALT.rglob("*.sls"))
+    functions = set(re.findall(r"(?m)^  (?!restart|file.managed)(\w+\.\w+):?$", tree))
+    assert "packet_filter.in_force" in functions
+    for function in functions:
+        (change,) = read(state(function, "thing", comment="hunter2 is off", id="inner step", mark=""))
+        assert change.detail, function
+        assert "hunter2" not in change.detail
+        assert "inner step" not in change.name or change.detail == "would run", function

@@ -113,6 +113,7 @@ utopia-scheduler: >-
   config.min_revive_offers_interval config.draining_seconds config.task_launch_timeout
   config.task_launch_confirm_timeout config.max_concurrent_marathon_health_checks config.enable_features
   config.edge_patience_seconds config.edge_login config.drain_login config.policy config.allow_privileged
+  config.agent_proof_port
   config.advertise_port
 utopia-services: >-
   packages folder kept logins

@@ -75,7 +75,10 @@ def _try_container(settings: Settings, found: Findings) -> None:
         found.problems["edges"] = f"no edge answers it at port {settings.port}"
     elif not any(token in answer.get("page", "") for answer in answers):
         why = answers[0].get("error", "another program answers")
-        found.problems["reach"] = f"{answers[0]['edge']} cannot reach a container's published port: {why}"
+        found.problems["reach"] = (
+            f"{answers[0]['edge']} cannot reach a container at port {settings.container_port}: {why}. "
+            "If a run does not repair that, check other firewalls: `nft list ruleset` there, and those of the network"
+        )
 
 
 def _start(settings: Settings, arguments: list[str]) -> None:

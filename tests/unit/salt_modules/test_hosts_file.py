@@ -1,0 +1,48 @@
+"""The hosts file is shared with the machine's owner."""
+
+import random
+
+import jinja2
+import pytest
+
+from bootstrap.base import paths
+
+TEMPLATE = jinja2.Template((paths.SALT / "base/files/hosts").read_text(), keep_trailing_newline=True)
+OWN = [
+    "10.9.0.1 db db.corp  # ours",
+    "# {{ a note }} é",
+    "ff02::1 ip6-allnodes",
+    "10.0.0.1\tn1.corp n1",
+    "10.9.0.2 n1x",
+]
+
+
+@pytest.fixture
+def written(load, tmp_path):
+    module = load("_modules/hosts_file")
+    module.FILE = tmp_path / "hosts"
+
+    def write(text, nodes=2):
+        hosts = [{"name": f"n{n}", "address": f"10.0.0.{n}"} for n in range(1, nodes + 1)]
+        module.__pillar__.update(domain="lab", hosts=hosts, registry={"host": "registry.lab", "address": "10.0.0.1"})
+        module.FILE.write_text(text)
+        return TEMPLATE.render(pillar=module.__pillar__, salt={"hosts_file.others": module.others}, shared=True)
+
+    return write
+
+
+def test_own_lines_survive_anywhere_and_removed_nodes_go(written):
+    rng, ours = random.Random(1), written("", nodes=3).splitlines()
+    for _ in range(100):
+        lines = list(rng.choice([[], ours, ours[:-1]]))  # the last: as older releases wrote it
+        for line in rng.sample(OWN, rng.randint(0, len(OWN))):
+            lines.insert(rng.randint(0, len(lines)), line)
+        result = written("\n".join(lines))
+        assert result == written("") + "".join(f"{line}\n" for line in lines if line in OWN)
+        assert written(result) == result
+
+
+def test_a_line_that_misleads_keeps_its_other_names(written):
+    result = written("127.0.1.1 n1.corp N1\n")
+    assert result.splitlines()[-2:] == ["# replaced by the platform's names: 127.0.1.1 n1.corp N1", "127.0.1.1 n1.corp"]
+    assert written(result) == result
