@@ -13,6 +13,7 @@ from bootstrap.base import hints
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
+from utopia import renamed
 
 if TYPE_CHECKING:
     from bootstrap.health import Health
@@ -23,6 +24,7 @@ ROWS_PER_ROLE = 8  # more healthy nodes of one role than this become one row
 PROBLEMS = 12  # printed problems; --json has all
 
 
+@renamed.parameter("_parser", "parser")
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--all", action="store_true", help="show a row for every role of every node")

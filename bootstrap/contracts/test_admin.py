@@ -14,6 +14,7 @@ import pytest
 from testinfra.host import Host
 
 from bootstrap.contracts.node_facts import Facts, closed, missing, not_running
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.health.net import UnansweredError, get, send
 from bootstrap.salt import api as salt_api
 from bootstrap.salt.api import SaltApi
@@ -156,6 +157,7 @@ def test_minions(under_way_here: dict[str, Future[Any]], cluster: Cluster) -> No
     assert not silent, f"silent: {', '.join(silent)}"
 
 
+@formerly("facts", "cluster")
 def test_keys(facts: Facts, made: Plan) -> None:
     """The master knows the keys of the nodes and no others"""
     accepted = {line.removeprefix("minions/") for line in facts.lines("salt-keys") if line.startswith("minions/")}

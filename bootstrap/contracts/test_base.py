@@ -11,6 +11,7 @@ from testinfra.host import Host
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.under_way import UnderWay
 from bootstrap.health.net import open_ports
@@ -148,6 +149,7 @@ def test_sysctl(facts: Facts, node: Node, made: Plan, component_settings: Callab
     assert not wrong, "; ".join(wrong)
 
 
+@formerly("facts", "node", "made")
 def test_clock(facts: Facts, node: Node, made: Plan, hosts: Callable[[str], Host]) -> None:
     """Its clock is synchronised, or in a lab equal to that of this computer"""
     if not _in_lab(made, node) and not SYNCHRONISED.search(facts.text("ntp")):

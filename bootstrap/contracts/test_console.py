@@ -10,6 +10,7 @@ from kazoo.exceptions import NoAuthError
 from bootstrap.base import paths
 from bootstrap.contracts import sites
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health.net import send
@@ -48,6 +49,7 @@ def test_edges(cluster: Cluster) -> None:
     assert not wrong, "; ".join(wrong)
 
 
+@formerly("cluster", "secrets")
 def test_state_is_closed(cluster: Cluster) -> None:
     """Only the console's login reads people and tokens in ZooKeeper, or changes anything"""
     with session(cluster) as client:

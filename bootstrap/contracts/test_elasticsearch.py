@@ -9,6 +9,7 @@ import pytest
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, not_running
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.health import elasticsearch
 from bootstrap.health.elasticsearch import Member
@@ -53,6 +54,7 @@ def ask(method: str, url: tuple[str, int, Path], path: str, login: Login, body: 
 
 
 @settles
+@formerly("cluster", "members")
 def test_one_cluster(cluster: Cluster, made: Plan, members: Sample[dict[str, Member]]) -> None:
     """All members are in the same cluster, and no shard is lost"""
     silent = {name: member.why for name, member in members().items() if member.why}

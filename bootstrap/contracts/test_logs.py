@@ -8,6 +8,7 @@ import pytest
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.plugin import Selection
 from bootstrap.health import canary, log_index, logs
 from bootstrap.health.log_index import LogIndex
@@ -58,6 +59,7 @@ def test_nothing_lost(node: Node, seen: dict[str, Seen]) -> None:
     )
 
 
+@formerly("cluster", "canaries")
 def test_canary(cluster: Cluster, selection: Selection, canaries: dict[str, float]) -> None:
     """The line of a container on each agent is found"""
     assert set(canaries) == set(canary.agents(cluster)) & {node.name for node in selection.nodes(ROLE)}

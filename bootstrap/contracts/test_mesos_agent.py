@@ -11,6 +11,7 @@ import pytest
 from bootstrap.contracts import mesos_message
 from bootstrap.contracts.mesos_smoke import NO_NAMES, REACHES, Smoke
 from bootstrap.contracts.node_facts import SECONDS, Facts
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get, send
@@ -61,14 +62,16 @@ def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry
     assert get(str(node.address), port, "/version").json()["version"] == version
 
 
+@formerly("node", "port", "reader", "component_settings")
 def test_configuration_in_force(
-    node: Node, cluster: Cluster, port: int, reader: Login, component_settings: Callable[[str], dict[str, Any]]
+    node: Node, cluster: Cluster | None, port: int, reader: Login, component_settings: Callable[[str], dict[str, Any]]
 ) -> None:
     """The agent uses our flags, and its own part of the cgroup tree"""
     found = mesos.read(str(node.address), port, "/flags", reader, seconds=SECONDS)["flags"]
     wanted = component_settings(ROLE)["flags"]
     others = component_settings("docker")["registries"].values()
-    if cluster.with_role("registry") or any("user" in entry for entry in others):
+    has_registry = cluster.with_role("registry") if cluster else found["docker"].endswith("-with-logins")
+    if has_registry or any("user" in entry for entry in others):
         wanted = {**wanted, "docker": "/usr/lib/utopia/docker-with-logins"}  # it calls the one of the setting
     wrong = mesos.differences(wanted, found)
     if "docker_config" in found and "docker_config" not in wanted:
@@ -129,6 +132,7 @@ def test_registered(node: Node, registered: Sample[dict[str, dict[str, Any]]]) -
 
 
 @settles
+@formerly("cluster", "registered")
 def test_no_strangers(made: Plan, registered: Sample[dict[str, dict[str, Any]]]) -> None:
     """Only agents of the topology are registered"""
     strange = registered().keys() - {str(node.address) for node in made.cluster.with_role(ROLE)}

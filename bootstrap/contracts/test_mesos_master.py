@@ -10,6 +10,7 @@ import pytest
 
 from bootstrap.contracts import mesos_message
 from bootstrap.contracts.node_facts import SECONDS, Facts
+from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.under_way import answered, at_once
 from bootstrap.health import mesos
@@ -99,6 +100,7 @@ def test_agreement(cluster: Cluster, port: int, operator: Login, metrics: Sample
 
 
 @settles
+@formerly("cluster", "metrics")
 def test_registry(cluster: Cluster, made: Plan, metrics: Sample[dict[str, dict[str, float]]]) -> None:
     """The replicated registry is recovered, with a copy on every master"""
     wrong = [name for name, values in metrics().items() if values.get("registrar/log/recovered") != 1]

@@ -6,6 +6,7 @@ import asyncio
 import logging
 from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import Any, NoReturn
 
 from services.scheduler import clock, measuring
 from services.scheduler.definitions import reading
@@ -38,6 +39,16 @@ from services.scheduler.storage.zookeeper import Snapshot, Store
 log = logging.getLogger(__name__)
 
 
+class _WithoutDrains:
+    """Takes the place of the parts that release 0.2.0 did not have, if a program constructs `Core` as it did."""
+
+    def __getattr__(self, name: str) -> NoReturn:
+        raise AttributeError(f"{name}: this Core was constructed without drains; use `assemble`")
+
+
+_WITHOUT_DRAINS: Any = _WithoutDrains()
+
+
 @dataclass(frozen=True, slots=True)
 class Core:
     """What the API uses while this scheduler leads."""
@@ -54,9 +65,9 @@ class Core:
     ended: asyncio.Task[
         None
     ]  # raises the internal error that ended the leadership: of the store, or FrameworkGoneError
-    mover: Mover
-    drain_reporter: Reporter
-    agents: Agents
+    mover: Mover = _WITHOUT_DRAINS
+    drain_reporter: Reporter = _WITHOUT_DRAINS
+    agents: Agents = _WITHOUT_DRAINS
 
     @property
     def registry(self) -> Registry:

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+import argparse
+import ast
 import importlib
+import io
+import subprocess
+import tarfile
 from operator import attrgetter
 
 import pytest
+from older_release import COMMITS
 from releases import files
 from releases.probes import python
 
 import bootstrap
 import services
-
-# Callers get these from a function, and cannot construct them: their fields are running parts of a service.
-ONLY_RETURNED = {"services.scheduler.core.Core"}
+from bootstrap.base import paths
 
 
 @pytest.mark.parametrize("version", files.versions("python"))
@@ -27,10 +31,8 @@ def test_every_call_still_works(version: str) -> None:
             except AttributeError:
                 broken.append(f"{path}.{name} is gone")
                 continue
-            if old is None or f"{path}.{name}" in ONLY_RETURNED:
-                continue
-            if (new := python.parameters(value)) is None or not python.accepts(new, old):
-                broken.append(f"{path}.{name}: ({old}) has become ({new})")
+            if old is not None and not python.works(value, old):
+                broken.append(f"{path}.{name}: ({old}) has become ({python.parameters(value)})")
     assert not broken, f"Programs for {version} rely on these. See CONTRIBUTING.md:\n" + "\n".join(broken)
 
 
@@ -50,6 +52,35 @@ def test_every_call_still_works(version: str) -> None:
 )
 def test_which_changes_of_parameters_are_breaks(new: str, works: bool) -> None:
     assert python.accepts(new, "a b= .c .d=") is works
+
+
+def test_an_unused_parameter_keeps_its_name_too() -> None:
+    assert not python.accepts("parser", "_parser")
+
+
+@pytest.mark.parametrize("keyword", ["_parser", "parser"])
+@pytest.mark.parametrize(("path", "option"), [("utopia.cli.restart", "--process"), ("bootstrap.cli.status", "--all")])
+def test_a_renamed_parameter_has_both_names(path: str, option: str, keyword: str) -> None:
+    parser = argparse.ArgumentParser()
+    importlib.import_module(path).add_arguments(**{keyword: parser})
+    assert option in parser.format_help()
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("version", ["0.2.0", "0.3.0"])
+def test_every_call_of_a_check_still_works(version: str) -> None:
+    """The records of these releases lack the checks, so they come from git's history."""
+    command = ["git", "archive", COMMITS[version], "bootstrap/contracts/test_*.py"]
+    broken = []
+    with tarfile.open(fileobj=io.BytesIO(subprocess.check_output(command, cwd=paths.CHECKOUT))) as archive:
+        for file in filter(tarfile.TarInfo.isfile, archive):
+            module = importlib.import_module(file.name.removesuffix(".py").replace("/", "."))
+            for check in ast.parse(archive.extractfile(file).read()).body:
+                if isinstance(check, ast.FunctionDef) and check.name.startswith("test_"):
+                    old = [*(each.arg for each in check.args.args), *(f".{each.arg}" for each in check.args.kwonlyargs)]
+                    if not python.works(getattr(module, check.name, None), " ".join(old)):
+                        broken.append(f"{module.__name__}.{check.name}{old}")
+    assert not broken, "keep these calls with contracts/older_calls.py"
 
 
 def test_the_module_paths_of_0_1_0_give_the_modules_of_today() -> None:

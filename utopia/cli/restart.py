@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import argparse
 
+from utopia import renamed
 from utopia.screen.output import Screen
 
 HELP = "Replace the instances, as a deployment does; changed secrets go live"
 
 
+@renamed.parameter("_parser", "parser")
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--process", default="", metavar="NAME", help="restart only this process, for example worker")

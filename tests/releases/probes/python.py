@@ -12,11 +12,11 @@ _KINDS = {"VAR_POSITIONAL": "*", "VAR_KEYWORD": "**", "KEYWORD_ONLY": "."}
 
 
 def offered() -> dict[str, dict[str, str | None]]:
-    """Return the parameters by module and name. Only pytest calls the checks and fixtures of the contracts."""
+    """Return the parameters by module and name. pytest lets no program call a fixture."""
     found = {}
     for path in sorted(path for top in ("bootstrap", "services", "utopia") for path in (ROOT / top).rglob("*.py")):
         parts = [part for part in path.relative_to(ROOT).with_suffix("").parts if part != "__init__"]
-        if not parts[-1].startswith(("_", "test_")) and parts[-1] not in ("fixtures", "conftest"):
+        if not parts[-1].startswith("_") and parts[-1] not in ("fixtures", "conftest"):
             module = importlib.import_module(".".join(parts))
             found[module.__name__] = _of_module(module)
     return {module: names for module, names in found.items() if names}
@@ -31,14 +31,23 @@ def parameters(value: Any) -> str | None:
     return " ".join(_KINDS.get(one.kind.name, "") + one.name + "=" * (one.default is not one.empty) for one in found)
 
 
+def works(value: Any, old: str) -> bool:
+    """Return whether `value` takes all calls with the old parameters, itself or through its decorator."""
+    names, new = getattr(value, "former_names", {}), parameters(value)
+    renamed = " ".join(names.get(word, word) for word in old.split())
+    return getattr(value, "former_parameters", None) == tuple(old.split()) or (
+        new is not None and accepts(new, renamed)
+    )
+
+
 def accepts(new: str, old: str) -> bool:
-    """Return whether all calls with the old parameters still work. Nobody names one that begins with _."""
+    """Return whether all calls with the old parameters still work."""
     before, now = ([word.rstrip("=") for word in each.split() if word[0] not in ".*"] for each in (old, new))
-    in_order = len(now) >= len(before) and all(a == b or a[0] == "_" for a, b in zip(before, now, strict=False))
+    in_order = len(now) >= len(before) and all(a == b for a, b in zip(before, now, strict=False))
     added = new.split()[len(before) :]
     optional = all(word[-1] == "=" or word[0] == "*" or f".{word.lstrip('.')}" in old.split() for word in added)
     have = {word.lstrip(".") for word in new.split()}
-    kept = all(word[0] == "_" or {word.lstrip("."), f"{word.lstrip('.')}="} & have for word in old.split())
+    kept = all({word.lstrip("."), f"{word.lstrip('.')}="} & have for word in old.split())
     return in_order and optional and kept
 
 
@@ -46,7 +55,12 @@ def _of_module(module: Any) -> dict[str, str | None]:
     found = {}
     for name, value in vars(module).items():
         is_own = callable(value) and getattr(value, "__module__", "") == module.__name__
-        if name.startswith("_") or not is_own or getattr(value, "__name__", "") != name:
+        if (
+            name.startswith("_")
+            or "pytest" in type(value).__module__
+            or not is_own
+            or getattr(value, "__name__", "") != name
+        ):
             continue
         is_enum = hasattr(value, "__members__")  # their parameters are Python's, and differ between its versions
         found[name] = None if is_enum else parameters(value)
