@@ -36,6 +36,11 @@ class ImageName(NamedTuple):
         first, slash, _ = self.repository.partition("/")
         return first if slash and ("." in first or ":" in first or first == "localhost") else ""
 
+    def may_be_in(self, registry: str) -> bool:
+        """Return whether its registry is this HOST.DOMAIN:PORT, under any domain."""
+        names = (self.registry, registry)
+        return bool(registry) and len({(each.partition(".")[0], each.partition(":")[2]) for each in names}) == 1
+
     @property
     def path(self) -> str:
         """Return the repository without its registry."""

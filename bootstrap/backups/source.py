@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
 from bootstrap.backups import Log, service
@@ -64,6 +64,14 @@ class Source:
                     next_step=f"utopia data restore -a {entry.application} {name}",
                 )
             return self._catalogue.manifest(entry)
+
+    def last_whole(self, like: Manifest) -> str:
+        """Return the name of the same environment's newest backup that is readable and has no gap, or ""."""
+        for entry in reversed(self._catalogue.entries(kind=PLATFORM, lineage=like.lineage)):
+            with _translated(), suppress(errors.DamagedError, errors.NewerFormatError):
+                if not self._catalogue.manifest(entry).missing:
+                    return entry.name
+        return ""
 
     def contents(self, chosen: Manifest) -> Contents:
         """Read and check the state folder and the topology of a backup."""

@@ -18,6 +18,7 @@ from bootstrap.cli import _guard as guard
 from bootstrap.cli.backup import LATEST
 from bootstrap.phases import Context
 from bootstrap.salt import whose_machines
+from bootstrap.state.shared_files import some
 from bootstrap.topology import backup, plan
 from bootstrap.topology.model import Cluster
 from services.backup.repository import manifest
@@ -28,7 +29,7 @@ Call = Callable[..., dict[str, Any]]
 
 
 def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatus:
-    """Run the command. Return status 18 if a new backup is incomplete, or a listed one cannot be read."""
+    """Run the command. Return status 18 if the newest or the verified backup is incomplete, or one is damaged."""
     for name in (args.remove, None if args.verify == LATEST else args.verify):
         if name is not None and not manifest.is_name(name):
             raise UsageError(f"{name!r} is not the name of a backup", next_step="bootstrap backup --list")
@@ -69,7 +70,19 @@ def _list(call: Call, report: Report) -> ExitStatus:
     _table(found, report)
     for each in result["damaged"]:
         report.warning(each["error"])
-    return ExitStatus.BACKUP if result["damaged"] else ExitStatus.OK
+    status = judge_newest(found, report)
+    return ExitStatus.BACKUP if result["damaged"] else status
+
+
+def judge_newest(found: Sequence[Manifest], report: Report) -> ExitStatus:
+    """Print the gaps of the backup that a restore would use, and name the last whole one."""
+    platform = [each for each in found if each.kind == manifest.PLATFORM]
+    if not platform or not platform[-1].missing:
+        return ExitStatus.OK
+    _gaps(platform[-1], report)
+    whole = [each.name for each in platform if not each.missing and each.lineage == platform[-1].lineage]
+    report.warning(f"the last whole backup is {whole[-1]}" if whole else "no backup is whole")
+    return ExitStatus.BACKUP
 
 
 def _verify(call: Call, name: str, env: str, report: Report) -> ExitStatus:
@@ -80,9 +93,10 @@ def _verify(call: Call, name: str, env: str, report: Report) -> ExitStatus:
         proof = Proof(found.kind, found.name, 1, len(facts["indices"]), "", 0, seconds).as_json()
         report.json({"env": env, "verified": [proof | {key: facts[key] for key in ("bytes", "complete", "missing")}]})
     read = f"{amount(len(found.streams), 'stream')} with {byte_size(facts['bytes'])}"
-    report.line(f"{found.name}: read {read}; all checksums are right ({seconds:.1f} s)")
+    lacks = ", but it is NOT COMPLETE" if found.missing else ""
+    report.line(f"{found.name}: read {read}; all checksums are right{lacks} ({seconds:.1f} s)")
     _gaps(found, report)
-    return ExitStatus.OK
+    return ExitStatus.BACKUP if found.missing else ExitStatus.OK
 
 
 def _remove(call: Call, name: str, report: Report) -> ExitStatus:
@@ -101,6 +115,7 @@ def _as_json(found: Manifest) -> dict[str, Any]:
     return Backup(found.kind, found.name, taken, indices, *sizes, found.seconds, not found.missing).as_json() | {
         "application": found.application,
         "by": found.by,
+        "elsewhere": list(found.elsewhere),
         "lineage": found.lineage,
         "release": found.release,
         "streams": [{"part": s.part, "key": s.key, "bytes": s.bytes, "backup": s.backup} for s in found.streams],
@@ -121,6 +136,8 @@ def _table(found: Sequence[Manifest], report: Report) -> None:
 
 def _gaps(found: Manifest, report: Report) -> None:
     for gap in found.missing:
-        earlier = {s.backup for s in found.of(gap.part) if s.backup != found.name and gap.key in ("", s.key)}
-        instead = f"; a restore uses that of {', '.join(sorted(earlier))}" if earlier else ""
+        earlier = found.stand_ins(gap)
+        instead = f"; a restore uses that of {', '.join(earlier)}" if earlier else ""
         report.warning("".join(c if c.isprintable() else " " for c in f"{found.name} lacks {gap}{instead}"))
+    if found.elsewhere:
+        report.line(f"not saved, because other registries have them: {some([repr(each) for each in found.elsewhere])}")

@@ -11,12 +11,13 @@ from bootstrap.backups.source import Contents
 from bootstrap.base import paths
 from bootstrap.base.errors import BackupError, ExitStatus, RefusedError, UsageError
 from bootstrap.base.report import Report
-from bootstrap.cli import _fresh, _guard, _operation, node
+from bootstrap.cli import _fresh, _guard, _operation, _platform_backup, node
 from bootstrap.cli._restore_source import Request, own_lineage
 from bootstrap.cli.backup import LATEST
 from bootstrap.drivers.docker import DockerDriver
+from bootstrap.health import images
 from bootstrap.phases import Context, state_copy
-from bootstrap.phases.execute import exclusive
+from bootstrap.phases.execute import Outcome, exclusive
 from bootstrap.phases.node import known
 from bootstrap.phases.node import plans as node_plans
 from bootstrap.phases.node.order import Operation, Order
@@ -40,7 +41,7 @@ def listing(request: Request) -> ExitStatus:
         for each in found
     ]
     report.table(["name", "lineage", "release", "size", "missing"], rows)
-    return ExitStatus.OK
+    return _platform_backup.judge_newest(found, report)
 
 
 def topology(request: Request) -> ExitStatus:
@@ -107,7 +108,8 @@ def admin(request: Request) -> ExitStatus:
     node.reach_old_machines(context, [each for phase in phases if phase.name == "retire" for each in phase.nodes])
     outcome = _operation.run(context, phases, report)
     done, failed = f"restored {lost} from backup {name}", f"{lost} is not restored"
-    return _operation.show(outcome, report, done=done, failed=failed, backup=name, effects=lines)
+    lacks = [] if outcome.errors else images.lost(context.cluster)
+    return verdict(outcome, report, lacks, done=done, failed=failed, backup=name, effects=lines)
 
 
 def loaded(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -126,7 +128,26 @@ def loaded(args: argparse.Namespace, report: Report) -> ExitStatus:
     _guard.ask(cluster.env, production=cluster.production, action=f"restores {args.part}", lines=lines, given=args.yes)
     outcome = _operation.run(Context(made, report.progress), phases, report)
     done = f"restored the {args.part} of backup {name}"
-    return _operation.show(outcome, report, done=done, failed=f"not {done}", backup=name, effects=lines)
+    lacks = images.lost(cluster) if args.part == "images" and not outcome.errors else []
+    return verdict(outcome, report, lacks, done=done, failed=f"not {done}", backup=name, effects=lines)
+
+
+def verdict(
+    outcome: Outcome, report: Report, lacks: Sequence[str], *, done: str, failed: str, **more: object
+) -> ExitStatus:
+    """Print the result of a restore. It is no success if something `lacks`, was not loaded, or does not run."""
+    if outcome.errors:
+        return _operation.show(outcome, report, done=done, failed=failed, **more)
+    warned = {phase.name for phase in outcome.phases if phase.result.warnings}
+    status = ExitStatus.OK
+    if lacks or any(name.startswith("load-") for name in warned):
+        status, done = ExitStatus.BACKUP, f"{done}, but the result is NOT COMPLETE"
+    elif "applications" in warned:
+        status, done = ExitStatus.UNHEALTHY, f"{done}, but not all applications run"
+    for line in lacks:
+        report.warning("".join(each if each.isprintable() else " " for each in line))
+    _operation.show(outcome, report, done=done, failed=failed, status=int(status), lacks=list(lacks), **more)
+    return status
 
 
 def about_topology(request: Request) -> str:

@@ -16,8 +16,10 @@ from bootstrap.backups.source import Contents, Source
 from bootstrap.base import paths
 from bootstrap.base.errors import FileAccessError, InvalidTopologyError, RefusedError, UsageError
 from bootstrap.base.report import Report
+from bootstrap.cli import _guard
 from bootstrap.cli.backup import LATEST
 from bootstrap.state import lineage
+from bootstrap.state.shared_files import some
 from bootstrap.topology import backup, component_settings, config
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.pinned import changes
@@ -40,6 +42,7 @@ class Request:
         self.name = "" if args.name == LATEST else args.name
         if not is_environment_name(self.env):
             raise UsageError(f"{self.env!r} is no name of an environment", next_step="--env takes the lost one's name")
+        _guard.confirm(self.env, production=False, action="", given=args.yes)
         self.source = Source(self._access(), lambda text: report.progress("backup", text))
 
     def contents(self, name: str = "") -> Contents:
@@ -103,11 +106,17 @@ class Request:
     def describe(self, chosen: Manifest) -> list[str]:
         """Return the lines that say which backup is used, and what it lacks."""
         taken = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(chosen.taken))
-        older = {(each.part, each.key): each.backup for each in chosen.streams if each.backup != chosen.name}
         lines = [f"backup {chosen.name} of {taken}, from {self.source.access.destination}"]
         for gap in chosen.missing:
-            instead = older.get((gap.part, gap.key))
+            instead = ", ".join(chosen.stand_ins(gap))
             lines.append(f"it lacks {gap}" + (f"; that of backup {instead} is used" if instead else ""))
+        if chosen.missing:
+            whole = self.source.last_whole(chosen)
+            lines.append(
+                "it is NOT COMPLETE; " + (f"the last whole backup is {whole}" if whole else "no backup is whole")
+            )
+        if chosen.elsewhere:
+            lines.append(f"other registries must still have {some(map(repr, chosen.elsewhere))}")
         return lines
 
     def _access(self) -> Access:
@@ -126,6 +135,7 @@ class Request:
         is_s3 = access.destination.startswith("s3:")
         if is_s3 and not (args.login_file or access.s3_file):
             raise UsageError("S3 needs keys", next_step="add --login-file FILE, with one line ACCESS_KEY:SECRET_KEY")
+        self._check_options(access.destination)
         options = {
             "password_file": args.password_file,
             "s3_file" if is_s3 else "ssh_key_file": args.login_file,
@@ -133,6 +143,18 @@ class Request:
             "ca_file": args.ca,
         }
         return replace(access, **{name: value for name, value in options.items() if value})
+
+    def _check_options(self, destination: str) -> None:
+        """Refuse a pipe, which only its first reader would get. Warn about options of another kind of destination."""
+        args = self.args
+        files = {"--password-file": args.password_file, "--login-file": args.login_file, "--ca": args.ca}
+        for option, file in files.items():
+            if file and (file in ("-", "/dev/stdin") or Path(file).is_fifo()):
+                raise UsageError(f"{option} is read several times, so it cannot be a pipe", next_step="name a file")
+        given = {**files, "--host-key": args.host_key}
+        for option, kinds in {"--login-file": ("sftp:", "s3:"), "--host-key": ("sftp:",), "--ca": ("s3:",)}.items():
+            if given[option] and not destination.startswith(kinds):
+                self.report.warning(f"{option} has no effect here: it is for {' and '.join(kinds)} destinations")
 
     def _of_backup(self, contents: Contents, record: Record) -> Cluster:
         with tempfile.TemporaryDirectory() as scratch:

@@ -11,7 +11,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard, _login, _operation, _restore_parts
+from bootstrap.cli import _guard, _login, _restore_parts
 from bootstrap.cli._restore_source import Request
 from bootstrap.cli.cluster import LOG, show_next_steps
 from bootstrap.cli.plan import brief
@@ -51,7 +51,9 @@ def run(request: Request) -> ExitStatus:
     if made.cluster.lab and made.pillar["console"] and not outcome.errors and (why := _login.ensure(made.cluster)):
         report.warning(f"`utopia` could not log in: {why}")
     failed = "not restored yet; the same command continues" if unfinished_restore.read(env) else "not restored"
-    status = _operation.show(outcome, report, done=f"restored backup {name}", failed=failed, backup=name, effects=lines)
+    lacks = [f"the backup lacks {gap}" for gap in contents.manifest.missing]
+    done = f"restored backup {name}"
+    status = _restore_parts.verdict(outcome, report, lacks, done=done, failed=failed, backup=name, effects=lines)
     if not outcome.errors:
         show_next_steps(made, report)
     return status

@@ -22,7 +22,7 @@ PART = "zookeeper"
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Check the backup, ask, and run the phases. The same command repeats an interrupted restore."""
     from bootstrap.base import paths
-    from bootstrap.cli import recovery
+    from bootstrap.cli import _restore_parts, recovery
     from bootstrap.phases import Context
     from bootstrap.phases.recovery import plans, scheduler
     from bootstrap.phases.recovery.steps import Order
@@ -49,9 +49,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     order = Order(made, report.progress, backup=manifest.name, keys=keys)
     outcome = _operation.run(order, phases, report)
     found = scheduler.read(order) if cluster.with_role("marathon") and not outcome.errors else None
-    status = _operation.show(
+    status = _restore_parts.verdict(
         outcome,
         report,
+        _gaps(manifest),
         done=f"ZooKeeper is restored from the backup {manifest.name}",
         failed="the restore is not complete; running applications keep serving",
         backup=manifest.name,
@@ -92,6 +93,10 @@ def _other_keys(context: Context, name: str) -> tuple[bytes, ...]:
     return () if keys == secrets_key.read(context.cluster.env).keys[:1] else keys
 
 
+def _gaps(manifest: Manifest) -> list[str]:
+    return [f"The backup lacks {gap}" for gap in manifest.missing if gap.part in ("releases", "secrets")]
+
+
 def _what_is_lost(context: Context, manifest: Manifest) -> list[str]:
     from bootstrap.phases.node import members
 
@@ -102,5 +107,6 @@ def _what_is_lost(context: Context, manifest: Manifest) -> list[str]:
         f"Applications, releases, people, tokens, secrets and routes return to the backup {manifest.name} of {taken}.",
         "All later changes to them are lost; passwords and tokens that were removed since then work again.",
         *([f"ZooKeeper does not serve on {', '.join(broken)}: its files there are set aside."] if broken else []),
+        *_gaps(manifest),
         "Running tasks, images and data folders stay. Consoles and schedulers stop meanwhile.",
     ]

@@ -37,15 +37,16 @@ def check(view: View) -> list[Health]:
 def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list[Health]:
     """Return the rows for the service's answer.
 
-    A team's command may fail for weeks. That is a warning, so that no team decides the exit status of `status`.
+    A team's command may fail for weeks. That is only a warning while an earlier copy of its data stands in.
     """
     newest = status["newest"] or {}
     summary = f"newest backup {newest['name']}, {_age(now - newest['taken'])} old" if newest else "no backup yet"
+    summary += ", NOT COMPLETE" if newest.get("missing") else ""
     rows = [Health(ROLE, node, "degraded", text, step) for text, step in _problems(view, status, summary)]
     if not rows:
         schedule = f"every {status['every']}" if status["every_seconds"] else "no schedule"
         rows = [Health(ROLE, node, "ok", f"{summary}; {schedule}" + ("; one runs" if status["running"] else ""))]
-    gaps = [gap for gap in newest.get("missing", ()) if gap.startswith(_OF_A_TEAM)]
+    gaps = [gap for gap in newest.get("missing", ()) if _is_only_old(gap, newest)]
     warnings = [f"the newest backup lacks {_some(gaps)}"] if gaps else []
     warnings += [f"old backups were not removed: {status['retention']}"] if status["retention"] else []
     return rows + [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
@@ -60,8 +61,13 @@ def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[t
         yield _line(f"the last backup failed: {failure['message']}; {summary}"), take
     elif status["old"]:
         yield f"{summary}, although one is due every {status['every']}", take
-    if gaps := [gap for gap in (status["newest"] or {}).get("missing", ()) if not gap.startswith(_OF_A_TEAM)]:
+    newest = status["newest"] or {}
+    if gaps := [gap for gap in newest.get("missing", ()) if not _is_only_old(gap, newest)]:
         yield _line(f"the newest backup lacks {_some(gaps)}"), take
+
+
+def _is_only_old(gap: str, newest: Mapping[str, Any]) -> bool:
+    return gap.startswith(_OF_A_TEAM) and gap not in newest.get("without_copy", ())
 
 
 def unconfigured(view: View) -> list[Notice]:

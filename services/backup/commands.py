@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from services.backup import parts, store
-from services.backup.parts import Part, Say, Stored
+from services.backup.parts import Contents, Part, Say, Stored
 from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError, NoRepositoryError
 from services.backup.repository.manifest import PLATFORM, Manifest
@@ -38,7 +38,25 @@ def verify(settings: Settings, name: str, only: Sequence[str], say: Say) -> dict
         backup = catalogue.manifest(_find(settings, catalogue, name))
         streams = tuple(each for each in backup.streams if not only or each.part in only)
         catalogue.verify(replace(backup, streams=streams), say)
+        if not (only or backup.compared) and backup.of("zookeeper"):
+            backup = _compared(settings, catalogue, backup)
     return backup.as_json()
+
+
+def _compared(settings: Settings, catalogue: Catalogue, backup: Manifest) -> Manifest:
+    """Return a backup of release 0.3.0 with the gaps that it did not notice."""
+    from services.backup import completeness  # `bootstrap` uses this module without the libraries of the parts
+    from services.backup.parts import images
+    from services.backup.parts.zookeeper import nodes
+
+    saved = Contents(
+        state=catalogue.read(backup.of("state")[0]),
+        nodes=dict(map(nodes.decode, catalogue.read(backup.of("zookeeper")[0]).splitlines())),
+        images=images.names(stored(catalogue, backup, "images")),
+        folders={stream.key for stream in backup.of("data")},
+    )
+    found = completeness.gaps(saved, settings.registry.name if settings.registry else "", backup.missing)
+    return replace(backup, missing=(*backup.missing, *found), compared=True)
 
 
 def state(settings: Settings, name: str) -> dict[str, Any]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Collection, Iterable
 
@@ -11,11 +10,12 @@ from services.backup.parts import Say
 from services.backup.repository.catalogue import DRAFT, MANIFEST, STREAM, Catalogue, Entry
 from services.backup.repository.errors import DamagedError, NewerFormatError
 from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, name_at
-from services.backup.settings import Settings
+from services.backup.settings import Keep, Settings
 
 _SPARED_SECONDS = 86400  # for the restore that follows a safety backup, and for repeating it
 _WAIT_SECONDS = 2.0  # for somebody who lists the backups
 _AT_ONCE = 1000  # snapshots on one command line
+_PERIODS = {"last": "%Y%m%d-%H%M%S", "daily": "%Y%m%d", "weekly": "%G%V", "monthly": "%Y%m"}
 
 
 def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
@@ -47,14 +47,31 @@ def remove(settings: Settings, name: str, say: Say) -> None:
         status.refresh(settings, catalogue.again())
 
 
+def kept_by(keep: Keep, names: Iterable[str]) -> set[str]:
+    """Return the newest backup of each of the last periods that have one, as restic's --keep does. Days are UTC."""
+    taken = {name: time.strptime(name, _PERIODS["last"]) for name in sorted(names)}
+    kept: set[str] = set()
+    for key, period in _PERIODS.items():
+        newest = {time.strftime(period, moment): name for name, moment in taken.items()}
+        kept.update(sorted(newest.values(), reverse=True)[: getattr(keep, key)])
+    return kept
+
+
 def _of_platform(settings: Settings, catalogue: Catalogue) -> set[str]:
-    """Return the backups that restic's policy keeps. A draft does not count, so killed runs push out nothing."""
-    policy = [f"--keep-{key}={getattr(settings.keep, key)}" for key in ("last", "daily", "weekly", "monthly")]
-    tags = f"--tag=utopia={MANIFEST},kind={PLATFORM},lineage={settings.lineage}"
-    groups = json.loads(catalogue.restic.run("forget", "--dry-run", "--json", tags, *policy)[0] or "[]")
-    expired = {snapshot["id"] for group in groups for snapshot in group["remove"] or ()}
-    whole = [each for each in catalogue.entries(kind=PLATFORM, lineage=settings.lineage) if each.role == MANIFEST]
-    return {each.name for each in whole if each.snapshot not in expired} | _last_without_gap(catalogue, whole)
+    """Return the backups that the policy keeps. Whole ones also count alone, so that no other pushes one out.
+
+    A draft does not count, so killed runs push out nothing.
+    """
+    ended = [each for each in catalogue.entries(kind=PLATFORM, lineage=settings.lineage) if each.role == MANIFEST]
+    whole = kept_by(settings.keep, (each.name for each in ended if _is_whole(catalogue, each)))
+    return whole | kept_by(settings.keep, (each.name for each in ended)) | _last_without_gap(catalogue, ended)
+
+
+def _is_whole(catalogue: Catalogue, entry: Entry) -> bool:
+    try:
+        return not catalogue.manifest(entry).missing
+    except (DamagedError, NewerFormatError):  # `_keep` reports it, unless it has expired
+        return False
 
 
 def _last_without_gap(catalogue: Catalogue, entries: list[Entry]) -> set[str]:

@@ -35,7 +35,10 @@ def note_newest(settings: Settings, backup: Manifest | None) -> None:
     """Record the newest backup of the platform."""
     facts = backup.as_json() if backup else {}
     summary = {key: facts[key] for key in ("name", "taken", "seconds", "bytes") if facts}
-    _write(settings, "newest", {**summary, "missing": [str(gap) for gap in backup.missing]} if backup else {})
+    if backup:
+        summary["missing"] = [str(gap) for gap in backup.missing]
+        summary["without_copy"] = [str(gap) for gap in backup.missing if not backup.stand_ins(gap)]
+    _write(settings, "newest", summary)
 
 
 def refresh(settings: Settings, catalogue: Catalogue) -> None:

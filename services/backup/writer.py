@@ -9,8 +9,8 @@ import time
 from collections.abc import Generator, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from services.backup import store
-from services.backup.parts import Say, Source
+from services.backup import completeness, store
+from services.backup.parts import Contents, Say, Source
 from services.backup.repository.catalogue import MANIFEST, STREAM, Catalogue, Entry
 from services.backup.repository.errors import DamagedError, NewerFormatError, PartError
 from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, Missing, Stream, name_at
@@ -33,6 +33,7 @@ class Writer:
         kind = APPLICATION if application else PLATFORM
         self._entry = Entry("", STREAM, self.name, kind, settings.environment, settings.lineage, application, spares)
         self._streams: list[Stream] = []
+        self._contents = Contents()
 
     def add(self, part: str, source: Source) -> None:
         """Store a stream. Raise PartError if its producer fails, and another BackupError if the destination does."""
@@ -61,12 +62,15 @@ class Writer:
         finally:
             if isinstance(source.blocks, Generator):
                 source.blocks.close()
+        self._contents.add(source.contents)
         facts = dict(source.facts)
         self._streams.append(Stream(part, source.key, snapshot, size, digest.hexdigest(), self.name, added, facts))
 
     def commit(self, missing: Sequence[Missing], by: str, role: str = MANIFEST) -> Manifest:
-        """Store the manifest, which makes the streams a backup."""
+        """Store the manifest, which makes the streams a backup. It also names what live releases need and lack."""
         store.refuse_if_held(self._settings)
+        registry = self._settings.registry.name if self._settings.registry else ""
+        missing = (*missing, *completeness.gaps(self._contents, registry, missing))
         self._catalogue = self._catalogue.again()
         entry = replace(self._entry, role=role)
         streams = (*map(self._with_whole_id, self._streams), *self._stand_ins(missing))
@@ -82,6 +86,8 @@ class Writer:
             missing=tuple(missing),
             application=entry.application,
             by=by,
+            compared=True,
+            elsewhere=completeness.elsewhere(self._contents, registry),
         )
         self._catalogue.restic.store_whole(json.dumps(backup.as_json()).encode(), entry.tags(), self._taken)
         return backup

@@ -56,7 +56,7 @@ async def serve(settings: Settings) -> None:
     pushes = Pushes(settings.folder, settings.quiet_seconds)
     pullers = logins.load(settings.pull_login_file, "pull_login_file")
     relay, backup = Relay(settings.storage), _backup_login(settings)
-    front = Front(relay, owners, pushes, pullers, backup, private_teams=settings.private_teams)
+    front = Front(relay, owners, pushes, pullers, backup, private_teams=settings.private_teams, folder=settings.folder)
     async with http_server.listening(
         front.application(),
         *address(settings.bind),

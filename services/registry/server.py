@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import base64
 import logging
 from collections.abc import AsyncIterator, Mapping
@@ -10,7 +11,7 @@ from aiohttp import web
 
 from services.common import logins
 from services.common.accounts.people import Person
-from services.registry import private, rights
+from services.registry import private, rights, stock
 from services.registry.errors import RegistryError, denied, unauthorized
 from services.registry.owners import Owners
 from services.registry.pushes import Pushes
@@ -33,7 +34,9 @@ class Front:
         backup: Mapping[str, str] | None = None,
         *,
         private_teams: bool = False,
+        folder: str = "",
     ) -> None:
+        self._folder = folder
         self._relay, self._owners, self._pushes, self._pullers = relay, owners, pushes, pullers
         self._backup, self._private = backup or {}, private_teams
 
@@ -42,6 +45,8 @@ class Front:
         app = web.Application()
         app.cleanup_ctx.append(self._opened)
         app.router.add_get("/health", self._health)
+        if self._folder:
+            app.router.add_post("/lacking", self._lacking)
         app.router.add_route("*", "/{path:.*}", self._answer)
         return app
 
@@ -53,6 +58,18 @@ class Front:
     async def _health(self, _request: web.Request) -> web.Response:
         well = await self._relay.healthy()
         return web.Response(status=200 if well else 503, text="OK\n" if well else "docker-registry does not answer\n")
+
+    async def _lacking(self, request: web.Request) -> web.Response:
+        """Answer a JSON list of images with those that cannot be pulled."""
+        if not logins.allowed(request.headers.get("Authorization", ""), self._pullers):
+            return unauthorized("this needs the login of the agents").response()
+        try:
+            images = await request.json()
+        except (ValueError, RecursionError):
+            images = None
+        if not (isinstance(images, list) and all(isinstance(each, str) for each in images)):
+            return RegistryError(400, "NAME_INVALID", "expected a JSON list of images").response()
+        return web.json_response(await asyncio.to_thread(stock.lacking, self._folder, images))
 
     async def _answer(self, request: web.Request) -> web.StreamResponse:
         try:

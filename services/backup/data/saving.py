@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 
 from services.backup.data.agents import AgentError, Agents, Json
 from services.backup.data.preparing import Outcome
-from services.backup.parts import Source
+from services.backup.parts import Contents, Source
 from services.backup.repository.manifest import Missing
 
 PART = "data"
@@ -26,7 +26,7 @@ def source(agents: Agents, outcome: Outcome) -> Source | Missing:
         lines = [_CONTROL.sub("", each) for each in output.splitlines()[-OUTPUT_LINES:]]
         return Missing(PART, app.id, str(outcome.error), {"host": app.host, "output": lines})
     facts = {"host": app.host, "command": outcome.prepared, "folder": outcome.folder}
-    return Source(app.id, _blocks(agents, outcome, facts), facts)
+    return Source(app.id, _blocks(agents, outcome, facts), facts, Contents(folders={app.id}))
 
 
 def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:

@@ -10,14 +10,38 @@ import importlib
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
-from typing import IO, Any, Protocol, cast
+from typing import IO, TYPE_CHECKING, Any, Protocol, cast
 
 from services.backup.repository.manifest import Missing, Stream
 from services.backup.settings import Settings
 
+if TYPE_CHECKING:
+    from services.backup.parts.zookeeper.nodes import Nodes
+
 Say = Callable[[str], None]  # reports progress
 ESSENTIAL = ("state", "topology", "zookeeper")  # if one of them fails, there is no backup
 LOADABLE = ("zookeeper", "images", "logs", "data")
+
+
+@dataclass(slots=True, repr=False)
+class Contents:
+    """What streams have, for the comparison with what releases need. It stays in memory.
+
+    `images`: without their registry. `registries`: the names under which they were deployed. `folders`: TEAM/NAME.
+    """
+
+    state: bytes = b""
+    nodes: Nodes = field(default_factory=dict)
+    images: set[str] = field(default_factory=set)
+    registries: set[str] = field(default_factory=set)
+    folders: set[str] = field(default_factory=set)
+
+    def add(self, other: Contents) -> None:
+        """Add those of another stream."""
+        self.state, self.nodes = self.state or other.state, self.nodes or other.nodes
+        self.images |= other.images
+        self.registries |= other.registries
+        self.folders |= other.folders
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +55,7 @@ class Source:
     key: str
     blocks: Iterable[bytes]
     facts: dict[str, Any] = field(default_factory=dict)
+    contents: Contents = field(default_factory=Contents)  # counts only when the stream is stored
 
 
 @dataclass(frozen=True, slots=True)

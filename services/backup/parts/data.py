@@ -37,6 +37,9 @@ def save(settings: Settings, say: Say) -> Iterator[Source | Missing]:
         for outcome in outcomes:
             if outcome.exists:
                 yield saving.source(agents, outcome)
+            elif outcome.app.serving:
+                reason = f"it runs, but its folder on {outcome.app.host} is gone"
+                yield Missing(saving.PART, outcome.app.id, reason, {"host": outcome.app.host})
             else:
                 say(f"{outcome.app.id} has no data on {outcome.app.host} yet")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from services.backup.parts import Say, Source
+from services.backup.parts import Contents, Say, Source
 from services.backup.repository.errors import PartError
 from services.backup.settings import Settings
 
@@ -22,7 +22,7 @@ def save(settings: Settings, _say: Say) -> Iterator[Source]:
     revision, _, files = content.partition(b"\n")
     if not files.strip():
         raise PartError(f"the copy of the state folder, {settings.state_file}, has no files", "bootstrap state send")
-    yield Source("", [content], {"revision": revision[:40].decode(errors="replace")})
+    yield Source("", [content], {"revision": revision[:40].decode(errors="replace")}, Contents(state=content))
     record = Path(settings.release_file)
     if record.exists():
         yield Source(RELEASE, [record.read_bytes()])

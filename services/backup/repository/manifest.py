@@ -13,7 +13,13 @@ from services.backup.repository.errors import DamagedError, NewerFormatError
 T = TypeVar("T")
 FORMAT = 1  # raise it if an older release would misread a backup; unknown keys are ignored
 PLATFORM, APPLICATION = "platform", "application"
-_TYPES: dict[str, type | tuple[type, ...]] = {"str": str, "int": int, "float": (int, float), "dict[str, Any]": dict}
+_TYPES: dict[str, type | tuple[type, ...]] = {
+    "str": str,
+    "bool": bool,
+    "int": int,
+    "float": (int, float),
+    "dict[str, Any]": dict,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +69,12 @@ class Manifest:
     missing: tuple[Missing, ...] = ()
     application: str = ""
     by: str = ""
+    compared: bool = False  # with what its live releases need; release 0.3.0 did not do that
+    elsewhere: tuple[str, ...] = ()  # images of live releases that only other registries have
+
+    def stand_ins(self, gap: Missing) -> list[str]:
+        """Return the earlier backups whose streams a restore uses for a gap."""
+        return sorted({each.backup for each in self.of(gap.part) if gap.key in ("", each.key)} - {self.name})
 
     def of(self, part: str) -> tuple[Stream, ...]:
         """Return the streams of a part, with those of earlier backups that stand in for missing ones."""
@@ -75,6 +87,7 @@ class Manifest:
             **asdict(self),
             "streams": [asdict(stream) for stream in self.streams],
             "missing": [asdict(gap) for gap in self.missing],
+            "elsewhere": list(self.elsewhere),
             "bytes": sum(stream.bytes for stream in self.streams),
             "bytes_added": sum(stream.added for stream in self.streams if stream.backup == self.name),
             "complete": not self.missing,
@@ -107,7 +120,8 @@ def from_json(document: Any, name: str = "") -> Manifest:
             raise NewerFormatError(f"backup {name} has format {document['format']}; this release reads up to {FORMAT}")
         streams = tuple(_record(Stream, each) for each in document["streams"])
         missing = tuple(_record(Missing, each) for each in document["missing"])
-        found = _record(Manifest, {**document, "streams": streams, "missing": missing})
+        elsewhere = tuple(map(str, document.get("elsewhere", ())))
+        found = _record(Manifest, {**document, "streams": streams, "missing": missing, "elsewhere": elsewhere})
     except (TypeError, KeyError) as error:
         raise DamagedError(f"the manifest of backup {name} is damaged: {error!r}") from None
     if not all(re.fullmatch(r"[0-9a-f]{64}", stream.snapshot) for stream in streams):

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from backup_site import ONLY_LAST, SECTIONS, Site
 
-from services.backup import commands, status, store
+from services.backup import commands, retention, status, store
 from services.backup.parts import topology
 from services.backup.repository.errors import BusyError, HeldError, PartError
 
@@ -45,7 +45,8 @@ def test_earlier_data_stands_in_for_gaps_and_outlives_its_backup(tmp_path: Path)
     second = site.take(data={"a/db": breaking(BrokenPipeError("the agent is gone")), "a/files": b"more", "a/new": "no"})
     assert [str(gap) for gap in second.missing] == ["data a/db: the agent is gone", "data a/new: no"]
     third = site.take(data=PartError("the scheduler is away"))
-    assert site.names() == [third.name]
+    assert site.names() == [first.name, third.name], "the last whole backup stays"
+    retention.remove(site.settings, first.name, print)
     assert site.content(third.name, "data") == {"a/db": b"rows", "a/files": b"more"}
     assert {each.key: each.backup for each in third.of("data")} == {"a/db": first.name, "a/files": second.name}
     assert len(site.catalogue().snapshots) == len(third.streams) + 1

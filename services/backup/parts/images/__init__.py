@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 
-from services.backup.parts import Say, Source, Stored
+from services.backup.parts import Contents, Say, Source, Stored
 from services.backup.parts.images import needed, records
 from services.backup.parts.images.pulling import ABSENT, NOT_THERE, LackingError, Puller, blobs_of, digest_of, has
 from services.backup.parts.images.records import BLOB, MANIFEST, MOUNT, Record
@@ -32,24 +33,32 @@ def save(settings: Settings, say: Say) -> Iterator[Source | Missing]:
     streams of the one before: they may have the last copies. Of those that lack the same images, it keeps one.
     """
     with session.opened(session.section(settings)) as client:
-        wanted = needed.of(session.read(client), _section(settings).name)
-    registry = _registry(settings)
+        nodes = session.read(client)
+    registry, own = _registry(settings), _section(settings).name
+    former = needed.former_names(nodes, own, partial(has, registry))
+    wanted = needed.of(nodes, own, former)
     lacking = {name: NOT_THERE for name, required in wanted.items() if required and not has(registry, name)}
     if lacking:
         yield Missing(PART, "", _INCOMPLETE)
     elif wanted:
-        yield _source("", Puller(registry), wanted, lacking, say)
+        yield _source("", Puller(registry), wanted, lacking, say, former=former)
     if lacking:
         key = hashlib.sha256("\n".join(map(str, lacking)).encode()).hexdigest()[:8]
-        yield _source(f"partial-{key}", Puller(registry), wanted, lacking, say)
+        yield _source(f"partial-{key}", Puller(registry), wanted, lacking, say, former=former)
         yield from (Missing(PART, str(name), reason) for name, reason in sorted(lacking.items()))
 
 
 def _source(
-    key: str, puller: Puller, wanted: Mapping[ImageName, bool], lacking: dict[ImageName, str], say: Say
+    key: str,
+    puller: Puller,
+    wanted: Mapping[ImageName, bool],
+    lacking: dict[ImageName, str],
+    say: Say,
+    *,
+    former: set[str],
 ) -> Source:
     """Return a stream, which adds to `lacking`. Without a key, it fails if it cannot be complete."""
-    facts = {"images": 0}
+    facts, contents = {"images": 0}, Contents(registries=former)
 
     def blocks() -> Iterator[bytes]:
         yield records.START
@@ -58,13 +67,14 @@ def _source(
             try:
                 yield from puller.image(name)
                 facts["images"] += 1
+                contents.images.add(str(name))
             except LackingError as error:
                 if required:
                     lacking[name] = str(error)
                     if not key:
                         raise PartError(_INCOMPLETE) from None
 
-    return Source(key, blocks(), facts)
+    return Source(key, blocks(), facts, contents)
 
 
 def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, Any]:
@@ -97,6 +107,13 @@ def compare(settings: Settings, stored: Sequence[Stored], say: Say) -> list[str]
         found += [f"{record.repository}:{tag} is missing" for tag in absent]
     say(f"compared {manifests} manifests")
     return found
+
+
+def names(stored: Sequence[Stored]) -> set[str]:
+    """Return the images in the streams, by digest and by each tag."""
+    manifests = [record for record, _ in _records(stored) if record.kind == MANIFEST]
+    tagged = {f"{each.repository}:{tag}" for each in manifests for tag in each.tags}
+    return tagged | {f"{each.repository}@{each.digest}" for each in manifests}
 
 
 def _section(settings: Settings) -> Registry:

@@ -3,43 +3,52 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Callable, Collection, Iterator
 
+from services.backup import live
 from services.backup.parts.zookeeper.nodes import Nodes, parent
-from services.scheduler.storage import documents
-from services.scheduler.storage.writer import StorageError
 from utopia.image_name import ImageName
 
-_RELEASE = re.compile(r"/utopia/apps/[^/]+/releases/[^/]+")
 _VERSION = re.compile(r"/marathon/utopia/apps/[^/]+/[^/]+")
-_WAS_LIVE = "live"
 
 
-def of(nodes: Nodes, registry: str) -> dict[ImageName, bool]:
-    """Return each image, and whether it must exist. One of a failed release or a former definition may never have."""
+def of(nodes: Nodes, registry: str, former: Collection[str] = ()) -> dict[ImageName, bool]:
+    """Return each image, and whether it must exist. One of a failed release or a former definition may never have.
+
+    `former`: other names that the registry has had.
+    """
     found: dict[ImageName, bool] = {}
-    for image, required in _named(nodes):
-        name = ImageName.of(image)
-        if name.registry == registry:
-            key = ImageName(name.path, "" if name.digest else name.tag or "latest", name.digest)
+    for name, required in _named(nodes):
+        if name.registry == registry or name.registry in former:
+            key = in_registry(name)
             found[key] = found.get(key, False) or required
     return dict(sorted(found.items()))
 
 
-def _named(nodes: Nodes) -> Iterator[tuple[str, bool]]:
-    for path in nodes:
-        if _RELEASE.fullmatch(path):
-            release = _document(nodes, path)
-            yield str(release.get("image", "")), release.get("result") == _WAS_LIVE
-        elif _VERSION.fullmatch(path):  # jobs and runs have the image of their application
-            image = (_document(nodes, path).get("container") or {}).get("image") or ""
-            yield image, _document(nodes, parent(path)).get("current") == path.rpartition("/")[2]
+def in_registry(name: ImageName) -> ImageName:
+    """Return the name by which its registry finds an image."""
+    return ImageName(name.path, "" if name.digest else name.tag or "latest", name.digest)
 
 
-def _document(nodes: Nodes, path: str) -> dict[str, Any]:
-    try:
-        document = documents.unpack(nodes[path].data or b"")
-    except StorageError:  # its service cannot start anything from it either
-        return {}
-    return document if isinstance(document, dict) else {}
+def registries(nodes: Nodes) -> set[str]:
+    """Return the names of the platform's registry in images, as the domains of the releases show them."""
+    hosts = live.registry_hosts(nodes)
+    return {name.registry for name, _ in _named(nodes) if name.registry.rpartition(":")[0] in hosts}
+
+
+def former_names(nodes: Nodes, registry: str, has: Callable[[ImageName], bool]) -> set[str]:
+    """Return the registry's names under other domains. Where no release has recorded one, its images show it."""
+    found = {registry, *registries(nodes)}
+    for name in {name for name, _ in _named(nodes)}:
+        if name.registry not in found and name.may_be_in(registry) and has(in_registry(name)):
+            found.add(name.registry)
+    return found - {registry}
+
+
+def _named(nodes: Nodes) -> Iterator[tuple[ImageName, bool]]:
+    for records in live.releases(nodes).values():
+        for release in records.values():
+            yield ImageName.of(str(release.get("image", ""))), release.get("result") == live.WAS_LIVE
+    for path in filter(_VERSION.fullmatch, nodes):  # jobs and runs have the image of their application
+        image = (live.document(nodes, path).get("container") or {}).get("image") or ""
+        yield ImageName.of(image), live.document(nodes, parent(path)).get("current") == path.rpartition("/")[2]

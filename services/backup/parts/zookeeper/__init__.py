@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
-from services.backup.parts import Say, Source, Stored
+from services.backup.parts import Contents, Say, Source, Stored
 from services.backup.parts.zookeeper import edges, nodes, session, writing
 from services.backup.parts.zookeeper.nodes import Nodes, parent, top
 from services.backup.repository.errors import DamagedError, NoSuchBackupError, PartError
@@ -37,7 +37,7 @@ def save(settings: Settings, say: Say) -> Iterator[Source]:
         raise PartError(f"ZooKeeper has lost its data, or no scheduler has run yet: {_SCHEDULER} is empty", _WAY_OUT)
     say(f"read {len(kept)} nodes")
     facts = {"nodes": len(kept), "trees": sorted({top(path) for path in kept}), "edges": list(settings.edges)}
-    yield Source("", (nodes.encode(path, node) for path, node in kept.items()), facts)
+    yield Source("", (nodes.encode(path, node) for path, node in kept.items()), facts, Contents(nodes=kept))
 
 
 def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, Any]:

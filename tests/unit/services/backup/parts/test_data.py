@@ -42,6 +42,11 @@ def kill(platform, host):
     file.write_text(json.dumps({**json.loads(file.read_text()), host: f"https://127.0.0.1:{free_port()}"}))
 
 
+def test_the_lost_folder_of_a_running_application_is_a_gap(platform):
+    platform.define("shop/db")
+    assert str(saved(platform)["shop/db"]) == "data shop/db: it runs, but its folder on one is gone"
+
+
 def test_only_current_folders_are_saved_also_in_use_and_come_back_the_same(platform):
     one, two = platform.agents.values()
     grow(folder := two.root / "shop/db", 1)
@@ -50,7 +55,7 @@ def test_only_current_folders_are_saved_also_in_use_and_come_back_the_same(platf
         one.store(app)
     platform.define("shop/db", "two")
     platform.define("shop/stopped", more="instances: 0\nbackup: dump")
-    platform.define("shop/new")
+    platform.define("shop/new")["tasks"].clear()
     platform.apps["shop/web"] = {"id": "/shop/web", "instances": 1}
     before, found = described(folder), saved(platform)
     assert {app: (each.stream.facts["host"], each.stream.facts["command"]) for app, each in found.items()} == {

@@ -1,0 +1,102 @@
+"""Check that the registry has the image of each live release. Running instances hide a loss until one must start."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from http import HTTPStatus
+from typing import Any
+
+from bootstrap.base import paths
+from bootstrap.health import Health, View, marathon, sites, status
+from bootstrap.health.mesos import read
+from bootstrap.health.net import Login, UnansweredError, send
+from bootstrap.health.tls import ca_of
+from bootstrap.state.secrets import Secrets
+from bootstrap.state.shared_files import some
+from bootstrap.topology import backup, registry
+from bootstrap.topology.model import Cluster
+from bootstrap.topology.registry import PULL, ROLE
+from utopia.image_name import ImageName
+
+_RELEASE = "UTOPIA_RELEASE"  # the console sets this label after it has found the image
+_AT_ONCE = 1000  # names in one request
+_PATIENT_SECONDS = 30.0
+
+
+def check(view: View) -> list[Health]:
+    """Return the row of the service, or what it lacks."""
+    rows = sites.check_of(ROLE)(view)
+    return rows if any(row.wrong for row in rows) else problems(view) or rows
+
+
+def lost(cluster: Cluster) -> list[str]:
+    """Return the problems as lines, for the end of a restore."""
+    view = View(cluster, seconds=_PATIENT_SECONDS, logins=status.logins(cluster.env))
+    rows = problems(view) if cluster.with_role(ROLE) else []
+    return [f"registry: {row.detail}; restore another backup's images, or deploy again" for row in rows]
+
+
+def problems(view: View) -> list[Health]:
+    """Return the findings about images. Without a scheduler there are none: its own check reports that."""
+    node = view.cluster.with_role(ROLE)[0].name
+    wanted = live(_applications(view), registry.of(view.cluster)["pull"])
+    try:
+        lacking = _lacking(view, sorted(set(wanted.values())))
+    except UnansweredError as error:
+        return [Health(ROLE, node, "degraded", f"its images are unknown: {error}", view.journal(node, view.unit(ROLE)))]
+    return [] if lacking is None else judged(view, node, wanted, lacking)
+
+
+def live(apps: Iterable[Mapping[str, Any]], own: str) -> dict[str, str]:
+    """Return the image of each release or running application, if it can be in the registry `own`."""
+    found = {}
+    for app in apps:
+        image = ((app.get("container") or {}).get("docker") or {}).get("image", "")
+        has_existed = app.get("tasksRunning") or _RELEASE in (app.get("labels") or {})
+        if has_existed and ImageName.of(image).may_be_in(own):
+            found[app["id"][1:]] = image
+    return found
+
+
+def judged(view: View, node: str, wanted: Mapping[str, str], lacking: Collection[str]) -> list[Health]:
+    """Return a row for lost images, and one for those that have the registry's name of another domain."""
+    own, rows = registry.of(view.cluster)["pull"], []
+    ours = {app for app, image in wanted.items() if ImageName.of(image).registry == own}
+    if lost := sorted(app for app in ours if wanted[app] in lacking):
+        step = view.command("restore --part images") if view.cluster.with_role(backup.ROLE) else "utopia deploy"
+        rows.append(Health(ROLE, node, "degraded", f"lacks the image of the live release of {some(lost)}", step))
+    if renamed := sorted(app for app in wanted.keys() - ours if wanted[app] not in lacking):
+        former = ImageName.of(wanted[renamed[0]]).registry
+        text = f"is {own}, but its former name {former} is in the live release of {some(renamed)}"
+        rows.append(Health(ROLE, node, "degraded", text, "utopia deploy"))
+    return rows
+
+
+def _applications(view: View) -> list[dict[str, Any]]:
+    """Return the first answer of any scheduler, so that a dead one costs no time."""
+    cluster, login = view.cluster, view.logins.get(marathon.SECRET)
+    if login is None or not (nodes := cluster.with_role(marathon.ROLE)):
+        return []
+    port, ca = cluster.port(marathon.ROLE, "http"), ca_of(cluster, marathon.ROLE, "http")
+    pool, path = ThreadPoolExecutor(len(nodes)), "/v2/apps?embed=apps.counts"
+    asked = [pool.submit(read, str(node.address), port, path, login, ca=ca, seconds=view.seconds) for node in nodes]
+    pool.shutdown(wait=False)
+    answered = (each for each in as_completed(asked) if not isinstance(each.exception(), UnansweredError))
+    return next((each.result()["apps"] for each in answered), [])
+
+
+def _lacking(view: View, images: list[str]) -> set[str] | None:
+    """Return the images that cannot be pulled, or None if the registry is too old to check. Raise UnansweredError."""
+    cluster, found = view.cluster, set[str]()
+    where = str(cluster.with_role(ROLE)[0].address), cluster.port(ROLE, "https")
+    ca = paths.state_dir(cluster.env) / "ca/ca.crt"
+    for start in range(0, len(images), _AT_ONCE):
+        login, names = Login(PULL["user"], Secrets(cluster.env).value(PULL["secret"])), images[start : start + _AT_ONCE]
+        answer = send("POST", *where, "/lacking", body=names, login=login, ca=ca, seconds=view.seconds)
+        if answer.status == HTTPStatus.NOT_FOUND:
+            return None
+        if answer.status != HTTPStatus.OK:
+            raise UnansweredError(f"answers {answer.status} to /lacking")
+        found.update(answer.json())
+    return found
