@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from itertools import takewhile
 
 from bootstrap.base import paths
 from bootstrap.base.process import run
@@ -24,7 +25,9 @@ def ensure(cluster: Cluster) -> str:
     password = Secrets(cluster.env).value(PASSWORD)
     command = [sys.executable, "-P", "-m", "bootstrap.base.developer_cli", *words]
     done = run(command, stdin=f"{password}\n".encode(), timeout=_SECONDS)
-    return "" if done.ok else done.err.partition("\n")[0].removeprefix("error: ") or f"status {done.status}"
+    lines = (line.strip().removeprefix("error: ").removeprefix("cause: ") for line in done.err.splitlines())
+    reason = ": ".join(takewhile(lambda line: not line.startswith("next:"), filter(None, lines)))
+    return "" if done.ok else reason or f"status {done.status}"
 
 
 def forget(env: str) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Collection, Sequence
+from contextlib import closing
 from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus, UsageError
@@ -39,7 +40,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the phases of the action. After a failure, the same command completes it."""
     from bootstrap.cli import _fresh
     from bootstrap.cli.plan import brief
-    from bootstrap.phases.node import plans
+    from bootstrap.phases import Context
+    from bootstrap.phases.node import last_copies, plans
     from bootstrap.phases.node.order import Operation
     from bootstrap.state import node_records
     from bootstrap.topology import config
@@ -59,6 +61,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     outcome = _operation.run(context, phases, report)
     done = f"{_DONE[args.action]} {brief(nodes)}"
     finished = not outcome.skipped and not any(phase.error for phase in outcome.phases)
+    if finished and context.order.lost:
+        with closing(Context(context.plan, report.progress)) as after:
+            for line in last_copies.afterwards(after, context.order.lost):
+                report.warning(line)
     failed = f"{done}, but other nodes are dead" if finished else f"not {done}"
     return _operation.show(outcome, report, done=done, failed=failed, action=args.action, nodes=list(nodes))
 

@@ -61,6 +61,7 @@ def _show(made: Plan, args: argparse.Namespace, names: tuple[str, ...], outcome:
     from bootstrap.base import paths
     from bootstrap.cli import _login
     from bootstrap.state import rotation, secrets_key
+    from bootstrap.topology import backup
 
     stage, folder, words = rotation.read(made.env).stage, paths.state_path(made.env), " ".join(args.what)
     replaced = secrets_key.NAME in names and not outcome.errors and not args.until
@@ -74,11 +75,13 @@ def _show(made: Plan, args: argparse.Namespace, names: tuple[str, ...], outcome:
         return status
     logged_out = made.cluster.lab and made.pillar["console"] and {rotation.CA, _login.PASSWORD} & set(names)
     if logged_out and (problem := _login.ensure(made.cluster)):
-        report.line(f"`utopia` could not log in: {problem}. The next `bootstrap cluster` tries again.")
+        report.warning(f"`utopia` could not log in: {problem}. The next `bootstrap cluster` tries again.")
     if rotation.CA in names:
         report.line(f"Developers and other clients need the new {folder / 'ca' / 'ca.crt'}.")
     if args.until:
         report.line(f"Old values still work. To complete the rotation: `bootstrap rotate {words}`")
+    elif made.cluster.with_role(backup.ROLE):
+        report.line("Run `bootstrap backup` now: older backups have values that no longer work.")
     else:
         report.line(f"Back up {folder} now: older copies have values that no longer work.")
     return status

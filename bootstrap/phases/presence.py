@@ -61,12 +61,13 @@ def refuse_dead_admin(context: Context) -> None:
     admin = state_copy.admin_of(context.cluster)
     if admin in context.dead:
         start = "start it, then" if admin in context.hosts.nodes else "bootstrap cluster --only machines; then"
+        anew = "restore --part admin" if context.cluster.with_role("backup") else f"node replace {admin}"
         raise UnreachableError(
             f"{admin} does not answer over SSH; no node was changed",
             where=f"node {admin}",
             lines=_lines(context.dead),
             cause="the admin node has the lock and the Salt master, so every change needs it",
-            next_step=f"{start} run the same command again; if it is lost: bootstrap node replace {admin}",
+            next_step=f"{start} run the same command again; if it is lost: bootstrap {anew}",
         )
 
 

@@ -40,11 +40,8 @@ def refuse_loss(
             if role == index.ROLE and serving and len(every) > 1 and not for_good and role not in accepted:
                 lines += _unserved_shards(context, nodes)
     if for_good:
-        lines += [
-            f"{copy.what}: {copy.remedy}, or add --accept-data-loss {copy.name}"
-            for copy in last_copies.find(context, nodes, shards_move=shards_move)
-            if copy.name not in {name.removeprefix("/") for name in lost}
-        ]
+        found, given_up = last_copies.find(context, nodes, shards_move=shards_move), {n.removeprefix("/") for n in lost}
+        lines += last_copies.refusals(context, [copy for copy in found if copy.name not in given_up])
     if lines:
         raise RefusedError(
             f"{', '.join(sorted(nodes))} cannot {'leave' if for_good else 'stop'} without a loss",

@@ -107,10 +107,9 @@ class _Bootstrap:
 
     def _serve(self, wanted: Wanted, found: salt_master.Found) -> None:
         """Update the admin node's files, artifacts and services."""
-        if found.unknown:
-            self.warnings.append(
-                f"{len(found.unknown)} keys are offered to the master and not accepted: {', '.join(found.unknown[:5])}"
-            )
+        # This phase installs the keys of its nodes, and ends only when they answer.
+        if strange := sorted(set(found.unknown) - set(self.nodes)):
+            self.warnings.append(f"the master has not accepted the keys offered as {', '.join(strange[:5])}")
         everything = {**wanted.served, **wanted.master, **wanted.tls}
         differing = salt_master.difference(everything, found)
         script = units.ensure(

@@ -143,12 +143,14 @@ def test_the_password_changes_as_the_guide_says_and_a_rotation_leaves_it_alone(e
 def test_a_new_admin_node_with_an_empty_registry_removes_no_image(env: BackupLab) -> None:
     kept = images(listed(env)[-1])
     subprocess.run(["docker", "stop", "-t", "0", lab.container(env.name, ADMIN)], check=True, capture_output=True)
-    env.run("node", "replace", ADMIN, "--accept-data-loss", "registry").expect()
+    assert "--part admin" in env.run("node", "replace", ADMIN).expect(ExitStatus.REFUSED).err
+    assert "--part images" in env.run("node", "replace", ADMIN, "--accept-data-loss", "registry").expect().err
+    assert "lacks the image of the live release" in rows(env, "registry")
     for _ in range(3):  # more than are kept
         taken = take(env, ExitStatus.BACKUP)
     assert {gap["part"] for gap in taken["missing"]} == {"images"}
     assert [stream for stream in kept if stream not in images(taken)] == []
-    env.run("backup", "--verify", taken["name"]).expect()
+    env.run("backup", "--verify", taken["name"]).expect(ExitStatus.BACKUP)
     assert rows(env).startswith("degraded the newest backup lacks images")
     wait_for("the alert", lambda: "BackupIncomplete" in rows(env, "alerts"), within=180)
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import http.client
 import json
+import socket
 import ssl
 import time
 from collections.abc import Iterator, Mapping
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import quote, urlencode, urlsplit
 
 from utopia import __version__
 from utopia.console.connection import Connection
@@ -33,6 +34,19 @@ class AwayError(UtopiaError):
             Exit.UNREACHABLE,
             lines=[f"{environment.url}: {reason}"],
             next_steps=["check your network, then run the same command again; applications are not affected"],
+        )
+
+
+class UnknownNameError(AwayError):
+    """The console's host name has no address here. The console itself may be healthy."""
+
+    def __init__(self, environment: Environment, reason: str) -> None:
+        UtopiaError.__init__(
+            self,
+            f"this computer cannot resolve the name {urlsplit(environment.url).hostname}",
+            Exit.UNREACHABLE,
+            lines=[f"{environment.url}: {reason}"],
+            next_steps=["check the name and your network; DNS or /etc/hosts must point it at an edge"],
         )
 
 
@@ -131,6 +145,8 @@ class Console:
                 connection.connect()
         except ssl.SSLCertVerificationError as error:
             raise UntrustedError(self.environment.url, error.verify_message) from error
+        except socket.gaierror as error:
+            raise UnknownNameError(self.environment, _reason(error)) from error
         except OSError as error:
             raise AwayError(self.environment, _reason(error)) from error
         return connection

@@ -31,11 +31,13 @@ def exists(proposal: Proposal) -> Iterator[Finding]:
     if proposal.around.images.get(image, Lookup()).missing:
         name = ImageName.of(image)
         advice = "utopia releases   choose another one" if proposal.do == "rollback" else "check its name, or push it"
+        is_own = bool(name.registry) and name.registry == proposal.around.registry
+        restore = "bootstrap restore --part images   an operator restores it, if a backup has it"
         yield Finding(
             "image",
             f"the registry does not have the image {name.repository}:{name.version or 'latest'}",
-            next_steps=(advice,),
-            more={"missing_image": image} if name.registry and name.registry == proposal.around.registry else {},
+            next_steps=(restore, advice) if is_own and proposal.do != "deploy" else (advice,),
+            more={"missing_image": image} if is_own else {},
         )
 
 
