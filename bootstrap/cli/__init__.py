@@ -6,6 +6,7 @@ Heavy imports belong into `run`, so that `bootstrap --help` stays fast.
 
 from __future__ import annotations
 
+import errno
 import importlib
 import os
 import signal
@@ -15,10 +16,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from bootstrap import __version__
-from bootstrap.base import paths, temporary
-from bootstrap.base.errors import ExitStatus, FileAccessError, OperatorError
+from bootstrap.base import paths, streams, temporary
+from bootstrap.base.errors import DiskFullError, ExitStatus, FileAccessError, OperatorError
 from bootstrap.base.report import Report
-from bootstrap.cli import _example
+from bootstrap.cli import _example, _guard, _ignored
 from bootstrap.cli._parser import Parser, parse
 from utopia import file_access
 from utopia.completion import REQUEST, candidates
@@ -59,6 +60,21 @@ def parsers() -> tuple[Parser, dict[str, Parser]]:
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one command. An expected error becomes a message and an exit status."""
     words = sys.argv[1:] if argv is None else list(argv)
+    with streams.lasting() as results:
+        status = _reported(words)
+        results.flush()
+        if results.error is None or isinstance(results.error, BrokenPipeError):  # its reader has seen enough
+            return status
+        lost = (DiskFullError if results.error.errno == errno.ENOSPC else FileAccessError)(
+            f"the command has {'failed' if status else 'done its work'}, and its output could not be written",
+            cause=results.error.strerror or "",
+            next_step="send the output to another place",
+        )
+        Report().error(lost)
+        return status or int(lost.status)
+
+
+def _reported(words: Sequence[str]) -> int:
     report = Report(as_json="--json" in words)
     signal.signal(signal.SIGTERM, _interrupt)
     if signal.getsignal(signal.SIGHUP) is signal.SIG_DFL:  # `nohup` ignores it
@@ -84,16 +100,16 @@ def main(argv: Sequence[str] | None = None) -> int:
         with suppress(KeyboardInterrupt):  # the next program removes what is left then
             temporary.end()
         os._exit(ExitStatus.INTERRUPTED)  # sys.exit would wait for threads that are connected to machines
-    except BrokenPipeError:
-        sys.stderr.close()  # the reader of our output has exited
-        status = ExitStatus.OK
     finally:
         temporary.end()
     return int(status)
 
 
 def _run(words: Sequence[str], report: Report) -> int:
-    args = parse(*parsers(), words)
+    parser, commands = parsers()
+    args = parse(parser, commands, words)
+    for warning in _ignored.check(args, commands[args.command].given):
+        report.warning(warning)
     report.as_json, report.verbose = args.json, args.verbose
     report.env = "" if args.command in _WITHOUT_ENV else args.env
     if not getattr(args, "source", ""):  # `restore --from` never uses a shipped topology
@@ -101,6 +117,8 @@ def _run(words: Sequence[str], report: Report) -> int:
     temporary.begin()
     from bootstrap.topology import catalogue, config
 
+    if getattr(args, "yes", None) and not getattr(args, "source", ""):  # also where the command asks nothing
+        _guard.confirm(config.locate(args.env).resolve().parent.name, production=False, action="", given=args.yes)
     with catalogue.read_by(lambda: config.artifacts(args.env)):
         return int(args.run(args, report))
 

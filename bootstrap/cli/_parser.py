@@ -5,7 +5,8 @@ from __future__ import annotations
 import argparse
 import re
 from collections.abc import Sequence
-from typing import NoReturn
+from functools import cached_property
+from typing import Any, NoReturn
 
 from bootstrap.base.errors import UsageError
 from utopia.suggestions import suggest, unexpected
@@ -16,6 +17,16 @@ _CHOICE = re.compile(r"invalid choice: '(?P<given>.*)' \(choose from (?P<known>.
 class Parser(argparse.ArgumentParser):
     """Raises UsageError where argparse would print and exit."""
 
+    @cached_property
+    def given(self) -> dict[argparse.Action, list[str]]:
+        """Return the options that were parsed, each with all its values. The result has only the last one."""
+        return {}
+
+    def _get_values(self, action: argparse.Action, arg_strings: list[str]) -> Any:
+        if action.option_strings:
+            self.given.setdefault(action, []).extend(arg_strings)
+        return super()._get_values(action, arg_strings)
+
     def error(self, message: str) -> NoReturn:
         """Raise the error, with the nearest choice where a word is not one."""
         wrong = _CHOICE.search(message)
@@ -23,6 +34,8 @@ class Parser(argparse.ArgumentParser):
             raise UsageError(message, next_step=f"{self.prog} --help")
         known = re.findall(r"'([^']*)'", wrong["known"])
         next_step = suggest(wrong["given"], known, f"{self.prog} ")
+        if option := re.match(r"argument (--[a-z-]+):", message):
+            raise UsageError(f"{option[1]} cannot be `{wrong['given']}`", next_step=suggest(wrong["given"], known, ""))
         raise UsageError(f"there is no command `{self.prog} {wrong['given']}`", next_step=next_step)
 
 

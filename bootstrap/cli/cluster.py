@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from bootstrap import __version__
-from bootstrap.base.errors import ExitStatus
+from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.report import Report
 from bootstrap.cli import _downtime
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from bootstrap.phases.execute import Outcome
     from bootstrap.topology.config import Checked
     from bootstrap.topology.model import Cluster
-    from bootstrap.topology.plan import Plan
+    from bootstrap.topology.plan import Phase, Plan
 
 LOG = "run.log"  # in the state folder
 HELP = "Set up the platform, or repair what differs from the files"
@@ -28,9 +28,13 @@ HELP = "Set up the platform, or repair what differs from the files"
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options. `bootstrap plan` lists the phases."""
     phases = parser.add_mutually_exclusive_group()
-    phases.add_argument("--only", type=_names, default=[], metavar="PHASE[,PHASE]", help="run only these phases")
+    phases.add_argument(
+        "--only", action="extend", type=_names, default=[], metavar="PHASE[,PHASE]", help="run only these phases"
+    )
     phases.add_argument("--from", dest="start", default="", metavar="PHASE", help="start with this phase")
-    parser.add_argument("--skip", type=_names, default=[], metavar="PHASE[,PHASE]", help="run all phases but these")
+    parser.add_argument(
+        "--skip", action="extend", type=_names, default=[], metavar="PHASE[,PHASE]", help="run all phases but these"
+    )
     parser.add_argument(
         "--node",
         type=_names,
@@ -40,6 +44,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument(
         "--restart-anyway",
+        action="extend",
         type=_names,
         default=[],
         metavar="SERVICE[,SERVICE]",
@@ -48,6 +53,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     _downtime.add_argument(parser)
     parser.add_argument(
         "--accept-switch",
+        action="extend",
         type=_names,
         default=[],
         metavar="ROLE[,ROLE]",
@@ -84,6 +90,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     known("role", args.accept_switch, list(switch.ROLES), "bootstrap cluster --help")
     known("pinned setting", args.accept_change, NAMES, f"read {paths.doc(pinned.PAGE)}")
     left_out = _chosen_nodes.left_out(made.cluster, args.node)
+    _refuse_no_work(args, phases, left_out)
     context = Context(made, report.progress, restart_anyway=args.restart_anyway, absent=left_out)
     context.accept_downtime = tuple(args.accept_downtime)
     context.accept_switch = tuple(args.accept_switch)
@@ -113,8 +120,19 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     else:
         show(made, outcome, report, limited=bool(left_out))
     if login:
-        report.line(f"`utopia` could not log in: {login}. The next run tries again.")
+        report.warning(f"`utopia` could not log in: {login}. The next run tries again.")
     return outcome.status
+
+
+def _refuse_no_work(args: argparse.Namespace, phases: tuple[Phase, ...], left_out: frozenset[str]) -> None:
+    """Raise UsageError if the options exclude each other. An obsolete phase stays valid, with a warning."""
+    from bootstrap.topology.older.names import PHASES
+
+    if not phases and PHASES.keys().isdisjoint({*args.only, args.start}):
+        raise UsageError("--skip leaves no phase to run; nothing was done", next_step="bootstrap plan")
+    if phases and all(phase.kind == "role" and left_out.issuperset(phase.nodes) for phase in phases):
+        names = ", ".join(phase.name for phase in phases)
+        raise UsageError(f"no chosen node takes part in {names}; nothing was done", next_step="bootstrap plan")
 
 
 def _announce(args: argparse.Namespace, checked: Checked, report: Report) -> None:
@@ -153,6 +171,10 @@ def show(plan: Plan, outcome: Outcome, report: Report, *, limited: bool = False)
     result = ", ".join([verdict, *checks, f"{amount(outcome.changes, 'change')} in {clock(outcome.seconds)}"])
     report.heading(f"{plan.env}: {result}")
     report.line(f"log: {paths.state_dir(plan.env) / LOG}")
+    ran = {phase.name for phase in outcome.phases}
+    unapplied = [phase.name for phase in plan.phases if phase.kind == "role" and phase.name not in ran]
+    if unapplied and not outcome.errors and any(phase.name == "salt" and phase.changes for phase in outcome.phases):
+        report.warning(f"the admin node has new files, which these phases have not applied: {', '.join(unapplied)}")
     if openings := plan.cluster.openings:
         report.warning(f"{amount(len(openings), 'opening')} of an older release: see `bootstrap status`")
     if _is_complete(outcome) and not limited:

@@ -6,6 +6,7 @@ import argparse
 from collections.abc import Callable
 
 from bootstrap.base.errors import ExitStatus, InvalidTopologyError, UsageError
+from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli import _guard as guard
 
@@ -60,7 +61,7 @@ def _target(args: argparse.Namespace, report: Report) -> tuple[str, Callable[[],
     from bootstrap.drivers import docker, qemu
     from bootstrap.phases import custody
     from bootstrap.state import state_folder
-    from bootstrap.topology import config
+    from bootstrap.topology import config, parts
 
     try:
         cluster = config.load(args.env)
@@ -74,7 +75,15 @@ def _target(args: argparse.Namespace, report: Report) -> tuple[str, Callable[[],
     state_folder.check(cluster)
     if args.node and args.node not in {node.name for node in cluster.nodes}:
         raise UsageError(f"there is no node '{args.node}'", next_step=f"bootstrap nodes --env {args.env}")
+    existing = [node.name for node in parts.existing(cluster).nodes]
+    if args.node in existing:
+        raise UsageError(
+            f"{args.node} is an existing host, and destroy removes only machines that we created",
+            next_step=f"bootstrap node remove {args.node}",
+        )
     _confirm(cluster.env, cluster.production, args)
+    if existing and not args.node:
+        report.warning(f"the platform keeps running on {amount(len(existing), 'existing host')}")
 
     def remove() -> tuple[str, ...]:
         with custody.where_possible(cluster, report.warning):

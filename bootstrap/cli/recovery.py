@@ -22,7 +22,9 @@ HELP = "Show a loss of ZooKeeper's data, and the tasks that are newer than a res
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options. Without one, the command changes nothing."""
     what = parser.add_mutually_exclusive_group()
-    what.add_argument("--end-newer", nargs="*", metavar="APP", help="end the newer tasks; with TEAM/NAME only those")
+    what.add_argument(
+        "--end-newer", nargs="*", action="extend", metavar="APP", help="end the newer tasks; with TEAM/NAME only those"
+    )
     what.add_argument("--anew", action="store_true", help="give the lost data up, and go on without a backup")
     _operation.add_arguments(parser)
     _guard.add_argument(parser)

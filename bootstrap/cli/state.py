@@ -49,6 +49,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if report.as_json:
         report.json({"env": cluster.env, "folder": str(folder), "revision": seen.revision, "files": len(seen.sums)})
     report.line(f"{cluster.env}: {folder} has revision {seen.revision}, with {len(seen.sums)} shared files")
+    if args.what == "send":
+        report.line("No service was changed. `bootstrap cluster` applies files that you have edited.")
     return ExitStatus.OK
 
 
