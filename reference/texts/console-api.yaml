@@ -80,6 +80,8 @@ body rules.text: The text of the file with the rules.
 body rules.plan: Only show the effect.
 body runs.id: "`manual-` and 8 to 32 hexadecimal digits. The same id never runs twice."
 body runs.command: The words of a command.
+body runs.input: The command starts when the client has connected to its input, with `run` in the request of `exec`.
+body runs.term: "`TERM`, for a command with `input` that gets a terminal."
 body runs.job: A job of `utopia.yaml`, instead of `command`.
 body runs.timeout: "Seconds for `command`. Default: one hour"
 body runs.memory: "MiB for `command`. Default: the application's"

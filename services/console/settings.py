@@ -76,6 +76,7 @@ class Settings:
     private_teams: bool = False  # only its team reads an application's logs and uses its images
     webhooks: tuple[str, ...] = ()  # how their addresses may begin. Empty: notifications are off
     webhooks_ca: str = ""  # PEM; besides the system's CAs
+    exec: bool = False  # the agents' setting. They enforce it; with this copy, no run waits for input in vain
 
 
 def load(path: str | Path) -> Settings:

@@ -72,7 +72,7 @@ class Safe:
         around = {"PASSWORD": b' %s "$x" #', "LINES": b"first\r\n%s\n", "KEY": b"\0\xff%s\n"}[name]
         return around % self.values[name].encode()
 
-    def deploy(self) -> bytes:
+    def deploy(self, **changes: object) -> bytes:
         """Set the secrets before the first deployment. Return all output."""
         document = {
             "name": "safe",
@@ -84,7 +84,7 @@ class Safe:
             "config": dict(self.config),
             "secrets": ["PASSWORD", "LINES", {"KEY": {"file": FILE}}],
         }
-        (self.folder / "utopia.yaml").write_text(yaml.safe_dump(document))
+        (self.folder / "utopia.yaml").write_text(yaml.safe_dump(document | changes))
         said = [self.utopia("secret", "set", name, given=self.whole(name)) for name in self.values]
         return b"".join([*said, self.utopia("deploy")])
 
@@ -231,6 +231,28 @@ def test_a_command_that_runs_once_gets_the_secrets(safe: Safe) -> None:
     said = safe.utopia("job", "run", "--", "sh", "-c", f'(printf %s "$PASSWORD$TOKEN"; cat {FILE}) | sha256sum')
     wanted = safe.whole("PASSWORD") + safe.config["TOKEN"].encode() + safe.whole("KEY")
     assert hashlib.sha256(wanted).hexdigest().encode() in said
+
+
+@pytest.mark.release
+def test_the_former_value_returns_after_a_failure_and_with_a_rollback(safe: Safe, marathon: MarathonApi) -> None:
+    def in_a_job() -> bytes:
+        return safe.call("job", "run", "--", 'printf %s "$PASSWORD"').stdout
+
+    safe.deploy(
+        command=["sh", "-c", 'test "$PASSWORD" != wrong && sleep 3600'],
+        health={"command": "true"},
+        update={"stop": "1s"},
+    )
+    safe.utopia("secret", "set", "PASSWORD", given=b"wrong")
+    assert safe.call("restart").returncode == Exit.ROLLED_BACK
+    replaced(safe, marathon)
+    assert in_a_job() == safe.whole("PASSWORD")
+    assert all(b"failed with it" in safe.call(command).stdout for command in ("status", "why"))
+    safe.utopia("secret", "set", "PASSWORD", given=b"other")
+    safe.utopia("restart", "--no-verdict")
+    assert in_a_job() == b"other"
+    assert b"has its former value again" in safe.utopia("rollback")
+    safe.check_container(marathon)
 
 
 @pytest.mark.release

@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import base64
 import secrets
+import sys
 import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from utopia.cli import _run_input
+from utopia.cli._run_input import DATA, NOTHING, SILENT, TERMINAL, Input
+from utopia.console import exec_session
 from utopia.console.client import Console, app_path
 from utopia.console.following import BACK, LOST, follow
 from utopia.errors import Exit, UsageError, UtopiaError
@@ -35,14 +39,92 @@ class Runs:
         """Return the schedules, and the runs with the newest first."""
         return dict(self._console.get(self._path()))
 
-    def run(self, wanted: Mapping[str, Any], *, detach: bool) -> int:
-        """Start a run, show its output and return its exit status. Ctrl-C stops it."""
-        run_id = f"manual-{secrets.token_hex(4)}"
+    def run(self, wanted: Mapping[str, Any], *, detach: bool, offered: str = NOTHING, insists: bool = False) -> int:
+        """Start a run, show its output and return its exit status. Ctrl-C stops it.
+
+        `offered`: what standard input has. `insists`: do not run without it, even if it has no data yet.
+        """
         self._console.get("/v1/me")  # without a console, report at once that nothing was started
+        needed = insists or offered == DATA
+        # Input would cost a job its retries, so it gets only what is certainly meant for it.
+        if needed or (offered and not detach and "command" in wanted):
+            if sys.platform != "win32" and self._console.get("/v1/about").get("run_input"):
+                status = self._with_input(wanted, exec_session.term() if offered == TERMINAL else "", needed=needed)
+                if status is not None:
+                    return status
+            elif needed:
+                raise _no_input()
+        if offered == SILENT:
+            self._say("This run gets no input. `--input` requires it, and `--no-input` hides this note.")
+        status = self._without_input(wanted, detach=detach)
+        if offered == SILENT and _run_input.offered(0) == DATA:
+            self._screen.warn("input has arrived after the start, and the command did NOT get it")
+            return status or NO_STATUS
+        return status
+
+    def _start(self, run_id: str, wanted: Mapping[str, Any]) -> Json:
+        run = self._insist("POST", self._path(), {"id": run_id, **wanted}, run_id)
+        for warning in run["warnings"]:
+            self._screen.warn(warning)
+        return run
+
+    def _with_input(self, wanted: Mapping[str, Any], term: str, *, needed: bool) -> int | None:
+        """Return None if the command has certainly not started, and may run without input."""
+        run_id = _new_id()
         try:
-            run = self._insist("POST", self._path(), {"id": run_id, **wanted}, run_id)
-            for warning in run["warnings"]:
-                self._screen.warn(warning)
+            run = self._after_states(self._start(run_id, {**wanted, "input": True, "term": term}), ("waiting",))
+            try:
+                connected = Input(self._console, self._app, run_id, term)
+            except UtopiaError as error:
+                return self._unconnected(run_id, error, needed=needed)
+            if term:
+                return self._converse(run, connected)
+            connected.feed(lambda: self._insist("DELETE", self._path(run_id), None, run_id))
+            status = self._status(self._follow(run_id, follows=True))
+        except KeyboardInterrupt:
+            return self._interrupted(run_id)
+        if connected.error:
+            self._screen.warn(
+                f"the command did NOT get all of its input: {connected.error.cause or connected.error.what}"
+            )
+            return NO_STATUS
+        return status
+
+    def _unconnected(self, run_id: str, error: UtopiaError, *, needed: bool) -> int | None:
+        run = self._insist("GET", self._path(run_id), None, run_id)
+        if run["state"] not in _ACTIVE and run["exit_status"] != NO_STATUS:  # that is Docker's, on an older host
+            return self._status(self._follow(run_id, follows=True))
+        run = self._after_states(self._insist("DELETE", self._path(run_id), None, run_id), _ACTIVE)
+        if needed or run["started"] or run["state"] == "lost":
+            self._say(runs.state(run))
+            raise error
+        self._say(f"{run_id} cannot get input: {error.what.partition(';')[0]}. Starting a run without it.")
+        return None
+
+    def _converse(self, run: Json, connected: Input) -> int:
+        self._say(f"{run['id']} has this terminal. What it shows is kept in the logs.")
+        try:
+            connected.converse()
+        except UtopiaError as error:
+            self._say(f"The terminal is lost: {error.cause or error.what}. {run['id']} continues; Ctrl-C stops it.")
+            self._say("Its output from the start:")
+        else:
+            if (run := self._after_states(run, _ACTIVE))["started"]:
+                return self._status({"end": run, "exact": True})
+        return self._status(self._follow(run["id"], follows=True))
+
+    def _after_states(self, run: Json, states: Sequence[str]) -> Json:
+        """Return the run when it is in none of these states."""
+        while (run := self._insist("GET", self._path(run["id"]), None, run["id"]))["state"] in states:
+            if run["message"]:
+                self._say(runs.state(run))
+            time.sleep(PAUSE / 4)
+        return run
+
+    def _without_input(self, wanted: Mapping[str, Any], *, detach: bool) -> int:
+        run_id = _new_id()
+        try:
+            run = self._start(run_id, wanted)
             if not detach:
                 return self._status(self._follow(run_id, follows=True))
         except KeyboardInterrupt:
@@ -159,6 +241,22 @@ class Runs:
 
     def _path(self, *parts: str) -> str:
         return app_path(self._app, "runs", *parts)
+
+
+def _new_id() -> str:
+    return f"manual-{secrets.token_hex(4)}"
+
+
+def _no_input() -> UtopiaError:
+    other = "add --no-input, if the input is not for this command"
+    if sys.platform == "win32":
+        return UsageError("a run with input needs Linux or macOS; nothing was started", "run it in WSL", other)
+    return UtopiaError(
+        "this environment gives no input to runs; nothing was started",
+        Exit.NO_PERMISSION,
+        cause="`utopia exec` is switched off, or the platform is older than 0.4.0",
+        next_steps=["an operator can allow both in cluster.yaml: `settings: {mesos-agent: {exec: true}}`", other],
+    )
 
 
 def _named(document: Json, name: str) -> Sequence[Json]:

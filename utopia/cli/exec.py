@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import os
-import re
 import sys
 from contextlib import closing, nullcontext
 
@@ -44,7 +42,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     command = _command(args.command)
     console, app = _context.console(args), _context.app(args)
     terminal = streams.is_terminal() and not (args.json or args.no_terminal)
-    request = {"command": command, "process": args.process, "instance": args.instance, "term": _term(terminal)}
+    term = exec_session.term() if terminal else ""
+    request = {"command": command, "process": args.process, "instance": args.instance, "term": term}
     with closing(websocket.connect(console, app_path(app, "exec"))) as socket:
         session = exec_session.Session(socket, 0, streams.size if terminal else lambda: (0, 0))
         started = session.start(request)
@@ -67,10 +66,3 @@ def _command(words: list[str]) -> tuple[str, ...]:
     if problem := command_problem(command):
         raise UsageError(f"the command cannot be run: {problem}", "send a script as input: utopia exec -- sh < FILE")
     return command
-
-
-def _term(terminal: bool) -> str:
-    from utopia.console.exec_messages import TERM
-
-    name = os.environ.get("TERM", "")
-    return "" if not terminal else name if re.fullmatch(TERM, name) else "xterm"

@@ -38,6 +38,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     start.add_argument("--detach", action="store_true", help="only start it")
     start.add_argument("--timeout", type=duration, metavar="1h", help="stop the command after this time; default: 1h")
     start.add_argument("--memory", type=int, metavar="MIB", help="default: that of the application")
+    text = "send standard input to the command, or leave it unread; default: send it if there is any"
+    start.add_argument("--input", action=argparse.BooleanOptionalAction, help=text)
+    start.add_argument("--no-terminal", action="store_true", help="use no terminal, as when a stream is redirected")
     start.set_defaults(command=())
     listing = actions.add_parser("list", help="show the schedules and past runs")
     listing.add_argument("--all", action="store_true", help=f"all runs that are kept; default: the last {_SHOWN}")
@@ -59,15 +62,34 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 def _start(args: argparse.Namespace, screen: Screen) -> int:
     if len(args.name) > 1 and not args.command:
         raise UsageError("a command comes after `--`", f"utopia job run -- {shlex.join(args.name)}")
-    if len(args.command) == 1 and args.command[0].rpartition("/")[2] in ("sh", "bash"):
-        raise UsageError("a run has no standard input, so this shell would end at once", "utopia exec    open a shell")
     if bool(args.name) == bool(args.command):
         raise UsageError("expected the name of a job, or a command after `--`", *_EXAMPLES)
     if args.name and (args.timeout, args.memory) != (None, None):
         raise UsageError("a job has the `timeout` and `memory` of utopia.yaml", "leave out --timeout and --memory")
     limits = {"timeout": args.timeout, "memory": args.memory}
     wanted = {"job": args.name[0]} if args.name else {"command": args.command, **limits}
-    return int(_runs(args, screen).run(wanted, detach=args.detach))
+    offered = _offered(args)
+    is_shell = len(args.command) == 1 and args.command[0].rpartition("/")[2] in ("sh", "bash")
+    if is_shell and (args.detach or not offered):
+        steps = ("run this in a terminal, or send a script: utopia job run -- sh < FILE", "utopia exec    open a shell")
+        raise UsageError("without input, this shell would end at once", *steps)
+    insists = bool(args.input or is_shell)
+    return int(_runs(args, screen).run(wanted, detach=args.detach, offered=offered, insists=insists))
+
+
+def _offered(args: argparse.Namespace) -> str:
+    from utopia.cli._run_input import DATA, NOTHING, TERMINAL, WAIT_SECONDS, offered
+
+    found = (
+        NOTHING
+        if args.input is False
+        else offered(WAIT_SECONDS, terminal=not (args.json or args.no_terminal or args.name))
+    )
+    found = DATA if args.input and found != TERMINAL else found
+    if args.detach and (args.input or found == DATA):
+        steps = ("leave out --detach", "or add --no-input, if the input is not for this command")
+        raise UsageError("a detached run cannot get input; nothing was started", *steps)
+    return found
 
 
 def _list(args: argparse.Namespace, screen: Screen) -> int:

@@ -8,7 +8,7 @@ from typing import Any, NoReturn
 
 from utopia.cli._parser import Parser, common
 from utopia.cli._repeating import command
-from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 
 HELP = "Set, list or remove secrets; no one can read them back"
@@ -111,8 +111,7 @@ def _delete_values(args: argparse.Namespace, screen: Screen) -> int:
     before = console.get(app_path(app, "secrets"))
     question = f"Delete {_DELETED[args.how]} of {', '.join(args.names)} for {app} on {before['environment']}?"
     if before["production"] and screen.asks and not args.yes and not screen.confirm(question):
-        screen.line("Nothing was changed.")
-        return Exit.OK
+        raise DeclinedError
     after = console.post(app_path(app, "secrets", args.how), {"names": args.names})
     screen.json(after)
     had = {each["name"]: each.get("kept", ()) for each in before["secrets"]}
@@ -173,8 +172,7 @@ def _change(
     before = console.get(path)
     question = f"{'Delete' if args.action is _unset else 'Set'} {listed} for {app} on {before['environment']}?"
     if before["production"] and screen.asks and not args.yes and not screen.confirm(question):
-        screen.line("Nothing was changed.")
-        return Exit.OK
+        raise DeclinedError
     values = {name: base64.b64encode(value).decode() for name, value in read().items()}
     after = console.request("PATCH", path, {"set": values} if values else {"unset": names})
     screen.json(after)

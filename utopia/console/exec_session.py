@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import queue
+import re
 import select
 import threading
 import time
@@ -71,16 +72,24 @@ class Session:
         self._last_size = (0, 0)
         self._arrived: list[bytes] = []
         self._unconfirmed = 0
+        self.has_read = False  # input, or its end
         self._heard = self._spoke = time.monotonic()
+
+    @property
+    def has_delivered(self) -> bool:
+        """Return whether the input has ended, and the host has confirmed all of it."""
+        return self._source is None and not self._unconfirmed
 
     def start(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Start the command, and return where it runs. Raise UtopiaError."""
         rows, columns = self._last_size = self._size()
         document = {**request, "rows": rows, "columns": columns}
         self._say(messages.REQUEST + json.dumps(document).encode())
-        while not self._arrived:
-            self._exchange([])
-        first = self._arrived.pop(0)
+        first = messages.CONFIRM
+        while first.startswith(messages.CONFIRM):  # heartbeats, while a run waits for its container
+            while not self._arrived:
+                self._exchange([])
+            first = self._arrived.pop(0)
         if not first.startswith(messages.STARTED):
             raise _failure(first)
         return dict(json.loads(first[1:]))
@@ -110,7 +119,7 @@ class Session:
                 else:
                     raise _failure(message)
             has_room = self._unconfirmed + messages.PIECE <= messages.WINDOW
-            wanted = has_room and self._source is not None and not _belongs_to_another_job(self._source)
+            wanted = has_room and self._source is not None and not belongs_to_another_job(self._source)
             readable = self._exchange([writer, self._source] if wanted else [writer])
             if (size := self._size()) != self._last_size:
                 self._last_size = size
@@ -133,6 +142,7 @@ class Session:
                 next_steps=["for a command without input, add: < /dev/null"],
             ) from error
         self._unconfirmed += len(data)
+        self.has_read = True
         self._say(messages.INPUT + data)
         if not data:
             self._source = None
@@ -162,7 +172,13 @@ class Session:
         self._spoke = time.monotonic()
 
 
-def _belongs_to_another_job(source: int) -> bool:
+def term() -> str:
+    """Return TERM for a command that gets our terminal."""
+    name = os.environ.get("TERM", "")
+    return name if re.fullmatch(messages.TERM, name) else "xterm"
+
+
+def belongs_to_another_job(source: int) -> bool:
     """Return whether this is our terminal, and we run in the background. Reading would suspend us."""
     try:
         return os.tcgetpgrp(source) != os.getpgrp()

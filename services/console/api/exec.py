@@ -8,6 +8,7 @@ import logging
 import secrets
 import shlex
 import time
+from functools import partial
 from typing import Any, NoReturn
 
 import orjson
@@ -17,12 +18,16 @@ from services.common.accounts import tokens
 from services.common.accounts.people import may
 from services.console import audit, defects
 from services.console.api import limits, streams
+from services.console.api import runs as runs_api
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.exec import agent, failures, relay
+from services.console.exec import agent, failures, relay, runs
 from services.console.exec.places import Places
-from services.console.exec.request import choose, marathon_id, parse
-from services.console.platform.marathon import short_id
+from services.console.exec.request import Wanted, choose, marathon_id, parse
+from services.console.platform import marathon
+from services.console.platform.context import Console
+from services.console.platform.marathon import Instance, short_id
+from services.console.records import recent, unreleased
 from utopia.console import exec_messages as messages
 
 log = logging.getLogger(__name__)
@@ -86,18 +91,41 @@ async def _run(request: web.Request, client: web.WebSocketResponse, trail: _Trai
         raise ConsoleError("no request has arrived in time", status=Exit.UNREACHABLE, http=408) from error
     trail.facts |= {"command": shlex.join(wanted.command) or "(shell)", "process": wanted.process}
     trail.facts |= {"instance": wanted.instance, "terminal": wanted.term}
-    person = permit(request, ACTION, request.match_info["team"])
-    with request.app[PLACES].taken(person):
-        instance = await choose(console.marathon, app, wanted)
-        where = {"instance": short_id(instance.id), "task": instance.id, "host": instance.host}
-        trail.facts |= where
-        async with agent.opened(console.settings, marathon_id(app, wanted), instance, wanted) as link:
-            trail.started()
-            await relay.send(client, messages.STARTED + orjson.dumps({"app": app, "process": wanted.process, **where}))
-            return await relay.run(client, link, _until_revoked(request), _until_shutdown(request))
+    trail.facts |= {"command": f"(input of {wanted.run})"} if wanted.run else {}
+    action = runs_api.ACTION if wanted.run else ACTION
+    person = permit(request, action, request.match_info["team"])
+    async with contextlib.AsyncExitStack() as stack:
+        stack.enter_context(request.app[PLACES].taken(person))
+        if wanted.run:
+            heartbeat = partial(relay.send, client, messages.CONFIRM + messages.COUNT.pack(0))
+            link = await runs.link(console, app, wanted, by=person.name, stack=stack, waiting=heartbeat)
+            trail.facts |= _where(link.instance)
+        else:
+            instance = await _instance(console, app, wanted)
+            trail.facts |= _where(instance)
+            link = await stack.enter_async_context(
+                agent.opened(console.settings, marathon_id(app, wanted), instance, wanted)
+            )
+        trail.started()
+        started = {"app": app, "process": wanted.process, **_where(link.instance)}
+        await relay.send(client, messages.STARTED + orjson.dumps(started))
+        return await relay.run(client, link, _until_revoked(request, action), _until_shutdown(request))
 
 
-async def _until_revoked(request: web.Request) -> NoReturn:
+async def _instance(console: Console, app: str, wanted: Wanted) -> Instance:
+    try:
+        return await choose(console.marathon, app, wanted)
+    except ConsoleError as error:
+        if error.http == 404 and await marathon.read(console.marathon, f"/{app}") is None:
+            unreleased.refuse(app, await recent.read(console, app))
+        raise
+
+
+def _where(instance: Instance) -> dict[str, str]:
+    return {"instance": short_id(instance.id), "task": instance.id, "host": instance.host}
+
+
+async def _until_revoked(request: web.Request, action: str) -> NoReturn:
     """Raise ConsoleError when the login is no longer valid, or has left the team."""
     token = request.headers[hdrs.AUTHORIZATION].partition(" ")[2].strip()
     while True:
@@ -107,7 +135,7 @@ async def _until_revoked(request: web.Request) -> NoReturn:
         except AwayError as error:  # people need their sessions most when the platform has trouble
             log.warning("cannot check the login of a session again: %s", error)
             continue
-        if person is None or not may(person, ACTION, request.match_info["team"]):
+        if person is None or not may(person, action, request.match_info["team"]):
             raise ConsoleError(
                 "the login has lost its permission; the command is stopped",
                 status=Exit.NO_PERMISSION,

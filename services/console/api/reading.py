@@ -12,12 +12,13 @@ from services.common.numbers import whole
 from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
 from services.console.errors import ConsoleError, Exit
-from services.console.explain import changed_secrets, drained, reports, situation
+from services.console.explain import changed_secrets, drained, first_release, reports, situation
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.platform import drains
 from services.console.records import history, recent, specs, workers
+from services.console.records.unreleased import UnreleasedError
 from services.console.releases.stream import verdict as verdict_events
 from services.console.rules import house, waivers, way_back
 from utopia.definition.processes import MAIN
@@ -39,7 +40,11 @@ async def apps(request: web.Request) -> web.Response:
 async def app(request: web.Request) -> web.Response:
     """Show one application with its instances."""
     console, name = request.app[CONSOLE], app_of(request)
-    document, found = await reports.application(console, name), await situation.existing(console, name)
+    try:
+        document, found = await reports.application(console, name), await situation.existing(console, name)
+    except UnreleasedError as error:
+        tried = shown_application(request, first_release.settings(name, error.release))
+        return web.json_response({**first_release.state(name, error.release), "application": tried})
     spec = await specs.of_app(console, found)
     private = {
         "definition": shown_definition(request, document["definition"]),
@@ -55,7 +60,11 @@ async def app(request: web.Request) -> web.Response:
 
 async def explanation(request: web.Request) -> web.Response:
     """Explain what is wrong with an application."""
-    return web.json_response(await reports.explanation(request.app[CONSOLE], app_of(request)))
+    console, name = request.app[CONSOLE], app_of(request)
+    try:
+        return web.json_response(await reports.explanation(console, name))
+    except UnreleasedError as error:
+        return web.json_response(await first_release.explanation(console, name, error.release))
 
 
 async def releases(request: web.Request) -> web.Response:

@@ -8,9 +8,13 @@ from services.console import audit
 from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, source
 from services.console.errors import ConsoleError, Exit
-from services.console.explain import jobs, situation
+from services.console.exec import failures
+from services.console.explain import changed_secrets, jobs, situation
 from services.console.platform.context import Console
 from services.console.records import running, specs
+from services.console.records.unreleased import UnreleasedError
+from services.console.releases import failed_release
+from services.console.releases.draft import labelled
 from services.console.rules import one_off
 from services.console.runs import manual, output, scheduler
 from services.console.runs.run import Run
@@ -48,17 +52,27 @@ async def _start(console: Console, app: str, wanted: manual.Wanted, by: str) -> 
     scheduler.require(console)
     if known := await scheduler.read(console, app, wanted.id):  # the first answer was lost
         return known, []
+    if wanted.input and not console.settings.exec:
+        raise failures.reported({"reason": "off", "error": "a run with input needs it"}, "", "")
     if (job := await running.job_of(console.store, app)) and job.target:
         what, step = (
             f"the data of {app} is being moved; nothing was started",
             f"wait for the end: utopia status -w -a {app}",
         )
         raise ConsoleError(what, status=Exit.IN_PROGRESS, http=409, next_steps=(step,))
-    live, warnings = await situation.existing(console, app), []
-    if not wanted.job:  # a job has its part of the quota all the time
-        settings, others = (await specs.of_app(console, live)).application, await scheduler.latest_documents(console)
-        warnings = await one_off.admit_run(console, settings, None, wanted.memory, others)
-    return await manual.start(console, app, wanted, by), warnings
+    try:
+        spec, definition = await specs.of_app(console, await situation.existing(console, app)), None
+        warnings = await changed_secrets.reminders(console, app)
+    except UnreleasedError as error:
+        if not error.release.spec:
+            raise
+        spec = await failed_release.value(console, app, error.release.spec)
+        definition = labelled(spec.definition(), UTOPIA_RELEASE=str(error.release.release))
+        warnings = [f"{error.what}; this run has its image and settings"]
+    if definition or not wanted.job:  # a live job has its part of the quota all the time
+        others = await scheduler.latest_documents(console)
+        warnings += await one_off.admit_run(console, spec.application, None, wanted.memory, others)
+    return await manual.start(console, app, wanted, by, definition), warnings
 
 
 async def one(request: web.Request) -> web.Response:

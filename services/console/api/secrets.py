@@ -11,10 +11,11 @@ from aiohttp import web
 
 from services.console import audit
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, source
-from services.console.config import secret_checks, secret_reports, secret_state
+from services.console.config import secret_checks, secret_reports
 from services.console.config.editing import audit_names
 from services.console.errors import ConsoleError, Exit
 from services.console.platform import secrets
+from services.console.records import secret_state
 from services.console.records.documents import Json
 from services.console.records.facts import gather
 from services.console.releases.from_processes import refuse_worker

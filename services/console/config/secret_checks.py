@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
-from services.console.config import secret_state
 from services.console.config.editing import invalid
 from services.console.errors import ConsoleError
 from services.console.phrases import count, either
 from services.console.platform import secrets
 from services.console.platform.context import Console
+from services.console.records import secret_state
 from services.console.records.changes import Change
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec, load

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from services.console.config import secret_state
-from services.console.config.secret_state import Standing
 from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.platform.secrets import Secret
+from services.console.records import secret_state
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.newer_secrets import launches
+from services.console.records.secret_state import Standing
 
 _UNUSED: Json = {"older": 0, "live": None, "state": "", "release": None}
 

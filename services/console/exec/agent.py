@@ -64,6 +64,7 @@ async def opened(settings: Settings, app_id: str, instance: Instance, wanted: Wa
         raise _reported({"error": "it is not an agent of this environment's cluster.yaml"}, instance)
     url = urlsplit(urls[instance.host])
     asked = {"command": wanted.command, "term": wanted.term, "rows": wanted.rows, "columns": wanted.columns}
+    asked |= {"attach": True} if wanted.run else {}
     try:
         async with asyncio.timeout(agents.CONNECT_SECONDS):
             link = Link(instance, *await asyncio.open_connection(url.hostname, url.port, ssl=tls))

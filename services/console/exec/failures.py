@@ -20,6 +20,7 @@ _REASONS: Mapping[str, tuple[str, int, str]] = {
     "privileged": ("the container of instance {instance} is privileged", Exit.NO_PERMISSION, "ask an operator"),
     "full": ("{host} accepts no more sessions", Exit.NO_CAPACITY, "close a session, or choose another `--instance`"),
     "no container": ("instance {instance} has no container on {host}", Exit.PROBLEM, "utopia status"),
+    "no input": ("the run does not wait for this input", Exit.PROBLEM, "utopia job list"),
     "no shell": ("the image has no shell", NOT_FOUND, "run a program of the image: utopia exec -- PROGRAM"),
     "no program": (
         "the image has no such program",
@@ -37,10 +38,15 @@ _OTHER = (
 )
 
 
+class NoContainerError(ConsoleError):
+    """The task has no container, or none yet."""
+
+
 def reported(document: Mapping[str, Any], host: str, instance: str) -> ConsoleError:
     """Return the error for an agent's {"reason", "error"}."""
     what, status, next_step = _REASONS.get(str(document.get("reason")), _OTHER)
-    error = ConsoleError(
+    kind = NoContainerError if document.get("reason") == "no container" else ConsoleError
+    error = kind(
         what.format(host=host, instance=instance),
         status=Exit.PROBLEM,
         http=502,

@@ -12,10 +12,16 @@ from services.console.errors import ConsoleError, Exit
 from services.console.platform import marathon
 from services.console.platform.marathon import Instance, short_id
 from services.console.platform.service import Service
+from services.console.runs import scheduler
 from utopia.console import exec_messages as messages
 from utopia.names import is_label
 
 MOST_LISTED = 20  # instances in an error
+_FORMS = {
+    "instance": (r"[0-9a-f-]{1,36}", "an id such as 7f3a"),
+    "run": (scheduler.ID.pattern, "the id of a run"),
+    "term": (messages.TERM, "a name such as xterm"),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +34,7 @@ class Wanted:
     term: str = ""
     rows: int = 0
     columns: int = 0
+    run: str = ""  # instead of a new command: the run that waits for its input
 
 
 def parse(message: object) -> Wanted:
@@ -100,8 +107,6 @@ def _problem(key: str, value: object) -> str | None:
         return None
     if key == "process" and not is_label(value):
         return f"expected a name of a-z, 0-9 and '-', found {value!r}"
-    if key == "instance" and not re.fullmatch(r"[0-9a-f-]{1,36}", value):
-        return f"expected an id such as 7f3a, found {value!r}"
-    if key == "term" and not re.fullmatch(messages.TERM, value):
-        return f"expected a name such as xterm, found {value!r}"
+    if key in _FORMS and not re.fullmatch(_FORMS[key][0], value):
+        return f"expected {_FORMS[key][1]}, found {value!r}"
     return None

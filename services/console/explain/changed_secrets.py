@@ -5,16 +5,15 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from services.console.config import secret_state
-from services.console.config.secret_state import Standing
 from services.console.errors import ConsoleError
 from services.console.explain import situation
 from services.console.explain.problem import Problem
 from services.console.phrases import duration
 from services.console.platform import secrets
 from services.console.platform.context import Console
-from services.console.records import recent
+from services.console.records import recent, secret_state
 from services.console.records.documents import Release
+from services.console.records.secret_state import Standing
 from utopia.variables import secret_steps
 
 

@@ -13,6 +13,7 @@ from services.console.explain import (
     certificates,
     changed_secrets,
     evidence,
+    first_release,
     jobs,
     situation,
     status,
@@ -61,6 +62,7 @@ async def _rows(console: Console) -> list[Json]:
         if _failed(releases, [str(each["id"]) for each in changing[name]])
     ]
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
+    rows = sorted([*rows, *await first_release.rows(console, rows)], key=lambda row: f"{row['team']}/{row['name']}")
     return await jobs.in_rows(console, rows)
 
 

@@ -13,7 +13,7 @@ from services.console.explain.why import Situation
 from services.console.platform import drains, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import journals, recent, running, specs
+from services.console.records import journals, recent, running, specs, unreleased
 from services.console.records.changes import Change, differences
 from services.console.records.documents import LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
@@ -39,6 +39,7 @@ async def existing(console: Console, name: str) -> App:
     if app is None and (job := await running.job_of(console.store, name)):
         raise StartingError(name, job.release)
     if app is None:
+        unreleased.refuse(name, await recent.read(console, name))
         raise ConsoleError(
             f"{name} does not exist on {console.settings.environment}",
             status=Exit.INVALID,

@@ -25,6 +25,7 @@ from services.console.phrases import joined
 from services.console.platform.context import Console
 from services.console.records import history, recent
 from services.console.records.documents import Release
+from services.console.records.unreleased import UnreleasedError
 from services.console.rules import way_back
 
 APP = "/apps/{team}/{name}"
@@ -38,6 +39,8 @@ async def application(request: web.Request) -> web.Response:
         return await _application(request)
     except StartingError as error:
         raise web.HTTPSeeOther(f"/apps/{app_of(request)}/deployments/{error.release}") from error
+    except UnreleasedError as error:
+        raise web.HTTPSeeOther(f"/apps/{app_of(request)}/deployments/{error.release.release}") from error
 
 
 async def _application(request: web.Request) -> web.Response:

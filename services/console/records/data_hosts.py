@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from services.console.records import history
+from services.console.records import history, unreleased
 from services.console.records.documents import FAILED, LIVE, Json, Release
 from services.console.records.spec import load
 from services.console.state.store import Store
@@ -18,7 +18,7 @@ def remembered(releases: Sequence[Release]) -> str:
 
     A move that was rolled back does not count. But a first attempt does, because it may have written data.
     """
-    started = [each for each in releases if each.host and each.version]
+    started = [each for each in releases if each.host and (each.version or unreleased.has_run_commands(each))]
     stayed = [each for each in started if each.result in (LIVE, FAILED, "")]
     return next((each.host for each in stayed or started), "")
 

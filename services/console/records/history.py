@@ -16,6 +16,11 @@ def _folder(app: str) -> str:
     return f"apps/{key(app)}/releases"
 
 
+async def apps(store: Store) -> list[str]:
+    """Return TEAM/NAME of all applications that may have records, also the removed ones."""
+    return [name.replace(":", "/") for name in await store.names("apps")]
+
+
 async def numbers(store: Store, app: str) -> list[int]:
     """Return the numbers of all releases, the newest first."""
     return sorted((int(name) for name in await store.names(_folder(app))), reverse=True)

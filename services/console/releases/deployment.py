@@ -20,7 +20,7 @@ from services.console.phrases import exact_duration
 from services.console.platform import certificates, edge, marathon, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
-from services.console.records import documents, history, newer_secrets, progress, specs, workers
+from services.console.records import documents, history, newer_secrets, progress, specs, unreleased, workers
 from services.console.records.addresses import tcp_address
 from services.console.records.documents import Job
 from services.console.records.facts import RELEASE
@@ -247,6 +247,7 @@ class Deployment:
         elif app is None:
             if await self._crew.dropped(await self._stop_seconds(app)):
                 await self._route([])
+                await unreleased.dismiss(self._console.store, self.job.app)
                 await self._record.end(documents.LIVE, ends.live(self.job, time.time() - self.job.at))
         else:
             reason = f"{self.job.app} was created again outside `utopia`"

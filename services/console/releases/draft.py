@@ -9,7 +9,7 @@ from typing import Any
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.marathon import App
-from services.console.records import migration, specs, workers
+from services.console.records import migration, specs, unreleased, workers
 from services.console.records.changes import Change, change
 from services.console.records.documents import FAILED, Job, Json
 from services.console.records.facts import Facts
@@ -127,6 +127,10 @@ def restart(facts: Facts) -> Draft:
 
 def remove(facts: Facts) -> Draft:
     """Draft the removal of the application. Raise ConsoleError."""
+    if facts.live is None and (tried := unreleased.attempt(facts.releases)):
+        lines = [Change("note", unreleased.problem(tried))]
+        lines += [Change("data", f"{data_folder(facts.app)} stays on {facts.data_host}")] if facts.data_host else []
+        return Draft(title="removal", changes=lines, instances=0)
     live, spec = existing(facts), live_spec(facts)
     changes = [counted(live.wanted, 0)] if live.wanted else []
     changes += [Change("processes", f"{name}  removed") for name in facts.workers]
@@ -147,6 +151,7 @@ def live_spec(facts: Facts) -> Spec:
 def existing(facts: Facts) -> App:
     """Return the live application. Raise ConsoleError if there is none."""
     if facts.live is None:
+        unreleased.refuse(facts.app, facts.releases)
         raise ConsoleError(
             f"{facts.app} does not exist here",
             status=Exit.INVALID,

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from services.console.config import secret_state
-from services.console.config.secret_state import WAITING, Standing
 from services.console.platform.secrets import Secret
-from services.console.records import changes
+from services.console.records import changes, secret_state
 from services.console.records.changes import Change
 from services.console.records.documents import FAILED, ROLLED_BACK, Release
 from services.console.records.facts import Facts
+from services.console.records.secret_state import WAITING, Standing
 from services.console.releases import draft, from_config, from_release
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request

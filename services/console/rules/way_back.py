@@ -28,7 +28,7 @@ async def obstacles(console: Console, app: str, releases: Sequence[Release]) -> 
     except AwayError as error:
         return dict.fromkeys(numbers, f"{error.service} does not answer")
     if live is None:
-        return dict.fromkeys(numbers, f"{app} does not exist now; deploy it first")
+        return dict.fromkeys(numbers, f"{app} has no live release; deploy it first")
     found = await obstacles_from(console, live, [release for release in releases if release.result])
     return broken | found
 

@@ -6,19 +6,23 @@ import re
 import shlex
 from dataclasses import dataclass
 
+import orjson
+
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
 from services.console.platform.marathon import RejectedError
 from services.console.records.documents import Json
 from services.console.runs import scheduler
 from services.console.runs.run import MANUAL, Run
-from utopia.definition import command
+from utopia.console.exec_messages import TERM
+from utopia.definition import command, labels
 from utopia.names import is_label
 from utopia.suggestions import suggest
 
 TIMEOUT, LONGEST = 3600, 86400  # s
 LEAST_MEMORY, MOST_MEMORY = 8, 10_000_000  # MiB, as in utopia.yaml
 MOST_BYTES, MOST_WORDS = 16 * 1024, 1000  # of a command
+_OF_SCHEDULES = ("schedule", "timezone", "retries", "overlap")
 _ID = re.compile(r"manual-[0-9a-f]{8,32}")  # so that no client can take the id of a release command or a schedule
 
 
@@ -31,6 +35,8 @@ class Wanted:
     job: str = ""
     timeout: int | None = None
     memory: int | None = None
+    input: bool = False  # the command starts when the client has connected to its input
+    term: str = ""  # TERM, for input from a terminal
 
     def check(self) -> None:
         """Raise ConsoleError with all errors."""
@@ -44,6 +50,9 @@ class Wanted:
             "command: it has a NUL byte": any("\0" in word for word in self.command),
             f"command: expected at most {MOST_BYTES // 1024} KiB; put a script into the image": size > MOST_BYTES,
             f"command: expected at most {MOST_WORDS} words": len(self.command) > MOST_WORDS,
+            "term: expected a name such as xterm, with `input` and `command`": (
+                bool(self.term) and not (self.input and self.command and re.fullmatch(TERM, self.term))
+            ),
             "timeout: expected 1 s to 24 h": self.timeout is not None and not 0 < self.timeout <= LONGEST,
             f"memory: expected {LEAST_MEMORY} to {MOST_MEMORY} MiB": (
                 self.memory is not None and not LEAST_MEMORY <= self.memory <= MOST_MEMORY
@@ -59,27 +68,42 @@ class Wanted:
 
     def request(self, by: str) -> Json:
         """Return the request for the scheduler. One word alone is a text, as in utopia.yaml."""
+        attached = {"input": "terminal" if self.term else "pipe"} if self.input else {}
         if self.job:
-            return {"job": self.job, "by": by}
+            return {"job": self.job, "by": by, **attached}
         begin = command.start(self.command[0] if len(self.command) == 1 else self.command)
         return {
             "kind": MANUAL,
             "by": by,
             "args": list(begin.arguments),
-            "env": dict(begin.variables),
+            "env": dict(begin.variables) | ({"TERM": self.term} if self.term else {}),
+            **attached,
             "timeout": self.timeout or TIMEOUT,
             **({"mem": self.memory} if self.memory else {}),
         }
 
 
-async def start(console: Console, app: str, wanted: Wanted, by: str) -> Run:
-    """Start a run of TEAM/NAME, which must exist. Raise ConsoleError and AwayError."""
-    if wanted.job:
+async def start(console: Console, app: str, wanted: Wanted, by: str, definition: Json | None = None) -> Run:
+    """Start a run of TEAM/NAME. It needs a `definition` if none is live. Raise ConsoleError and AwayError."""
+    request = wanted.request(by)
+    if definition:
+        request = _with_definition(app, request, definition)
+    elif wanted.job:
         _check_job(app, wanted.job, [job["name"] for job in (await scheduler.overview(console, app)).jobs])
     try:
-        return await scheduler.start(console, app, wanted.id, wanted.request(by))
+        return await scheduler.start(console, app, wanted.id, request)
     except RejectedError as error:
         raise _refusal(wanted, error) from error
+
+
+def _with_definition(app: str, request: Json, definition: Json) -> Json:
+    """Return the request with a definition. The scheduler knows no job of it, so a job becomes its command."""
+    made = {**request, "app": definition}
+    if name := made.pop("job", ""):
+        jobs = orjson.loads(definition["labels"].get(labels.JOBS, "{}"))
+        _check_job(app, name, list(jobs))
+        made |= {key: value for key, value in jobs[name].items() if key not in _OF_SCHEDULES}
+    return made
 
 
 def _check_job(app: str, job: str, names: list[str]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import signal
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -140,3 +141,22 @@ def test_a_leader_is_killed_at_the_launch(lab: ConsoleLab, app: str, migrations:
     migrations.end()
     texts, end = lab.client().follow(app, 1)
     assert (output(texts), end["status"], len(migrations.launched)) == (["| begun", "| ended"], 0, 1)
+
+
+def test_all_commands_know_an_application_whose_first_release_failed(lab, app, migrations, utopia) -> None:
+    Path("utopia.yaml").write_text(utopia_yaml(app))
+    begin(lab, app, 1)
+    migrations.end(1)
+    list(lab.client().events(app, 1))
+    assert "the release command exited with status 1" in utopia("why", 14)
+    assert "no live release: release 1 failed" in utopia("status", 14)
+    eventually(lambda: app.partition("/")[2] in str(lab.client().ask("GET", "/v1/apps")), SECONDS, lab.logs)
+    for command in ("restart", "scale 2", "rollback", "data move --yes", "data restore --yes", "exec -- true"):
+        assert "has no live release: release 1 failed" in utopia(command, 3)
+    for command in ("releases", "config set A=1", "secret list", "job list", "plan"):
+        assert "does not exist" not in utopia(command)
+    assert "this run has its image and settings" in utopia("job run --detach -- ./migrate --dry")
+    eventually(lambda: len(migrations.launched) == 2, SECONDS, lab.logs)
+    migrations.end()
+    utopia("remove --yes")
+    assert "does not exist" in utopia("restart", 3)

@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from . import docker_data, docker_log, docker_private, envelope, probes
+from . import docker_data, docker_gate, docker_log, docker_private, envelope, probes
 from .docker_client import CLIENT_FAILED, DockerClient, State
 from .docker_disk import folders, quota
 from .docker_run import RunSettings, compose, network_of
@@ -43,7 +43,8 @@ class DockerTask(Task):
         limited = replace(settings, disk_quota=quota(limit, docker.engine())) if limit else settings
         self._line = compose(info, limited, envelope.opened(info))
         docker_data.prepare(info["container"], docker)
-        self._ended = threading.Event()
+        self._ended, self._stopping = threading.Event(), threading.Event()
+        self._is_gated = docker_gate.is_gated(self._line.options)
         self.default_grace = stop_timeout or DEFAULT_GRACE
 
     def run(self, started: Callable[[Running], None]) -> Outcome:
@@ -56,14 +57,16 @@ class DockerTask(Task):
                 line.lines, line.files, docker_private.ROOT / self._settings.container
             ) as more:
                 try:
-                    client = self._docker.start([*line.options, *more, *line.program], os.environ | line.environment)
+                    client = self._start([*line.options, *more])
                 except OSError as error:
                     raise TaskError(f"Failed to run docker: {error}") from error
                 state = self._watch_start(client)
             if state is not None:
                 started(self._running(state))
             status = client.wait()
-            if status == CLIENT_FAILED and state is not None:
+            if self._is_gated and status:  # `docker start` has the status 1 for its own errors
+                status = self._ask_daemon(now) if (now := state or self._docker.inspect()) else status
+            elif status == CLIENT_FAILED and state is not None:
                 log("docker run lost its daemon; asking what became of the container")
                 status = self._ask_daemon(state)
             return self._outcome(status, started=state is not None)
@@ -73,8 +76,9 @@ class DockerTask(Task):
 
     def stop(self, grace: float) -> None:
         """Repeat until it works: the container may not exist yet, or the daemon may be restarting."""
+        self._stopping.set()
         while not self._ended.is_set():
-            if self._docker.stop(math.ceil(grace)):
+            if self._docker.stop(math.ceil(grace)) and not self._is_gated:  # which may be about to start
                 return
             self._ended.wait(POLL_SECONDS * 2)
 
@@ -90,6 +94,13 @@ class DockerTask(Task):
             stderr=subprocess.DEVNULL,
             start_new_session=True,
         )
+
+    def _start(self, options: list[str]) -> subprocess.Popen[bytes]:
+        program, environment = self._line.program, os.environ | self._line.environment
+        arguments = [*options, *program]
+        if self._is_gated:
+            arguments = docker_gate.prepare(self._docker, options, program, environment, self._stopping)
+        return self._docker.start(arguments, environment)
 
     def _watch_start(self, client: subprocess.Popen[bytes]) -> State | None:
         """Wait until the daemon reports the start. Return None if the container never started."""

@@ -94,7 +94,7 @@ def test_production_asks_on_a_terminal(utopia, monkeypatch, answer, more, sent):
     monkeypatch.setattr(_context, "console", lambda _args: console)
     monkeypatch.setattr(Screen, "asks", True)
     status, _ = utopia("secret", "unset", "KEY", *more, given=f"{answer}\n".encode())
-    assert (status, console.request.call_count) == (0, sent)
+    assert (status, console.request.call_count) == (0 if sent else 2, sent)
 
 
 def test_run_names_all_missing_secrets_and_passes_no_value_as_an_argument(utopia, engine, monkeypatch):

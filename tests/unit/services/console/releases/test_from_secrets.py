@@ -7,9 +7,9 @@ import pytest
 from planning_console import APP, PATH, Planning, lines
 from unit.services.scheduler.secrets.memory import NEW, OLD, MemorySecrets, with_keys
 
-from services.console.config import secret_reports, secret_state
+from services.console.config import secret_reports
 from services.console.explain import changed_secrets
-from services.console.records import history
+from services.console.records import history, secret_state
 from services.console.records.documents import LIVE, ROLLED_BACK
 from services.scheduler.definitions.app import App
 from services.scheduler.secrets import revisions

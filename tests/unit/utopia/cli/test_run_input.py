@@ -1,0 +1,86 @@
+"""What `utopia job run` does with standard input that it cannot send. tests/e2e/test_jobs.py sends it."""
+
+import os
+from contextlib import contextmanager
+
+import pytest
+from unit.utopia.cli.test_job import ID, OUTPUT, RUNS, folder, run  # noqa: F401 - a fixture
+
+from utopia import cli
+from utopia.cli import _run_input, _runs
+from utopia.errors import Exit, UtopiaError
+
+ME, OFF, ON = {"GET /v1/me": {}}, {"GET /v1/about": {}}, {"GET /v1/about": {"run_input": True}}
+PLAIN = [{f"POST {RUNS}": run()}, {f"{OUTPUT}follow=1": [{"end": run("succeeded", 0), "exact": True}]}]
+
+
+@contextmanager
+def as_input(file):
+    saved = os.dup(0)
+    os.dup2(file.fileno(), 0)
+    try:
+        yield
+    finally:
+        os.dup2(saved, 0)
+        os.close(saved)
+
+
+@pytest.fixture
+def job(monkeypatch):
+    """Yield a function that runs `utopia job run` with an open pipe, whose other end is its attribute `pipe`."""
+
+    def call(*words):
+        with as_input(source):
+            return cli.main(["job", "run", *words])
+
+    monkeypatch.setattr(_run_input, "WAIT_SECONDS", 0)
+    reading, writing = os.pipe()
+    with os.fdopen(reading, "rb") as source, os.fdopen(writing, "wb", 0) as call.pipe:
+        yield call
+
+
+@pytest.mark.parametrize(("content", "found"), [(b"", _run_input.NOTHING), (b"\0", _run_input.DATA)])
+def test_a_file_is_not_read_by_the_check(tmp_path, content, found):
+    (tmp_path / "input").write_bytes(content)
+    with (tmp_path / "input").open("rb") as file, as_input(file):
+        assert (_run_input.offered(0), file.read()) == (found, content)
+
+
+@pytest.mark.parametrize(
+    ("words", "script", "status"),
+    [
+        (["--", "psql"], [ME, OFF], Exit.NO_PERMISSION),
+        (["nightly"], [ME, OFF], Exit.NO_PERMISSION),
+        (["--detach", "--", "psql"], [], Exit.USAGE),
+        (["--no-input", "--", "psql"], [ME, *PLAIN], Exit.OK),
+    ],
+)
+def test_data_is_left_out_only_on_request(console, job, words, script, status):
+    console.script = list(script)
+    job.pipe.write(b"select 1")
+    assert job(*words) == status
+
+
+def test_a_pipe_without_data_needs_no_permission(console, job):
+    console.script = [ME, OFF, *PLAIN, ME, *PLAIN]
+    assert job("--", "true") == 0
+    job.pipe.close()
+    assert job("--", "true") == 0
+
+
+def test_late_input_that_was_not_sent_is_a_failure(console, job, monkeypatch, capsys):
+    console.script = [ME, OFF, *PLAIN]
+    monkeypatch.setattr(_runs, "_new_id", lambda: job.pipe.write(b"late") and ID)
+    assert job("--", "psql") == _runs.NO_STATUS
+    assert "did NOT get it" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("started", "more", "status"), [(None, PLAIN, 0), (1.0, [], Exit.NO_CAPACITY)])
+def test_without_a_session_the_command_runs_once(console, job, monkeypatch, *, started, more, status):
+    def refuse(*_):
+        raise UtopiaError("too many sessions", Exit.NO_CAPACITY)
+
+    monkeypatch.setattr(_runs, "Input", refuse)
+    active, stopped = {f"GET {RUNS}/{ID}": run()}, {f"GET {RUNS}/{ID}": {**run("stopped", None), "started": started}}
+    console.script = [ME, ON, PLAIN[0], active, active, {f"DELETE {RUNS}/{ID}": run()}, stopped, *more]
+    assert job("--", "true") == status
