@@ -50,10 +50,10 @@ class Edge:
     live: str
     journal: str
 
-    def status(self, host: str, path: str = "/", *, port: str = "http", source: str = HOST) -> int:
+    def status(self, host: str, path: str = "/", *, port: str = "http", source: str = HOST, method: str = "GET") -> int:
         connection = http.client.HTTPConnection(HOST, self.ports[port], timeout=60, source_address=(source, 0))
         try:
-            connection.request("GET", path, headers={"Host": host})
+            connection.request(method, path, headers={"Host": host})
             return connection.getresponse().status
         finally:
             connection.close()
@@ -174,6 +174,7 @@ def test_the_switch_names_exactly_the_closed_applications(edge: Edge) -> None:
 
 def test_the_other_settings_of_edge(edge: Edge) -> None:
     assert (edge.status("secure"), edge.status("secure.t")) == (301, 200)
+    assert edge.status("secure", method="POST") == 308
     assert "    timeout server 300s\n" in edge.live
     assert edge.live.count(" proto h2") == 1
 

@@ -126,6 +126,9 @@ def test_https_only_spares_other_applications(edge, deploy, tasks, settings):
     read, _ = deploy("shop/safe", tasks.start("safe"), routes=["safe.example/a"], edge={"https_only": True})
     answer, port = edge.get("safe.example", "/a?b=1"), settings["https_port"]
     assert (answer.status, answer.headers["location"]) == (301, f"https://safe.example:{port}/a?b=1")
+    for method, code in {"HEAD": 301, "POST": 308, "PUT": 308, "PATCH": 308, "DELETE": 308, "OPTIONS": 308}.items():
+        other = edge.get("safe.example", "/a?b=1", method=method)
+        assert (other.status, other.headers["location"]) == (code, answer.headers["location"])
     assert edge.get("safe.example:10080", "/a?b=1").headers["location"] == "https://safe.example:10443/a?b=1"
     assert status(port, "safe.example", "/a", tls=True) == 200
     assert edge.name("safe.shop") == "safe"

@@ -56,10 +56,11 @@ def test_restrictions_come_before_everything_else():
     shape = Shape(networks=("10.0.0.0/8 ::1", "10.1.0.0/16"), root="/home", strip="/a.b", location="/a.b", hsts=True)
     found = lines(renderer().config(made(shape=shape)))
     start = found.index("backend ::a-cluster from application")
-    assert found[start + 2 : start + 7] == [
+    assert found[start + 2 : start + 8] == [
         "http-request deny if ! { src 10.0.0.0/8 ::1 }",
         "http-request deny if ! { src 10.1.0.0/16 }",
         "http-response set-header Strict-Transport-Security max-age=15768000",
+        "http-request redirect location '/home' code 308 if !METH_GET { path / } { fe_name web }",
         "http-request redirect location '/home' code 301 if { path / } { fe_name web }",
         r"http-request replace-path '(?i)^/a\.b(?:/(.*))?$' '/\1'",
     ]
