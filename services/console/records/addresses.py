@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from urllib.parse import urlsplit
+
 from services.console.settings import Settings
 from utopia.definition import Application, internal_name
 from utopia.definition.routes import example
@@ -12,10 +14,16 @@ def address(settings: Settings, app: str, routes: list[str]) -> str:
     name = app.rpartition("/")[2]
     if not routes:
         return ""
-    route = example(routes)
-    if route in [f"{name}.{domain}" for domain in settings.app_domains]:
-        return settings.apps_url.format(name=name)
-    return f"{settings.apps_url.partition('://')[0]}://{route}"
+    usual = urlsplit(settings.apps_url.format(name=name))
+    defaults = {f"{name}.{domain}" for domain in settings.app_domains}
+    if example(routes) in defaults and defaults <= set(routes):
+        return usual.geturl()
+    # A lab publishes the edge on a port of the developer's computer, to which only names below `localhost` lead.
+    below = "." + (usual.hostname or "").partition(".")[2]
+    published = [route for route in routes if usual.port and f".{route}".partition("/")[0].endswith(below)]
+    host, slash, path = example(published or routes).partition("/")
+    port = f":{usual.port}" if published else ""
+    return f"{usual.scheme}://{host}{port}{slash}{path}"
 
 
 def tcp_address(application: Application) -> str:
