@@ -8,6 +8,7 @@ from functools import partial
 
 from aiohttp import web
 
+from services.common.accounts.people import belongs
 from services.common.numbers import whole
 from services.console import audit
 from services.console.api import private_logs, streams
@@ -32,6 +33,9 @@ async def plan(request: web.Request) -> web.Response:
     console, app, wanted = request.app[CONSOLE], app_of(request), await body(request, Request)
     if wanted.do in ("config", *_PLANS):  # "nothing to change" would confirm a guessed value; the others read disks
         permit(request, wanted.do, request.match_info["team"])
+    # A file has values, too. Lines, title, number and warnings of its plan all show whether they are the live ones.
+    if (wanted.file or wanted.config) and not belongs(request[PERSON], request.match_info["team"]):
+        permit(request, "deploy", request.match_info["team"])
     try:
         make = _PLANS.get(wanted.do, planning.make)
         found = planning.document(console, await make(console, app, wanted))

@@ -106,6 +106,21 @@ def test_a_release_keeps_its_age_after_a_restart() -> None:
     assert (answer["age"], answer["release_age"]) == ("2 h", "5 h")
 
 
+def test_a_plan_confirms_no_value_to_another_team() -> None:
+    made = with_variables(asyncio.run(console()), "old", "new")
+
+    async def plan(guess: str) -> tuple[int, str]:
+        headers = {"Authorization": f"Bearer {token}"}
+        file = f"name: cart\nteam: shop\nimage: r/shop/cart:1.5.0\nconfig: {{KEY: {guess}}}"
+        async with serving(made) as client:
+            answer = await client.post("/v1/apps/shop/cart/plan", json={"do": "deploy", "file": file}, headers=headers)
+            return answer.status, await answer.text()
+
+    token = asyncio.run(token_of(made, teams=("bank",)))
+    right, wrong = asyncio.run(plan("new")), asyncio.run(plan("wrong"))
+    assert (right[0], right) == (403, wrong)
+
+
 def test_the_difference_between_two_releases() -> None:
     _, answer = ask("/v1/apps/shop/cart/releases?diff=1,2")
     values = {"key": "image", "old": "r/shop/cart:1.4.2", "new": "r/shop/cart:1.5.0"}
