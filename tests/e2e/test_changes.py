@@ -126,6 +126,20 @@ def test_zookeeper_returns_by_itself_after_its_full_disk_was_freed(local, load):
     load.client.expect_no_failure()
 
 
+@pytest.mark.release
+@pytest.mark.parametrize("command", [("diff",), ("cluster",), ("cluster", "--only", "salt"), ("upgrade",)])
+def test_a_change_that_leaves_data_behind_is_refused(local, variant, command):
+    def change(topology):
+        topology["domain"] = "other.example"
+        setting("zookeeper", data_dir="/srv/zookeeper")(topology)
+
+    admin, served = names(local, "admin")[0], "cat /srv/utopia/pillar/cluster.sls /etc/hosts | sha256sum"
+    before = state_folder(), on_node(admin, served)
+    refused = bootstrap(*command, "--env", variant(SPEC, change)).expect(ExitStatus.REFUSED)
+    assert "2 changes would leave stored data behind" in refused.err
+    assert (state_folder(), on_node(admin, served)) == before
+
+
 def state_folder():
     folder = paths.state_path(NAME)
     return {path: path.read_bytes() for part in ("ca", "salt", "secrets") for path in (folder / part).rglob("*.*")} | {
