@@ -44,7 +44,8 @@ def _author(app: Json) -> str:
 def _remark(app: Json) -> str:
     if app["deploying"]:
         return "deploying"
-    return f"next: utopia why -a {app['team']}/{app['name']}" if app["problem"] else ""
+    failure = f"{app['failure']}; " if app.get("failure") else ""
+    return f"{failure}next: utopia why -a {app['team']}/{app['name']}" if app["problem"] else ""
 
 
 def one_app(environment: str, app: Json) -> list[str]:
@@ -53,7 +54,7 @@ def one_app(environment: str, app: Json) -> list[str]:
     state = f"{healthy(app)} {'running' if app.get('failing') else 'healthy'}"
     if remark := app.get("failing") or (app["healthy"] == app["instances"] and app["problem"]):
         state += f", {remark}"
-    title = layout.heading(name, environment, state)
+    title = layout.heading(name, environment, app.get("failure") or state)
     lines = [f"{title}      {app['url'] or app.get('address', '')}".rstrip()]
     if app["release"]:
         why = f": {app['why']}" if app["why"] else ""
@@ -68,11 +69,14 @@ def one_app(environment: str, app: Json) -> list[str]:
     if metrics := app.get("metrics"):
         lines += ["", "last 5 minutes", *(layout.fact(key, text, indent=2) for key, text in metrics.items())]
     if instances := app.get("instances_list"):
-        rows = [("instance", "host", "age", "state")]
+        rows: list[tuple[str, ...]] = [("instance", "host", "age", "state")]
         rows += [
             (f"{each['id']} {each.get('process', '')}".rstrip(), each["host"], each["age"], each["state"])
             for each in instances
         ]
+        if app.get("failure"):
+            numbers = ["release", *(str(each["release"] or "") for each in instances)]
+            rows = [(row[0], number, *row[1:]) for row, number in zip(rows, numbers, strict=True)]
         lines += ["", *layout.table(rows)]
     if app["problem"]:
         lines += ["", f"next: utopia why -a {name}"]
@@ -111,7 +115,7 @@ def releases(documents: Sequence[Json]) -> list[str]:
 
 
 def _result(release: Json) -> str:
-    marks = ["current"] if release.get("current") else []
+    marks = ["current"] if release.get("current") else ["still serves"] if release.get("serving") else []
     if release.get("do") in ("move", "restore"):
         marks.append(f"{release['do']} of the data")
     elif release.get("copy_of"):

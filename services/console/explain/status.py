@@ -40,7 +40,11 @@ def rows(
             serving = max(0, serving - len((unreached or {}).get(app.id, ())))
             name = app.id.strip("/")
             changing = name in active or (bool(app.deployments) and name not in failed)
-            found.append(_row(app, serving, changing, now, (failing or {}).get(name)))
+            row = _row(app, serving, changing, now, (failing or {}).get(name))
+            if name in failed and not changing:  # its healthy instances may all be of the release before
+                row["failure"] = f"release {row['release']} failed"
+                row["problem"] = row["problem"] if serving < app.wanted else row["failure"]
+            found.append(row)
     return found
 
 

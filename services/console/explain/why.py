@@ -49,6 +49,7 @@ class Situation:
     undone_cause: str = ""
     drains: drained.Drains = field(default_factory=dict)
     unrouted: Mapping[str, str] = field(default_factory=dict)  # route -> why the edge refuses it
+    failure: str = ""  # that `release` failed and was not rolled back, and what serves instead
 
 
 def explain(situation: Situation) -> Json:
@@ -58,8 +59,10 @@ def explain(situation: Situation) -> Json:
     problems: list[Problem] = []
     if app.wanted:
         problems = _ended(situation)
-    if len(serving) < app.wanted:
+    if len(serving) < app.wanted or situation.failure:
         problems += [*_unreached(situation), *_unhealthy(situation), *_lost(situation), *_waiting(situation)]
+        if situation.failure and not problems:
+            problems = [Problem(f"{situation.failure.capitalize()}.", facts=_changed(situation), next=_back(situation))]
         problems = problems or [_unexplained(situation, len(serving))]
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
@@ -84,6 +87,8 @@ def _title(situation: Situation, serving: int) -> str:
     app = situation.app
     if not app.wanted:
         return "stopped (0 instances are wanted)"
+    if situation.failure:
+        return situation.failure
     parts = [f"{serving} of {app.wanted} {'healthy' if app.checked and not situation.failing else 'running'}"]
     since = _since(situation)
     if serving < app.wanted and since is not None and since >= 1:
