@@ -128,6 +128,20 @@ async def put(marathon: Service, app_id: str, definition: Json) -> Sent:
     return await _change(marathon, "PUT", _path(app_id), definition, partialUpdate="false")
 
 
+async def objections(marathon: Service, definitions: list[Json]) -> list[str]:
+    """Return why `put` would be rejected for these definitions. Raise AwayError.
+
+    The original and the scheduler of 0.3.0 cannot be asked.
+    """
+    answer = await marathon.request("POST", "/v2/checks", definitions)
+    if answer.status in (400, 403, 409, 422):
+        rejected = RejectedError(answer)
+        return rejected.details or [rejected.message]
+    if answer.status not in (404, 405):
+        _good(marathon, answer)
+    return []
+
+
 async def scale(marathon: Service, app_id: str, instances: int) -> Sent:
     """Change only the number of instances. Raise RejectedError and AwayError."""
     return await _change(marathon, "PUT", _path(app_id), {"instances": instances})

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from services.console.errors import AwayError
 from services.console.platform.service import Answer, Service
@@ -94,8 +95,7 @@ async def set_routes(router: Service, app_id: str, hosts: Sequence[str]) -> None
     Other applications also reach it by its internal name. Paths and wildcards are left out: they are in its labels.
     """
     if hosts:
-        names = dict.fromkeys([*filter(is_plain, hosts), internal_name(app_id.strip("/"))])
-        answer = await router.request("POST", "/api/services", {"id": app_id, "acl": _HOSTS + " ".join(names)})
+        answer = await router.request("POST", "/api/services", {"id": app_id, "acl": _rule(app_id, hosts)})
     elif app_id in await routes(router):
         answer = await router.request("DELETE", f"/api/services{app_id}")
     else:
@@ -106,6 +106,24 @@ async def set_routes(router: Service, app_id: str, hosts: Sequence[str]) -> None
         raise RouteError(str(answer.document))
     if answer.status != 200:
         raise _away(router, answer)
+
+
+async def objections(router: Service, definition: Mapping[str, Any], hosts: Sequence[str]) -> list[str]:
+    """Return what the router would refuse of a definition with these routes. Raise AwayError.
+
+    Bamboo and the router of 0.3.0 cannot be asked.
+    """
+    rule = _rule(definition["id"], hosts) if hosts else ""
+    answer = await router.request("POST", "/api/checks", {**definition, "acl": rule})
+    if answer.status in (404, 405):
+        return []
+    if answer.status != 200 or not isinstance(answer.document, dict):
+        raise _away(router, answer)
+    return list(dict.fromkeys(each["message"] for each in answer.document["problems"]))
+
+
+def _rule(app_id: str, hosts: Sequence[str]) -> str:
+    return _HOSTS + " ".join(dict.fromkeys([*filter(is_plain, hosts), internal_name(app_id.strip("/"))]))
 
 
 def _away(router: Service, answer: Answer) -> AwayError:

@@ -34,7 +34,7 @@ from services.console.releases import (
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, house, neighbours, surroundings
+from services.console.rules import checks, house, neighbours, surroundings, trial
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -98,6 +98,8 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
     findings += await _taken_names(console, facts, spec)
     findings += await secret_checks.findings(console, spec, request.do)
+    if drafted.changed and drafted.definition and not automatic and not any(each.refuses for each in findings):
+        findings += await trial.findings(console, spec, drafted.definition, facts.spec)
     ruling, copy_of = None, drafted.release.get("copy_of")
     if not automatic:
         ruling = await house.rule_on(

@@ -27,6 +27,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     neighbours.free_routes,
     neighbours.free_port,
     edge.has_router,
+    edge.leaves_platform_hosts,
     edge.keeps_protocol,
     neighbours.used_exist,
     image.is_of_team,

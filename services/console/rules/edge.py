@@ -28,6 +28,17 @@ def has_router(proposal: Proposal) -> Iterator[Finding]:
         yield Finding("routes", f"{', '.join(special)} cannot work on {environment}", _BAMBOO, steps)
 
 
+def leaves_platform_hosts(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse new routes with a host name of the platform. Bamboo would accept them, and never serve them."""
+    sites = {"utopia": "console", **({"registry": "registry"} if proposal.around.registry else {})}
+    for route in proposal.spec.routes:
+        name, _, domain = routes.host(route).partition(".")
+        is_new = not proposal.before or route not in proposal.before.routes
+        if is_new and name in sites and domain in proposal.spec.domains:
+            steps = ("set `routes: [...]` in utopia.yaml to other host names",)
+            yield Finding("routes", f"{route} belongs to the platform ({sites[name]})", next_steps=steps, http=409)
+
+
 def keeps_protocol(proposal: Proposal) -> Iterator[Finding]:
     """Warn of a change of `http2`: the edges have one protocol for all instances."""
     before, http2 = proposal.before, proposal.spec.application.edge.http2

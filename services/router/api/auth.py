@@ -14,6 +14,7 @@ from services.common.rights import ANYONE, Login, Rights
 __all__ = ["load", "login", "middleware"]
 
 OPEN = frozenset({"/status", "/metrics"})
+CHECKS = "/api/checks"  # a POST that changes nothing
 _LOGIN = web.RequestKey("login", Login)
 
 
@@ -36,7 +37,7 @@ def middleware(logins: Mapping[str, str], given: Mapping[str, Rights] | None = N
         else:
             headers = {"WWW-Authenticate": 'Basic realm="utopia-router"'}
             response = web.Response(status=401, text="not authenticated", headers=headers)
-        if change_log.changes(request):
+        if change_log.changes(request) and request.path != CHECKS:
             change_log.record(request, name or "nobody", response.status)
         return response
 

@@ -13,9 +13,11 @@ from services.common.rights import Denied
 from services.router.api import auth, certificates, documents, metrics
 from services.router.api.context import ROUTER
 from services.router.haproxy.runtime import RuntimeSocketError
+from services.router.marathon import view
 from services.router.router import Router
 from services.router.rules.acl import RuleError
 from services.router.rules.codec import Rule, app_id
+from services.router.rules.routes import trial
 from services.router.rules.store import StoreError
 
 NOT_JSON = "Unable to decode JSON request"
@@ -42,6 +44,7 @@ def application(router: Router) -> web.Application:
             web.delete("/api/services/{id:.*}", delete),
             web.post("/api/marathon/event_callback", callback),
             web.get("/api/problems", problems),
+            web.post(auth.CHECKS, checks),
             web.get("/api/routes", routes),
             web.get("/api/unreached", unreached),
             *certificates.ROUTES,
@@ -59,7 +62,7 @@ async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:
         return await handler(request)
     except Denied as error:
         return web.Response(status=403, text=str(error))
-    except (RequestError, RuleError, StoreError) as error:
+    except (RequestError, RuleError, StoreError, view.AppError) as error:
         return web.Response(status=400, text=str(error))
     except web.RequestPayloadError as error:
         return web.Response(status=400, text=f"the body cannot be read: {error}")
@@ -109,6 +112,16 @@ async def callback(request: web.Request) -> web.Response:
 async def problems(request: web.Request) -> web.Response:
     """Return the problems of all applications."""
     return _json({"problems": [asdict(problem) for problem in request.app[ROUTER].problems()]})
+
+
+async def checks(request: web.Request) -> web.Response:
+    """Return the new problems of a definition of Marathon, with its rule in `acl`. Nothing changes."""
+    router, document = request.app[ROUTER], _decoded(await request.read())
+    rule = rule_of(document)
+    app = view.app(view.trimmed({**document, "id": rule.app}))
+    auth.login(request).require([app.id])
+    found = trial(app, rule.acl, router.watcher.apps, router.store.rules, settings=router.settings, kept=router.owners)
+    return _json({"problems": [asdict(problem) for problem in found]})
 
 
 async def routes(request: web.Request) -> web.Response:

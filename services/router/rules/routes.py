@@ -22,6 +22,8 @@ from services.router.settings import Settings
 
 log = logging.getLogger(__name__)
 
+_Outcome = tuple[dict[str, str], list[Problem]]  # the owners of all places, and the problems of one application
+
 
 @dataclass(slots=True)
 class Routes:
@@ -91,6 +93,30 @@ def check(
         if problem.app == app and problem.source == "rule":
             raise acl.RuleError(problem.message)
     return parsed
+
+
+def trial(
+    app: App,
+    text: str,
+    apps: Mapping[str, App],
+    rules: Mapping[str, Rule],
+    *,
+    settings: Settings,
+    kept: Mapping[str, str],
+) -> list[Problem]:
+    """Return the new problems that an application would have with this definition and this rule, or none for ""."""
+
+    def outcome(known: Mapping[str, App], stored: Mapping[str, Rule], owners: Mapping[str, str]) -> _Outcome:
+        problems: list[Problem] = []
+        settled = settle(_claims(known, stored, settings, {}, problems, kept=kept), owners)
+        problems += [Problem(claim.app.id, claim.source, why) for claim, why in settled.refused]
+        return settled.owners, [problem for problem in problems if problem.app == app.id]
+
+    known = {**{one: App(one) for one in rules}, **apps}  # a rule may come before its application
+    others = {key: rule for key, rule in rules.items() if key != app.id}
+    owners, before = outcome(known, rules, kept)
+    _, after = outcome({**known, app.id: app}, others | ({app.id: Rule(app.id, {"Acl": text})} if text else {}), owners)
+    return [problem for problem in after if problem not in before]
 
 
 def _claims(

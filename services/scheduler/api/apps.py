@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import Any
 
 import orjson
 from aiohttp import web
@@ -10,7 +11,7 @@ from aiohttp import web
 from services.scheduler.api import answers, queries, stream
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.app import former_version, posted
-from services.scheduler.api.changes import aside
+from services.scheduler.api.changes import Change, aside
 from services.scheduler.api.context import Context
 from services.scheduler.definitions import output, selectors
 from services.scheduler.definitions.app import App
@@ -76,7 +77,13 @@ async def patch(context: Context, request: web.Request) -> web.StreamResponse:
 
 
 async def _several(context: Context, request: web.Request, *, partial: bool, may_create: bool) -> web.StreamResponse:
-    documents = await queries.objects(request)
+    change = await change_of(context, await queries.objects(request), partial=partial, may_create=may_create)
+    plan = await context.core.deployments.deploy(aside(change), force=queries.flag(request, "force"))
+    return answers.deployed(plan)
+
+
+async def change_of(context: Context, documents: Iterable[Any], *, partial: bool, may_create: bool) -> Change:
+    """Return the one change that a list of definitions describes."""
     changes = []
     for index, document in enumerate(documents):
         if not isinstance(document.get("id"), str):
@@ -86,6 +93,4 @@ async def _several(context: Context, request: web.Request, *, partial: bool, may
         app_id = canonical(document["id"])
         former = await former_version(context, app_id, document) if partial else None
         changes.append(context.changes.part(app_id, document, partial=partial, may_create=may_create, former=former))
-    change = aside(context.changes.all_of(changes))
-    plan = await context.core.deployments.deploy(change, force=queries.flag(request, "force"))
-    return answers.deployed(plan)
+    return context.changes.all_of(changes)

@@ -12,7 +12,7 @@ from aiohttp.web import RequestPayloadError
 from services.common import change_log, daemon, edge_report, http_server
 from services.common.rights import Denied
 from services.common.zookeeper.connection import SessionLostError
-from services.scheduler.api import answers, auth, formats, measuring, recovery, routes, unsupported
+from services.scheduler.api import answers, auth, checks, formats, measuring, recovery, routes, unsupported
 from services.scheduler.api.answers import COMPRESS, HEADERS, Refusal
 from services.scheduler.api.context import Context
 from services.scheduler.api.proxy import LEADER, VIA, Proxy
@@ -166,7 +166,7 @@ class Server:
 
 def _changes(request: web.Request) -> bool:
     """Return whether the request is a change. Reports of edges come all the time, and check the login themselves."""
-    return change_log.changes(request) and request.path != edge_report.PATH
+    return change_log.changes(request) and request.path not in (edge_report.PATH, checks.PATH)
 
 
 def _options(request: web.Request) -> web.Response:

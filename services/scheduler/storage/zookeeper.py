@@ -67,6 +67,14 @@ class Snapshot:
     drains: Sequence[Drain] = ()
 
 
+def whole(app_id: str, document: Any, most: int) -> bytes:
+    """Return a definition as the data of one node. Definitions are never split. Raise TooLargeError."""
+    data = documents.pack(document)
+    if len(data) > most:
+        raise TooLargeError(f"{app_id}: the definition has {len(data)} bytes, {most} can be stored")
+    return data
+
+
 class FrameworkIdMissingError(StorageError):
     """There are instances, but no id of the framework that launched them."""
 
@@ -213,7 +221,7 @@ class Store:
             node = f"{self._path}/apps/{_name(app.id)}"
             if not self._writer.knows(node):
                 writes.append((node, documents.pack({"current": None})))
-            writes.append((f"{node}/{app.version}", self._whole(app.id, output.stored(app))))
+            writes.append((f"{node}/{app.version}", whole(app.id, output.stored(app), self._max_node_size)))
             final.append((node, documents.pack({"current": app.version})))
             await pace.turn()
         gone = documents.pack({"current": None, "removed": version})
@@ -373,13 +381,6 @@ class Store:
                 older.add_checks(instance, record, versions[instance.app_id, instance.version])
             self._note_run(instance.id, (instance.app_id, instance.version))
         return instances
-
-    def _whole(self, app_id: str, document: Any) -> bytes:
-        """Return a definition as the data of one node. Definitions are never split."""
-        data = documents.pack(document)
-        if len(data) > self._max_node_size:
-            raise TooLargeError(f"{app_id}: the definition has {len(data)} bytes, {self._max_node_size} can be stored")
-        return data
 
     async def _save(self, path: str, document: Mapping[str, Any]) -> None:
         await self._writer.write(self._parts.put(path, document))

@@ -38,13 +38,11 @@ def test_routes_of_a_release_and_a_route_that_the_edge_refuses(tmp_path: Path) -
         request = Request(f"http://{HOST}:{lab.scheduler.port}/v2/apps", json.dumps(other).encode(), HEADERS)
         build_opener(ProxyHandler({})).open(request, timeout=60).close()
         eventually(lambda: "/pay/old" in lab._get(lab.router.port, "/api/routes"), 60, lab.logs)
-        shop.deploy("shop/api", utopia_yaml("shop/api", routes="pay.example/api"))
-        texts, end = shop.follow("shop/api", 2)
-        assert "the edge refuses a route, rolling back" in texts
-        assert end["error"]["cause"] == "pay.example/api: pay.example belongs to /pay/old"
+        with pytest.raises(AnswerError, match=r"pay\.example/api: pay\.example belongs to /pay/old"):
+            shop.deploy("shop/api", utopia_yaml("shop/api", routes="pay.example/api"))
         labels = lab.marathon("/v2/apps/shop/api")["app"]["labels"]
         assert (labels[ROUTES], labels[ALLOW]) == ("*.shop.example shop.example/api", "10.0.0.0/8")
 
         shop.deploy("shop/api", utopia_yaml("shop/api", edge="{https_only: true}"))
-        assert shop.follow("shop/api", 3)[1]["status"] == 0
+        assert shop.follow("shop/api", 2)[1]["status"] == 0
         assert lab._get(lab.router.port, "/api/routes")["/shop/api"]["routes"] == ["api.localhost", "api.shop"]
