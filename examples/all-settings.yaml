@@ -6,6 +6,10 @@ team: shop
 owner: owner@example.com      # contact for problems with the application
 image: registry.example.com/shop/cart:1.5.0   # default: built from the Dockerfile
 command: [serve, --workers, "4"]              # default: that of the image. Or a text
+entrypoint: [cart]            # gets `command` as arguments; []: none. Also for each process and job
+user: "1000:1000"             # default: that of the image
+hostname: cart                # the container's name for itself
+files: {/etc/cart.conf: cart.conf}            # small files from this folder
 
 port: 8080                    # that the application listens on. Without a port, it is a worker and has no host name
 ports: {metrics: 9000}        # more ports: each gets a changing port of its host, and no route
@@ -42,7 +46,7 @@ jobs:                         # run on a schedule
 processes:                    # workers with the same image; not with `data`
   mail: ./send-mail
 
-data: /var/lib/cart           # a folder that stays
+data: /var/lib/cart           # a folder that stays, or a list of them
 backup: ./write-dump          # runs in the instance before each backup
 uses: [db, pay/invoices]      # other applications that this one calls
 tcp: 15432                    # a port of the edges

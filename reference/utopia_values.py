@@ -15,7 +15,7 @@ from typing import Any
 from reference.descriptions import Descriptions
 from reference.schemas import Schema, nullable, record, type_names, typed
 from utopia import names
-from utopia.definition import values
+from utopia.definition import reading_container, values
 
 
 def _text(pattern: str, *also: type) -> Schema:
@@ -44,7 +44,12 @@ _TIME = _text("(?!0+[smh])[0-9]{1,5}[smh]")
 _COMMAND = typed(str, list, float, bool, pattern=r"\S", minItems=1, items=_SCALAR)
 _VARIABLE = values._VARIABLE.pattern
 _OWN_VARIABLE = f"(?!MARATHON_|MESOS_|UTOPIA_|(BAMBOO_TCP_PORT|{values._LOADING.pattern})$){_VARIABLE}"
-_SECRET = _named(_OWN_VARIABLE, nullable(record({"file": _FOLDER}, ["file"]))) | _text(_OWN_VARIABLE, dict, bool)
+_USER = _text(reading_container.USER, int, bool)
+_ACCESS = {"owner": _USER, "mode": _text("(0o?)?[0-7]{3}", int)}
+_FILE = record({"source": _TEXT, **_ACCESS}, ["source"]) | _text(r"[^/].*", dict, float, bool)
+_SECRET = _named(_OWN_VARIABLE, nullable(record({"file": _FOLDER, **_ACCESS}, ["file"]))) | _text(
+    _OWN_VARIABLE, dict, bool
+)
 _SOURCE = record({"env": _text(_VARIABLE, bool), "file": _TEXT}) | {"minProperties": 1, "maxProperties": 1}
 # By module and name of the function. For those of `take_map`, it is the schema of the whole mapping.
 _SCHEMAS: dict[str, Schema] = {
@@ -72,6 +77,11 @@ _SCHEMAS: dict[str, Schema] = {
     "values.yes": typed(bool, str, pattern="^([Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee])$"),
     "reading_backup.backup": _FOLDER,  # the lambda for `folder`
     "reading_backup._timeout": _TIME,
+    "reading_container.entrypoint": typed(str, list, float, bool, items=_SCALAR),
+    "reading_container.file": _named(r"(/[\w.-]+)+", _FILE),
+    "reading_container.folders": _listed(_FOLDER) | {"minItems": 1, "maxItems": reading_container.MOST_FOLDERS},
+    "reading_container.hostname": _text("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?", float, bool),
+    "reading_container.user": _USER,
     "reading_edge._networks": _listed(_text(r"[0-9]{1,3}(\.[0-9]{1,3}){3}(/[0-9.]+)?")) | {"minItems": 1},
     "reading_edge.route_list": _listed(_text(r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]*(/[\w.~-]+)*/?", float, bool)),
     "reading_runs._schedule": _text(r" *\S+( +\S+){4} *"),

@@ -4,13 +4,20 @@ team: The team that owns the application.
 owner: A contact for problems with the application.
 image: "The image, such as `registry.example.com/shop/cart:1.5.0`. Not with `build`. Default: built from the Dockerfile"
 command: "A text or a list of words. It replaces the image's `CMD`. See docs/develop/containers.md. Default: that of the image"
+entrypoint: "The program that gets `command` as arguments. It replaces the image's `ENTRYPOINT` and `CMD`; `[]` runs `command` itself. Default: that of the image"
+user: "`USER` or `USER:GROUP`, as names in the image or as numbers. Default: that of the image"
+hostname: "The container's name for itself; it is no route. Default: `name` with `data`, otherwise a random one"
+files: "Read-only files by their path in the container, 128 KiB in all. `/etc/app.conf: app.conf` is short for `source`. See docs/develop/containers.md."
+files.NAME.source: A file in the folder of `utopia.yaml`, or below it.
+files.NAME.owner: "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user"
+files.NAME.mode: "Octal permissions. Default: `0444`"
 port: The port that the application listens on. Without one, it is a worker and has no host name.
 ports: "More ports by name, such as `{metrics: 9000}`. Each gets a changing port of its host, and no route."
 cpu: Cores for each instance, and never more. Without this line, the default is reserved, and idle cores are used too.
 memory: MiB for each instance. One that uses more is killed.
 disk: MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB.
 instances: How many run. `utopia scale` overrides this until you change this line.
-data: A folder of the container that stays, on one host. It allows one instance, and no `processes`. See docs/develop/data.md.
+data: A folder of the container that stays on one host, or a list of them. It allows one instance, and no `processes`. See docs/develop/data.md.
 routes: "A list of host names, also with a path or `*.`. See docs/develop/routes.md. Default: `NAME.DOMAIN`"
 tcp: A port of the edges, for an application that does not speak HTTP. Not with `routes`.
 uses: The applications that this one calls, such as `[db, pay/invoices]`.
@@ -26,7 +33,11 @@ environments: >-
 
 secrets: "The names of secrets, never their values: `[PASSWORD, {TLS_KEY: {file: /run/secrets/key.pem}}]`. See docs/develop/config.md."
 secrets.NAME.file: The path in the container, for a secret that is a file instead of a variable.
+secrets.NAME.owner: "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user with `mode`, otherwise root"
+secrets.NAME.mode: "Octal permissions. Default: `0400` with `owner`, otherwise `0444`"
 secrets[].NAME.file: The same in a list of secrets.
+secrets[].NAME.owner: The same in a list of secrets.
+secrets[].NAME.mode: The same in a list of secrets.
 
 build: "How the image is built. Paths start at the folder of `utopia.yaml`. `build: FOLDER` is short for `context`."
 build.context: The folder whose files the build can use.
@@ -84,6 +95,8 @@ processes.NAME.cpu: "Cores for each instance. Default: the application's"
 processes.NAME.memory: "MiB for each instance. Default: the application's"
 processes.NAME.health: "How an instance is checked. A text is short for `command`. Default: no check"
 processes.NAME.health.path: Rejected here, because a worker has no port.
+processes.NAME.update.extra: "With 0, an old instance has stopped before a new one starts. Default: the application's"
+processes.NAME.update.patience: "Roll back after this time without progress. Default: the application's"
 processes.NAME.health.tcp: Without effect here, because a worker has no port.
 
 backup: >-
@@ -94,3 +107,16 @@ backup.timeout: After this time, the command and its children are stopped. At mo
 backup.folder: >-
   The full path of a folder inside `data`. Only its content is saved, and becomes the content of `data` in a restore.
   Default: all of `data`
+
+release.entrypoint: "As at the top of the file; `[]` runs the command itself. Default: the application's"
+release.config: Variables that add to those of the application, or replace them.
+release.update: Differences from the application's `update`.
+release.update.stop: "The time to shut down after the stop signal. Default: the application's"
+jobs.NAME.entrypoint: "As at the top of the file; `[]` runs the command itself. Default: the application's"
+jobs.NAME.config: Variables that add to those of the application, or replace them.
+jobs.NAME.update: Differences from the application's `update`.
+jobs.NAME.update.stop: "The time to shut down after the stop signal. Default: the application's"
+processes.NAME.entrypoint: "As at the top of the file; `[]` runs the command itself. Default: the application's"
+processes.NAME.config: Variables that add to those of the application, or replace them.
+processes.NAME.update: Differences from the application's `update`.
+processes.NAME.update.stop: "The time to shut down after the stop signal. Default: the application's"

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from utopia import definition, yaml_file
+from utopia.cli import _files
 from utopia.console import environments
 from utopia.console.client import Console
 from utopia.console.environments import Environment
@@ -70,7 +71,7 @@ def identity(text: str, path: str) -> str:
 def application(text: str, path: str, environment: str) -> Application:
     """Return the application of the file, or raise the error with all findings."""
     try:
-        return definition.read(text, path, environment)
+        return _files.attached(definition.read(text, path, environment), path)
     except DefinitionError as error:
         raise invalid(error) from error
 

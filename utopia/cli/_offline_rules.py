@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass
 from typing import Any
 
-from utopia import definition
+from utopia.cli import _context
 from utopia.console import environments, saved_rules
 from utopia.console.saved_rules import Saved
 from utopia.errors import Exit, UtopiaError
@@ -54,7 +54,7 @@ def check(text: str, path: str, environment: str) -> list[Checked]:
     found = []
     for saved in saved_rules.chosen(environment) or [Saved(environment=_name(environment))]:
         subject = Subject(
-            app=definition.read(text, path, saved.environment),
+            app=_context.application(text, path, saved.environment),
             production=saved.production,
             offline=True,
             domains=saved.domains,

@@ -27,6 +27,8 @@ def deploy(
     app = _context.checked(args, screen, text, about["environment"])
     _context.check_app(args, args.file, app.id)
     request = {"do": "deploy", "file": text, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
+    if app.files:
+        request["files"] = {each.source: each.content for each in app.files.values()}
     if _must_build(args, screen, console, app, request):
         _check_secrets(console, app, about["environment"])
         request["image"] = _pushed(args, screen, console, about, app)

@@ -41,6 +41,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     text = "send standard input to the command, or leave it unread; default: send it if there is any"
     start.add_argument("--input", action=argparse.BooleanOptionalAction, help=text)
     start.add_argument("--no-terminal", action="store_true", help="use no terminal, as when a stream is redirected")
+    start.add_argument(
+        "--entrypoint",
+        type=shlex.split,
+        metavar="PROGRAM",
+        help="gets the command as arguments; '' runs the command itself",
+    )
     start.set_defaults(command=())
     listing = actions.add_parser("list", help="show the schedules and past runs")
     listing.add_argument("--all", action="store_true", help=f"all runs that are kept; default: the last {_SHOWN}")
@@ -66,7 +72,10 @@ def _start(args: argparse.Namespace, screen: Screen) -> int:
         raise UsageError("expected the name of a job, or a command after `--`", *_EXAMPLES)
     if args.name and (args.timeout, args.memory) != (None, None):
         raise UsageError("a job has the `timeout` and `memory` of utopia.yaml", "leave out --timeout and --memory")
+    if args.name and args.entrypoint is not None:
+        raise UsageError("a job has the `entrypoint` of utopia.yaml", "leave out --entrypoint")
     limits = {"timeout": args.timeout, "memory": args.memory}
+    limits |= {} if args.entrypoint is None else {"entrypoint": args.entrypoint}
     wanted = {"job": args.name[0]} if args.name else {"command": args.command, **limits}
     offered = _offered(args)
     is_shell = len(args.command) == 1 and args.command[0].rpartition("/")[2] in ("sh", "bash")

@@ -31,6 +31,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         names = definition.check(text, args.file)
     except DefinitionError as error:
         raise _context.invalid(error) from error
+    for name in ("", *names):  # their `files` must exist
+        _context.application(text, args.file, name)
     app = definition.identity(text, args.file)
     _context.warn_of_app(args, screen, app)
     if args.env and "://" not in args.env:

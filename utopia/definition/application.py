@@ -46,6 +46,32 @@ class Update:
 
 
 @dataclass(frozen=True, slots=True)
+class OwnUpdate:
+    """`update` of a process or job. None means the application's value. What runs once has only `stop`."""
+
+    extra: int | None = None
+    patience: int | None = None
+    stop: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """Who may use a file. `owner`: USER or USER:GROUP, or empty for the container's user. `mode`: four octal digits."""
+
+    owner: str = ""
+    mode: str = "0444"
+
+
+@dataclass(frozen=True, slots=True)
+class File:
+    """A file from the folder of utopia.yaml. `content` is in base64, and None until `files.attached` adds it."""
+
+    source: str
+    access: Access = field(default_factory=Access)
+    content: str | None = field(default=None, repr=False)
+
+
+@dataclass(frozen=True, slots=True)
 class Edge:
     """How the edges treat requests, on all routes. `timeout`: seconds of silence. `allow`: networks; none means all."""
 
@@ -81,6 +107,9 @@ class ReleaseCommand:
     command: str | tuple[str, ...] = ()
     timeout: int = 600
     memory: int | None = None
+    entrypoint: tuple[str, ...] | None = None
+    config: Mapping[str, str] = field(default_factory=dict)
+    update: OwnUpdate = field(default_factory=OwnUpdate)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +133,9 @@ class ScheduledJob:
     overlap: bool = False
     cpu: float | None = None
     memory: int | None = None
+    entrypoint: tuple[str, ...] | None = None
+    config: Mapping[str, str] = field(default_factory=dict)
+    update: OwnUpdate = field(default_factory=OwnUpdate)
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +147,9 @@ class Process:
     cpu: float | None = None
     memory: int | None = None
     health: Health | None = None
+    entrypoint: tuple[str, ...] | None = None
+    config: Mapping[str, str] = field(default_factory=dict)
+    update: OwnUpdate = field(default_factory=OwnUpdate)
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,6 +162,8 @@ class Application:
     finds the applications that it `uses` by name. `lines` has the line of each setting: health.every -> 12.
     Without `cpu_capped`, `cpu` is only a share, and the application may use idle processors.
     `secrets`: for each name, the path of its file in the container, or an empty text for a variable.
+    `secret_access`: by name, for the files that have `owner` or `mode`. `files`: by their path in the container.
+    `entrypoint`: None keeps that of the image, and no words remove it. `more_data`: the folders after the first.
     """
 
     name: str
@@ -158,8 +195,36 @@ class Application:
     processes: Mapping[str, Process] = field(default_factory=dict)
     backup: BackupCommand | None = None
     edge: Edge = field(default_factory=Edge)
+    entrypoint: tuple[str, ...] | None = None
+    user: str = ""
+    hostname: str = ""
+    more_data: tuple[str, ...] = ()
+    secret_access: Mapping[str, Access] = field(default_factory=dict)
+    files: Mapping[str, File] = field(default_factory=dict)
 
     @property
     def id(self) -> str:
         """Return TEAM/NAME."""
         return f"{self.team}/{self.name}"
+
+    @property
+    def folders(self) -> tuple[str, ...]:
+        """Return all folders of `data`."""
+        return (self.data, *self.more_data) if self.data else ()
+
+    @property
+    def parts(self) -> dict[str, Part]:
+        """Return all that starts a container, by the start of its settings' names: "" for itself, "jobs.nightly."."""
+        return {
+            "": self,
+            **{f"processes.{name}.": each for name, each in self.processes.items()},
+            **({"release.": self.release} if self.release else {}),
+            **{f"jobs.{name}.": each for name, each in self.jobs.items()},
+        }
+
+    def entrypoint_of(self, part: Part) -> tuple[str, ...] | None:
+        """Return the part's own `entrypoint`, or else that of the application."""
+        return self.entrypoint if part.entrypoint is None else part.entrypoint
+
+
+Part = Application | Process | ReleaseCommand | ScheduledJob

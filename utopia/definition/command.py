@@ -53,6 +53,32 @@ def start(command: str | Sequence[str], port: int | None = None) -> Start:
     return Start((*_SHELL, text if has_exec else f"{text[: program.start()]}exec {text[program.start() :]}"))
 
 
+def after(entrypoint: Sequence[str] | None, command: str | Sequence[str], port: int | None = None) -> Start:
+    """Return how to start the command with the setting `entrypoint`, whose words come first.
+
+    If a text has only arguments, a shell replaces their variables before the entry point gets them.
+    """
+    if entrypoint and isinstance(command, str) and is_arguments(command):
+        program = "'" + entrypoint[0].replace("'", "'\\''") + "'"  # with quotes, it is no word of the shell
+        return start(" ".join([program, *map(shlex.quote, entrypoint[1:]), command.strip()]), port)
+    found = start(command, port)
+    return Start((*(entrypoint or ()), *found.arguments), found.variables)
+
+
+def is_arguments(text: str) -> bool:
+    """Return whether a text is only words, which could follow the name of a program."""
+    tokens = [token for token in _TOKEN.finditer(text.strip()) if token.lastgroup != "blank"]
+    if not tokens or tokens[0][0] == "exec" or _ASSIGNMENT.match(tokens[0][0]):
+        return False
+    return all(token.lastgroup == "word" for token in tokens)
+
+
+def needs_shell(command: str | Sequence[str], port: int | None = None) -> bool:
+    """Return whether `start` puts a shell before the command."""
+    is_text = isinstance(command, str) and not command.lstrip().startswith(_SHELL[0])
+    return is_text and start(command, port).arguments[:2] == _SHELL
+
+
 def _last_program(tokens: Sequence[re.Match[str]]) -> re.Match[str] | None:
     """Return the first word of the last command, if this command can certainly take the place of the shell."""
     if any(token.lastgroup == "other" or token[0] == "trap" for token in tokens):

@@ -4,20 +4,49 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from utopia.definition import command, references
 from utopia.definition.application import Application
 from utopia.definition.finding import Finding
 from utopia.definition.items import Item
 
 Conflict = tuple[str, str, str]  # the setting, what it needs, and why
+_SHELLS = ("sh", "ash", "bash", "dash", "zsh")
 
 
 def find(app: Application, document: Item) -> list[Finding]:
     """Return the warnings for the application that was read from the document."""
-    return [
+    found = [
         Finding(item.line, key, str(item), needs, why, level="warn")
         for key, needs, why in (*_of_health(app, document), *_of_requests(app), *_of_instances(app, document))
         if (item := _written(document, key))
     ]
+    # The text around a variable may be private.
+    return found + [
+        Finding(app.lines.get(key) or app.lines.get(key.rpartition(".")[0], 0), key, "...", needs, why, level="warn")
+        for key, needs, why in _of_variables(app)
+    ]
+
+
+def _of_variables(app: Application) -> Iterator[Conflict]:
+    for prefix, part in app.parts.items():
+        for name, value in part.config.items():
+            if left := references.left(value, app.secrets):
+                why = (
+                    f"only a plain ${{NAME}} from `secrets` is replaced, so the application gets ${{{left[0]}}} as text"
+                )
+                yield f"{prefix}config.{name}", f"the value itself, or the secret {left[0]}", why
+        entrypoint = app.entrypoint_of(part)
+        listed = {"entrypoint": part.entrypoint or (), "command": () if isinstance(part.command, str) else part.command}
+        has_shell = any(word.rpartition("/")[2] in _SHELLS for word in (*(entrypoint or ()), *listed["command"]))
+        for key, words in listed.items():
+            if not has_shell and (
+                named := references.named(" ".join(words), {*app.secrets, *app.config, *part.config})
+            ):
+                yield prefix + key, f"${named[0]} in a `command` that is a text", "here, no shell replaces it"
+        is_options = isinstance(part.command, str) and part.command.lstrip().startswith("-")
+        if is_options and not entrypoint and command.needs_shell(part.command, None if prefix else app.port):
+            why = "this text needs a shell, and the image's ENTRYPOINT would get `/bin/sh -c` as its arguments"
+            yield f"{prefix}command", "`entrypoint` with the program that takes these options", why
 
 
 def _of_health(app: Application, document: Item) -> Iterator[Conflict]:

@@ -10,6 +10,8 @@ ALONE = "UTOPIA_ALONE"  # a replacement starts only when the instance before it 
 JOBS = "UTOPIA_JOBS"  # JSON: commands that run on a schedule, with the definition of the application
 BACKUP = "UTOPIA_BACKUP"  # for the backup service. The variable with this name has the command, for the agent
 PROCESS = "UTOPIA_PROCESS"  # the name in `processes`. Without a health check, it replaces another after 5 s
+STOP_FIRST = "UTOPIA_STOP_FIRST"  # like ALONE, but the instance may move to another host
+SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
 
 # For our router. The names follow marathon-lb's, so a router of an older release closes the port instead of opening it.
 ROUTES = "HAPROXY_0_UTOPIA_ROUTES"  # separated by blanks, with paths and wildcards. It also means: no service ports

@@ -6,8 +6,8 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import command, labels, routes
-from utopia.definition.application import Application, Health, ScheduledJob
+from utopia.definition import command, container_setup, labels, routes
+from utopia.definition.application import Application, Health, ReleaseCommand, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
 
@@ -29,16 +29,22 @@ def marathon(
     edges: Sequence[str] = (),
     domains: Sequence[str] = (),
     skips_entrypoint: bool = False,
+    original_data: str = "",
+    lasting_name: bool = False,
 ) -> Json:
     """Return the application for Marathon's API.
 
     `instances` replaces the number in the file. An application with `data` also needs the `host` that keeps it.
     One that `uses` others needs the addresses of the `edges`. Health checks need the `domains` of `host_names`.
     `skips_entrypoint`: the command runs instead of the image's ENTRYPOINT.
+    `original_data`: the path of the folder that `data` had first, if that is not its first path now.
+    `lasting_name`: with `data`, the host name is that of the application, unless it has `hostname`.
     """
     count = app.instances if instances is None else instances
-    start = command.start(app.command, None if "PORT" in app.config else app.port)
+    start = command.after(app.entrypoint, app.command, None if "PORT" in app.config else app.port)
     arguments = list(start.arguments)
+    skips_entrypoint = skips_entrypoint or app.entrypoint is not None
+    setup = container_setup.variable(app, original_data)
     entrypoint = [{"key": "entrypoint", "value": arguments.pop(0)}] if skips_entrypoint and arguments else []
     return {
         "id": f"/{app.id}",
@@ -48,14 +54,17 @@ def marathon(
         **({} if app.cpu_capped else {"resourceLimits": {"cpus": "unlimited"}}),
         "mem": app.memory,
         "disk": app.disk,
-        "env": {**start.variables, **_variables(app), **_backup(app), **_secret_variables(app)},
+        "env": {**start.variables, **_variables(app), **_backup(app), **setup, **_secret_variables(app)},
         **({"secrets": _secrets(app)} if app.secrets else {}),
         "labels": _labels(app, domains),
         "constraints": _constraints(app, host),
         "networks": [{"mode": "container/bridge"}],
         "container": {
             "type": "DOCKER",
-            "docker": {"image": image, "parameters": [_INIT, *entrypoint, *_identity(app), *_hosts(app, edges)]},
+            "docker": {
+                "image": image,
+                "parameters": [_INIT, *entrypoint, *_identity(app, lasting_name=lasting_name), *_hosts(app, edges)],
+            },
             "portMappings": _ports(app),
             "volumes": _volumes(app),
         },
@@ -114,6 +123,7 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
         labels.AWAIT_EDGES: app.port is not None,
         labels.GROW: app.update.grow and app.update.extra > 0 and not app.data,
         labels.ALONE: bool(app.data),
+        labels.STOP_FIRST: app.update.extra == 0 and app.port is None and not app.data,
         labels.BACKUP: app.backup is not None,
     }
     found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on} | edge_labels(app)
@@ -150,11 +160,21 @@ def _secret_variables(app: Application) -> Json:
     return {name: {"secret": name} for name, path in app.secrets.items() if not path}
 
 
-def _job(app: Application, job: ScheduledJob) -> Json:
-    start = command.start(job.command)
+def run_of(app: Application, part: ReleaseCommand | ScheduledJob) -> Json:
+    """Return how our scheduler starts and stops a command that runs once. Its `config` is private, and not in here."""
+    entrypoint = app.entrypoint_of(part)
+    start = command.after(entrypoint, part.command)
     return {
         "args": list(start.arguments),
         "env": dict(start.variables),
+        **({} if entrypoint is None else {"skips_entrypoint": True}),
+        **({"stop": part.update.stop} if part.update.stop else {}),
+    }
+
+
+def _job(app: Application, job: ScheduledJob) -> Json:
+    return {
+        **run_of(app, job),
         "cpus": job.cpu or app.cpu,
         "mem": job.memory or app.memory,
         "schedule": job.schedule,
@@ -165,9 +185,10 @@ def _job(app: Application, job: ScheduledJob) -> Json:
     }
 
 
-def _identity(app: Application) -> list[Json]:
+def _identity(app: Application, *, lasting_name: bool) -> list[Json]:
     """Return who the container is. Programs such as RabbitMQ find their files in `data` by the host name."""
-    return [{"key": "hostname", "value": app.name}] if app.data else []
+    given = {"hostname": app.hostname or (app.name if app.data and lasting_name else ""), "user": app.user}
+    return [{"key": key, "value": value} for key, value in given.items() if value]
 
 
 def _hosts(app: Application, edges: Sequence[str]) -> list[Json]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import asdict, replace
 
 from utopia.definition.application import Application, Edge
 
@@ -12,10 +12,14 @@ MAIN = "web"  # the name of the main process, as in a Procfile
 def worker(app: Application, name: str) -> Application:
     """Return a process as an application. It shares everything that is not about requests or about running once."""
     process = app.processes[name]
+    update = {key: value for key, value in asdict(process.update).items() if value is not None}
     return replace(
         app,
         name=f"{app.name}.{name}",
         command=process.command,
+        entrypoint=app.entrypoint_of(process),
+        config={**app.config, **process.config},
+        update=replace(app.update, grow=app.update.grow and "extra" not in update, **update),
         instances=process.instances,
         cpu=process.cpu or app.cpu,
         cpu_capped=app.cpu_capped or process.cpu is not None,

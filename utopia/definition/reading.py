@@ -5,7 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from utopia.definition import conflicts, processes, reading_backup, reading_edge, reading_runs, reading_secrets, values
+from utopia.definition import (
+    conflicts,
+    processes,
+    reading_backup,
+    reading_container,
+    reading_edge,
+    reading_runs,
+    reading_secrets,
+    values,
+)
 from utopia.definition.application import Application, Build, Health, Place, Process, Update
 from utopia.definition.environments import FIXED, idle_removals, merged
 from utopia.definition.finding import DefinitionError, Finding
@@ -77,6 +86,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         return Application("", ""), [Finding(document.line, "", str(document), needs, fix="utopia init")]
     top = Section(merged(document, environment), findings, lines)
     port = top.take("port", values.whole(1, 65535), None)
+    no_folders: tuple[str, ...] = ()
     application = Application(
         name=top.take_required("name", values.app_name, "cart"),
         team=top.take_required("team", values.name, "shop"),
@@ -84,6 +94,9 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         image=top.take("image", values.image, ""),
         build=_build(top),
         command=top.take("command", values.command, no_command),
+        entrypoint=top.take("entrypoint", reading_container.entrypoint, None),
+        user=top.take("user", reading_container.user, ""),
+        hostname=top.take("hostname", reading_container.hostname, ""),
         port=port,
         ports=top.take_map("ports", values.port),
         health=_health(top.section("health", short="path"), has_port=top.has("port")),
@@ -94,14 +107,17 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         instances=top.take("instances", values.whole(0, values.MOST_INSTANCES), _DEFAULTS.instances),
         place=_place(top.section("place")),
         update=_update(top.section("update")),
-        data=(data := top.take("data", values.folder, "")),
+        data=(data := next(iter(folders := top.take("data", reading_container.folders, no_folders)), "")),
+        more_data=folders[1:],
+        files=top.take_map("files", reading_container.file),
         routes=top.take("routes", reading_edge.route_list, ()),
         edge=reading_edge.edge(top),
         tcp=top.take("tcp", values.whole(*values.TCP_PORTS), None),
         uses=top.take("uses", values.listed(values.application), ()),
         config=top.take_map("config", values.variable),
         labels=top.take_map("labels", values.label),
-        secrets=top.take("secrets", reading_secrets.secrets, {}),
+        secrets=(secrets := top.take("secrets", reading_secrets.secrets, {})),
+        secret_access=top.take("secrets", reading_secrets.access, {}) if secrets else {},
         release=reading_runs.release(top),
         jobs=reading_runs.jobs(top),
         processes={name: _process(each) for name, each in top.sections("processes", MOST_PROCESSES, short="command")},
@@ -111,6 +127,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     _check_environments(top)
     top.close()
     _check_together(application, top)
+    reading_container.check(application, top)
     uses = dict.fromkeys(name.removeprefix(f"{application.team}/") for name in application.uses)
     return replace(application, uses=tuple(uses)), findings
 
@@ -156,6 +173,9 @@ def _process(section: Section) -> Process:
         cpu=section.take("cpu", values.cores, None),
         memory=section.take("memory", values.memory, None),
         health=_health(section.section("health", short="command"), has_port=False),
+        entrypoint=section.take("entrypoint", reading_container.entrypoint, None),
+        config=section.take_map("config", values.variable),
+        update=reading_container.own_update(section, rolls=True),
     )
     section.close()
     return process

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from utopia.definition import schedule, values
+from utopia.definition import reading_container, schedule, values
 from utopia.definition.application import ReleaseCommand, ScheduledJob
 from utopia.definition.items import Item
 from utopia.definition.section import Section
@@ -25,6 +25,9 @@ def release(top: Section) -> ReleaseCommand | None:
         command=section.take_required("command", values.command, "./migrate"),
         timeout=section.take("timeout", values.seconds, _RELEASE.timeout),
         memory=section.take("memory", values.memory, None),
+        entrypoint=section.take("entrypoint", reading_container.entrypoint, None),
+        config=section.take_map("config", values.variable),
+        update=reading_container.own_update(section, rolls=False),
     )
     section.close()
     return found
@@ -45,6 +48,9 @@ def _job(section: Section) -> ScheduledJob:
         overlap=section.take("overlap", values.yes, _JOB.overlap),
         cpu=section.take("cpu", values.cores, None),
         memory=section.take("memory", values.memory, None),
+        entrypoint=section.take("entrypoint", reading_container.entrypoint, None),
+        config=section.take_map("config", values.variable),
+        update=reading_container.own_update(section, rolls=False),
     )
     section.close()
     return job

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from utopia.definition import values
+from utopia.definition import reading_container, values
+from utopia.definition.application import Access
 from utopia.definition.items import Item
 from utopia.definition.values import WrongError
 
@@ -30,9 +31,21 @@ def secrets(item: Item) -> dict[str, str]:
     return found
 
 
-def written(found: Mapping[str, str]) -> list[object]:
-    """Return the secrets as the file has them."""
-    return [{name: {"file": path}} if path else name for name, path in found.items()]
+def access(item: Item) -> dict[str, Access]:
+    """Return owner and mode of the files that have one of them. Without `mode`, only the owner can read."""
+    found = {}
+    for name, place in _entries(item):
+        if place and isinstance(place.content, dict) and place.content.keys() & {"owner", "mode"}:
+            try:
+                found[name] = reading_container.access(place.content, "0400")
+            except WrongError as wrong:
+                raise WrongError(wrong.needs, why=f"this is about the file of {name}", private=True) from None
+    return found
+
+
+def written(found: Mapping[str, str], more: Mapping[str, Mapping[str, str]] | None = None) -> list[object]:
+    """Return the secrets as the file has them. `more`: other settings of their files, by name."""
+    return [{name: {"file": path, **(more or {}).get(name, {})}} if path else name for name, path in found.items()]
 
 
 def _entries(item: Item) -> Iterator[tuple[str, Item | None]]:
@@ -48,8 +61,11 @@ def _entries(item: Item) -> Iterator[tuple[str, Item | None]]:
 def _path(place: Item | None) -> str:
     if place is None or place.content is None:
         return ""
-    if not isinstance(place.content, dict) or list(place.content) != ["file"]:
+    if not isinstance(place.content, dict) or "value" in place.content:
         raise WrongError(_NEEDS, why=_WHY, private=True)
+    if "file" not in place.content or place.content.keys() - {"file", "owner", "mode"}:
+        needs = "`file` below a name, and besides it only `owner` (USER or USER:GROUP) and `mode`"
+        raise WrongError(needs, private=True)
     try:
         return values.folder(place.content["file"])
     except WrongError:

@@ -10,24 +10,26 @@ import yaml
 
 from utopia.definition import reading_secrets
 from utopia.definition.application import (
+    Access,
     Application,
     BackupCommand,
     Build,
     Edge,
+    File,
     Health,
     Process,
     ReleaseCommand,
     ScheduledJob,
     Update,
 )
-from utopia.definition.labels import BACKUP
+from utopia.definition.labels import BACKUP, SETUP
 from utopia.definition.reading import WATCH
 from utopia.definition.values import MAIN_PORT
 
 Json = Mapping[str, Any]
 
 _DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
-_OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT", BACKUP)  # variables that follow from other settings
+_OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT", BACKUP, SETUP)  # variables that follow from other settings
 
 
 def text(settings: Json) -> str:
@@ -37,7 +39,7 @@ def text(settings: Json) -> str:
 
 def _entry(name: str, value: Any) -> str:
     """Return one setting: variables and labels on lines of their own, all others on one line."""
-    block = name in ("config", "labels", "jobs", "processes")
+    block = name in ("config", "files", "labels", "jobs", "processes")
     written = yaml.safe_dump(
         value, sort_keys=False, default_flow_style=not block, allow_unicode=True, width=10_000
     ).removesuffix("...\n")
@@ -45,7 +47,12 @@ def _entry(name: str, value: Any) -> str:
 
 
 def _given(settings: Json) -> dict[str, Any]:
-    return {name: value for name, value in settings.items() if value not in (None, "", (), [], {})}
+    """Return the settings that are not empty. An empty `entrypoint` stays: it removes that of the image."""
+    return {
+        name: value
+        for name, value in settings.items()
+        if value not in (None, "", (), [], {}) or (name, value) == ("entrypoint", [])
+    }
 
 
 def settings_of(app: Application) -> dict[str, Any]:
@@ -56,6 +63,7 @@ def settings_of(app: Application) -> dict[str, Any]:
         "stop": _seconds(_UPDATE.stop, app.update.stop),
         "watch": _seconds(WATCH, app.update.watch),
     }
+    access = {name: _given(asdict(each)) for name, each in app.secret_access.items()}
     settings = {
         "name": app.name,
         "team": app.team,
@@ -63,6 +71,9 @@ def settings_of(app: Application) -> dict[str, Any]:
         "image": app.image,
         "build": _of_build(app.build) if app.build and not app.image else None,
         "command": app.command if isinstance(app.command, str) else list(app.command),
+        "entrypoint": None if app.entrypoint is None else list(app.entrypoint),
+        "user": app.user,
+        "hostname": app.hostname,
         "port": app.port,
         "ports": dict(app.ports),
         "health": _of_health(app.health) if app.health else None,
@@ -72,14 +83,15 @@ def settings_of(app: Application) -> dict[str, Any]:
         "instances": _unless(_DEFAULTS.instances, app.instances),
         "place": _given(asdict(app.place)),
         "update": _given(update),
-        "data": app.data,
+        "data": list(app.folders) if app.more_data else app.data,
+        "files": {path: _of_file(each) for path, each in app.files.items()},
         "backup": _of_part(app.backup) if app.backup else None,
         "routes": list(app.routes),
         "edge": _of_edge(app.edge),
         "tcp": app.tcp,
         "uses": list(app.uses),
         "config": dict(app.config),
-        "secrets": reading_secrets.written(app.secrets),
+        "secrets": reading_secrets.written(app.secrets, access),
         "release": _of_part(app.release) if app.release else None,
         "processes": {name: _of_part(each) for name, each in app.processes.items()},
         "jobs": {name: _of_part(each) for name, each in app.jobs.items()},
@@ -93,11 +105,20 @@ def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> A
     defaults = asdict(type(part)())
     settings = {name: value for name, value in asdict(part).items() if value != defaults[name]}
     settings["command"] = part.command if isinstance(part.command, str) else list(part.command)
+    if "entrypoint" in settings:
+        settings["entrypoint"] = list(settings["entrypoint"])
+    if "update" in settings:
+        own = _given(settings["update"])
+        settings["update"] = {name: value if name == "extra" else f"{value}s" for name, value in own.items()}
     if "timeout" in settings:
         settings["timeout"] = f"{settings['timeout']}s"
     if isinstance(part, Process) and part.health:
         settings["health"] = _of_health(part.health)
     return settings["command"] if list(settings) == ["command"] else settings
+
+
+def _of_file(file: File) -> Any:
+    return file.source if file.access == Access() else {"source": file.source, **_given(asdict(file.access))}
 
 
 def _of_edge(edge: Edge) -> dict[str, Any]:

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import io
 import ipaddress
 import os
 import re
 import socket
 import sys
-import tarfile
 import tempfile
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -18,7 +16,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from utopia.machine import docker, probes
+from utopia.definition.application import Access
+from utopia.machine import container_files, docker, probes
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
 _LOOPBACK = re.compile(r"(0{16}FFFF0000)?.{6}7F|0{24}01000000")  # 127.0.0.0/8, also as IPv6, and ::1
@@ -37,6 +36,8 @@ class Options:
     command: Sequence[str] = ()
     more: Sequence[str] = ()  # options of `docker run`
     files: Mapping[str, bytes] = field(default_factory=dict, repr=False)  # by their path in the container
+    access: Mapping[str, Access] = field(default_factory=dict)  # for some of the files
+    owned: Sequence[str] = ()  # folders that the container's user gets
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,8 +122,8 @@ def started(image: str, options: Options) -> Iterator[Container]:
             docker.run(command, what="the container cannot be started", environment=environment).strip()
         )
     try:
-        if options.files:
-            docker.send(["cp", "-", f"{container.id}:/"], _archive(options.files), what="a secret cannot be copied")
+        if options.files or options.owned:
+            container_files.copy(container.id, options.files, options.access, options.owned)
         docker.run(["start", container.id], what="the container cannot be started")
         yield container
     finally:
@@ -145,17 +146,6 @@ def _variables(variables: Mapping[str, str]) -> Iterator[tuple[list[str], dict[s
         file = Path(folder, "variables")
         file.write_bytes("".join(f"{name}={value}\n" for name, value in filed.items()).encode())
         yield [*(f"--env={name}" for name in environment), *([f"--env-file={file}"] if filed else [])], environment
-
-
-def _archive(files: Mapping[str, bytes]) -> bytes:
-    """Return a tar file. Any user of the container can read its files."""
-    buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w") as archive:
-        for path, content in files.items():
-            entry = tarfile.TarInfo(path.lstrip("/"))
-            entry.size, entry.mode, entry.mtime = len(content), 0o444, int(time.time())
-            archive.addfile(entry, io.BytesIO(content))
-    return buffer.getvalue()
 
 
 def ports_in(table: str) -> tuple[list[int], list[int]] | None:

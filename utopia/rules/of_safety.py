@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import base64
 import re
 from collections.abc import Iterator
 
+from utopia.definition import references
 from utopia.names import data_folder
 from utopia.rules.subject import HIDDEN, Breach, Options, Subject
 
@@ -54,11 +56,12 @@ def no_secret_in_config(subject: Subject, options: Options) -> Iterator[Breach]:
     """Reject variables, build arguments, labels and commands that look like secrets."""
     app, env = subject.app, subject.definition.get("env") or {}
     known = {*options.get("allow", ()), *(name for name, value in env.items() if isinstance(value, dict))}
-    for name, value in app.config.items():
-        if name not in known and looks_secret(name, value):
-            remove = f"run `utopia config unset {name}`" if name in subject.stored else "remove it"
+    for prefix, name, value in ((prefix, *each) for prefix, part in app.parts.items() for each in part.config.items()):
+        refers = references.named(value, app.secrets)
+        if name not in known and looks_secret("" if refers else name, value):
+            remove = f"run `utopia config unset {name}`" if name in subject.stored and not prefix else "remove it"
             fix = f"{remove}, run `utopia secret set {name}`, and list it in `secrets`"
-            yield Breach(f"config.{name}", HIDDEN, "to be a secret", fix)
+            yield Breach(f"{prefix}config.{name}", HIDDEN, "to be a secret", fix)
     for name, value in app.build.args.items() if app.build else ():
         if name not in known and looks_secret(name, value):
             yield Breach(f"build.args.{name}", HIDDEN, "to be a secret", "move it to `build.secrets`")
@@ -66,8 +69,13 @@ def no_secret_in_config(subject: Subject, options: Options) -> Iterator[Breach]:
     commands |= {"backup.command": app.backup.command} if app.backup else {}
     commands |= {f"processes.{name}.command": each.command for name, each in app.processes.items()}
     commands |= {f"jobs.{name}.command": each.command for name, each in app.jobs.items()}
+    commands |= {f"{prefix}entrypoint": part.entrypoint or () for prefix, part in app.parts.items()}
     texts = {key: each if isinstance(each, str) else " ".join(each) for key, each in commands.items()}
     texts |= {f"labels.{name}": value for name, value in app.labels.items() if name not in known}
+    for path, file in app.files.items():
+        if _SECRET_VALUE.search(base64.b64decode(file.content or "").decode(errors="replace")):
+            fix = "run `utopia secret set NAME < FILE`, and list it in `secrets` with `file`"
+            yield Breach(f"files.{path}", HIDDEN, "no password or key", fix)
     for key, text in texts.items():
         if _SECRET_VALUE.search(text):
             yield Breach(key, HIDDEN, "no password or key", "run `utopia secret set NAME`, and use its variable")

@@ -22,7 +22,7 @@ MOST_STEPS = 20_000  # for all rules and one application
 _STEP = 200  # characters of a value that cost one more step
 _AS_THEY_ARE = ("config", "labels", "routes", "uses")  # also with empty values
 _FOR_EACH = frozenset({"additionalProperties", "contains", "items", "patternProperties", "propertyNames"})
-_PRIVATE = frozenset({"config", "command", "build"})
+_PRIVATE = frozenset({"config", "command", "entrypoint", "build"})
 _NEEDS = {
     "minimum": "at least {}",
     "maximum": "at most {}",
@@ -57,14 +57,26 @@ def settings(app: Application) -> dict[str, Any]:
     for part in (found, *found["processes"].values()):
         if health := part["health"]:
             health["tcp"] = health.pop("kind") == "tcp"
-    found["secrets"] = {name: {"file": path} for name, path in app.secrets.items()}
+    access = found.pop("secret_access")
+    found["secrets"] = {name: {"file": path, **access.get(name, {})} for name, path in app.secrets.items()}
+    found["files"] = {path: {"source": each["source"], **each["access"]} for path, each in found["files"].items()}
+    if found.pop("more_data"):
+        found["data"] = list(app.folders)
+    # Rules from before these settings may forbid unknown ones, so they appear only where they are used.
+    found["files"] = found["files"] or None
+    for part in filter(None, (found["release"], *found["processes"].values(), *found["jobs"].values())):
+        part.update(config=part["config"] or None, update=_given(part["update"]) or None)
     return dict(_given(found)) | {key: found[key] for key in _AS_THEY_ARE}
 
 
 def _given(value: Any) -> Any:
     if not isinstance(value, dict):
         return value
-    return {key: _given(each) for key, each in value.items() if each not in (None, "", [])}
+    return {
+        key: _given(each)
+        for key, each in value.items()
+        if each not in (None, "", []) or (key, each) == ("entrypoint", [])
+    }
 
 
 def is_risky(rule: OwnRule) -> bool:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from typing import Any, TypeVar
 
 import orjson
@@ -15,6 +14,7 @@ from services.common.accounts.people import ACTIONS, ON_REQUEST, Person, belongs
 from services.common.rights import HIDDEN
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
+from services.console.records import masking
 from services.console.records.changes import without_values
 from utopia.definition import Application, storing
 
@@ -91,7 +91,7 @@ def shown_definition(request: web.Request, definition: Mapping[str, Any]) -> Map
 def shown_application(request: web.Request, application: Application) -> Mapping[str, Any]:
     """Return the settings of the application in the path, as the person who sent the request may see them."""
     if not belongs(request[PERSON], request.match_info["team"]):
-        application = replace(application, config=dict.fromkeys(application.config, HIDDEN), build=None)
+        application = masking.for_others(application)
     return dict(storing.plain(application))
 
 

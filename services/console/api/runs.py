@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from aiohttp import web
 
 from services.console import audit
@@ -72,6 +74,8 @@ async def _start(console: Console, app: str, wanted: manual.Wanted, by: str) -> 
     if definition or not wanted.job:  # a live job has its part of the quota all the time
         others = await scheduler.latest_documents(console)
         warnings += await one_off.admit_run(console, spec.application, None, wanted.memory, others)
+        if wanted.entrypoint is None:
+            wanted = replace(wanted, entrypoint=settings.entrypoint)
     return await manual.start(console, app, wanted, by, definition), warnings
 
 

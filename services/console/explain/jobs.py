@@ -85,6 +85,8 @@ def _problem(run: Run, now: float) -> Problem:
     steps = [f"utopia job logs {run.id}    show its output", f"utopia job run {run.job}    run it again now"]
     if run.out_of_memory or run.state == TIMED_OUT:
         steps.insert(0, f"raise `{'memory' if run.out_of_memory else 'timeout'}` of this job in utopia.yaml")
+    if run.state == TIMED_OUT:
+        steps.insert(0, "utopia plan    check its command line: an ENTRYPOINT may have started a server instead")
     return Problem(f"The last run of job {run.job} {run.result.rstrip('.')}.", facts=facts, next=steps)
 
 

@@ -3,19 +3,22 @@
 The platform's registry gets the login of the hosts. Another one gets only the login that operators have set for it,
 and so does the token service that it names.
 Developers choose those addresses, so requests need verified TLS, follow no redirect, and show no text of an answer.
+Only content whose digest is known may come from a redirect, and no login goes there.
 """
 
 from __future__ import annotations
 
 import asyncio
 import functools
+import hashlib
 import ipaddress
 import re
 import socket
 import ssl
-from collections.abc import Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import aiohttp
 import orjson
@@ -39,6 +42,8 @@ _PATH = re.compile(r"[a-z0-9][a-z0-9._-]*(/[a-z0-9][a-z0-9._-]*)*")
 _TAG = re.compile(r"\w[\w.-]{0,127}", re.ASCII)
 _DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
 _MOST_BYTES = 64 * 1024  # of the answer with a token
+_MOST_DOCUMENT = 1024 * 1024  # bytes of a manifest or an image's configuration
+_MOST_REQUESTS = 4  # for one of them: a challenge and redirects
 
 
 class Lookup(NamedTuple):
@@ -76,10 +81,46 @@ def is_own(settings: Settings, image: str) -> bool:
     return settings.registry is not None and ImageName.of(image).registry == settings.registry.pull
 
 
+def is_queried(settings: Settings, image: str) -> bool:
+    """Return whether the console may query the image's registry."""
+    return bool(settings.images if is_own(settings, image) else settings.other_registries)
+
+
+@asynccontextmanager
+async def documents(settings: Settings, name: ImageName) -> AsyncIterator[Callable[[str, str], Awaitable[Any]]]:
+    """Yield a reader of the repository's JSON, by "manifests" or "blobs" and digest. Raise ValueError, ClientError."""
+    path = location(name)[1]
+    if name.repository == _ON_HOSTS or not _PATH.fullmatch(path):
+        raise ValueError("no registry has this repository")
+    base, headers, tls, access = _way(settings, name)
+
+    async def get(kind: str, digest: str) -> Any:
+        url = first = URL(f"{base}/{kind}/{digest}")
+        for _ in range(_MOST_REQUESTS if _DIGEST.fullmatch(digest) else 0):
+            body, sent = b"", headers if url.origin() == first.origin() else {}
+            async with session.get(url, headers=sent, ssl=tls, allow_redirects=False) as answer:
+                while piece := await answer.content.read(_MOST_DOCUMENT - len(body)):
+                    body += piece
+            if digest == f"sha256:{hashlib.sha256(body).hexdigest()}":
+                return orjson.loads(body)
+            challenge, onward = (answer.headers.get(each, "") for each in (hdrs.WWW_AUTHENTICATE, hdrs.LOCATION))
+            if answer.status == 401 and url == first and hdrs.AUTHORIZATION not in headers:
+                headers.update(await _login(session, challenge, path, tls, access))
+            elif not onward or (url := url.join(URL(onward))).scheme != "https":
+                break
+        raise ValueError("the registry does not return this content")
+
+    connector = None if is_own(settings, str(name)) else aiohttp.TCPConnector(socket_factory=_socket)
+    async with aiohttp.ClientSession(
+        timeout=aiohttp.ClientTimeout(connect=CONNECT_SECONDS), connector=connector
+    ) as session:
+        yield get
+
+
 async def look_up(settings: Settings, images: Iterable[str]) -> dict[str, Lookup]:
     """Return what the registries know about each image, within SECONDS."""
     found = dict.fromkeys(images, Lookup())
-    wanted = [each for each in found if (settings.images if is_own(settings, each) else settings.other_registries)]
+    wanted = [each for each in found if is_queried(settings, each)]
     deadline, turns = asyncio.get_running_loop().time() + SECONDS, asyncio.Semaphore(_AT_ONCE)
 
     async def one(session: aiohttp.ClientSession, image: str) -> None:
@@ -128,21 +169,29 @@ def location(name: ImageName) -> tuple[str, str]:
 async def _look_up(session: aiohttp.ClientSession, settings: Settings, name: ImageName) -> Lookup:
     if name.repository == _ON_HOSTS:
         return Lookup(unknown="it is installed on the hosts, and is in no registry")
-    (base, path), tag = location(name), name.tag or "latest"
+    path, tag = location(name)[1], name.tag or "latest"
     if not _PATH.fullmatch(path) or not _TAG.fullmatch(tag):  # no registry has it, and it must not become a URL
         return Lookup(missing=True)
-    own, headers = settings.images if is_own(settings, str(name)) else None, {"Accept": ACCEPTED}
-    if own and own.login_file:
-        headers["Authorization"] = aiohttp.encode_basic_auth(*logins.load_first(own.login_file, "images.login_file"))
-    url = f"{own.urls[0] if own and own.urls else base}/v2/{path}/manifests/{name.digest or tag}"
-    access = Access() if own else _access(settings, name)
-    tls = authorities.trusting(access.ca) if access.ca else _trusting(own.ca if own else "")
+    base, headers, tls, access = _way(settings, name)
+    url = f"{base}/manifests/{name.digest or tag}"
     async with session.head(url, headers=headers, ssl=tls) as answer:
         challenge = answer.headers.get(hdrs.WWW_AUTHENTICATE, "")
     if answer.status == 401 and (login := await _login(session, challenge, path, tls, access)):
         async with session.head(url, headers={**headers, **login}, ssl=tls) as second:
             return _read(second.status, second.headers, access)
     return _read(answer.status, answer.headers, access)
+
+
+def _way(settings: Settings, name: ImageName) -> tuple[str, dict[str, str], ssl.SSLContext, Access]:
+    """Return the URL of the image's repository, and headers, trust and login for it."""
+    base, path = location(name)
+    own, headers = settings.images if is_own(settings, str(name)) else None, {"Accept": ACCEPTED}
+    if own and own.login_file:
+        headers["Authorization"] = aiohttp.encode_basic_auth(*logins.load_first(own.login_file, "images.login_file"))
+    url = f"{own.urls[0] if own and own.urls else base}/v2/{path}"
+    access = Access() if own else _access(settings, name)
+    tls = authorities.trusting(access.ca) if access.ca else _trusting(own.ca if own else "")
+    return url, headers, tls, access
 
 
 def _access(settings: Settings, name: ImageName) -> Access:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import json
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import fields, is_dataclass
+from dataclasses import fields, is_dataclass, replace
 from itertools import takewhile
 from typing import Any, NamedTuple
 
@@ -14,6 +17,7 @@ from services.console.records.compare import INSTANCES, STRATEGY, Flat, Path, fl
 from services.console.records.masking import masked
 from services.console.records.spec import Spec
 from utopia.definition import Application
+from utopia.definition.application import Access
 
 _ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
 _UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB"} | dict.fromkeys(
@@ -23,7 +27,8 @@ _SWITCHES = {  # that follow from the absence of a setting: its name, the words 
     "cpu_capped": ("cpu", "a share, plus idle processors", "a limit"),
     "update.grow": ("update", "`extra` at a time", "several at once after the first"),
 }
-_PRIVATE = ("config.", "build.")  # only the team sees these values
+# Only the team sees these values.
+_PRIVATE = re.compile(r"(build|files|(release\.|(jobs|processes)\.[^.]+\.)?config)\.")
 _NAMES: Mapping[Path, str] = {  # parts of Marathon's definition -> the setting that they come from
     ("container", "docker", "image"): "image",
     ("cmd",): "command",
@@ -117,7 +122,7 @@ def staying(live: Mapping[str, Any], kept: Collection[Path]) -> list[Change]:
 def change(path: Path, old: Any, new: Any) -> Change:
     """Return the line for one setting."""
     key = ".".join(path)
-    if key.startswith(_PRIVATE):
+    if _PRIVATE.match(key) and path[0] != "files":
         old, new = masked(path[-1], old, new)
     unit = _UNITS.get(".".join(path[_PARTS.get(path[0], 0) :]), "")
     if key in _SWITCHES:
@@ -128,7 +133,7 @@ def change(path: Path, old: Any, new: Any) -> Change:
     elif key in ("routes", "uses", "edge.allow"):
         nothing = "all networks" if key == "edge.allow" else "none"
         text = " -> ".join(", ".join(each or [nothing]) for each in (old, new))
-    elif path[0] == "secrets" and len(path) > 1:
+    elif path[0] == "secrets" and len(path) == 2:
         was, now = (f"file {each}" if each else "variable" for each in (old, new))
         text = (
             f"{now} (new)" if old is None else "no longer used; its value stays" if new is None else f"{was} -> {now}"
@@ -154,7 +159,7 @@ def without_values(documents: Iterable[Mapping[str, Any]]) -> list[Mapping[str, 
     for each in documents:
         key = each.get("key") or each["name"]
         hidden = _line(tuple(key.split(".")), "changed", None, None)
-        found.append(hidden.document() if f"{key}.".startswith(_PRIVATE) else each)
+        found.append(hidden.document() if _PRIVATE.match(f"{key}.") else each)
     return found
 
 
@@ -178,7 +183,14 @@ def split(image: str) -> tuple[str, str]:
 
 
 def _settings(spec: Spec) -> Flat:
-    found = dict(_walk((), spec.application))
+    app = spec.application
+    found = dict(_walk((), replace(app, data=", ".join(app.folders), more_data=(), secret_access={}, files={})))
+    found.update(_walk(("secrets",), app.secret_access))
+    for path, file in app.files.items():
+        content = base64.b64decode(file.content or "")
+        found["files", path] = f"{len(content)} bytes ({hashlib.sha256(content).hexdigest()[:12]})"
+        found.update(_walk(("files", path), file.access) if file.access != Access() else ())
+    found |= {(*key.split(".")[:-1], "entrypoint"): () for key, part in app.parts.items() if part.entrypoint == ()}
     del found[INSTANCES]
     if found.pop(("health", "kind"), "") == "tcp":
         found["health", "tcp"] = True
@@ -216,6 +228,8 @@ def _details(before: Spec, after: Spec, shown: set[str]) -> Iterator[Change]:
     shown = shown | {
         also for name, also in (("data", "place"), ("ports", "port"), ("secrets", "data")) if name in shown
     }
+    if shown & {"entrypoint", "user", "hostname", "data"}:  # Docker's parameters, like `uses`
+        shown.add("uses")
     for path in sorted((old.keys() | new.keys()) - {INSTANCES, STRATEGY}):
         name, values = _NAMES.get(path, path[-1]), (old.get(path), new.get(path))
         if values[0] != values[1] and path[0] not in _MAPS and name not in shown:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from services.common.rights import HIDDEN
+from utopia.definition import Application
 from utopia.rules.of_safety import looks_secret
 
 _OTHER = "(hidden, changed)"
@@ -15,3 +17,20 @@ def masked(name: str, old: Any, new: Any) -> tuple[Any, Any]:
     if not any(isinstance(each, str) and looks_secret(name, each) for each in (old, new)):
         return old, new
     return None if old is None else HIDDEN, None if new is None else HIDDEN if old in (None, new) else _OTHER
+
+
+def for_others(app: Application) -> Application:
+    """Return the application for people outside its team: without values of variables, files and `build`."""
+
+    def hidden(part: Any) -> Any:
+        return part and replace(part, config=dict.fromkeys(part.config, HIDDEN))
+
+    return replace(
+        app,
+        config=dict.fromkeys(app.config, HIDDEN),
+        build=None,
+        files={path: replace(file, content=None) for path, file in app.files.items()},
+        release=hidden(app.release),
+        processes={name: hidden(each) for name, each in app.processes.items()},
+        jobs={name: hidden(each) for name, each in app.jobs.items()},
+    )

@@ -13,7 +13,7 @@ from services.console.records import compare
 from services.console.records.documents import Json, Release
 from services.console.records.spec import Spec, load
 from utopia.definition import Application, Health, Place, Update, upgrade_strategy
-from utopia.definition.labels import BACKUP, ROUTES
+from utopia.definition.labels import BACKUP, ROUTES, SETUP
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
 
@@ -154,7 +154,7 @@ def _read(app: str, definition: Mapping[str, Any], *, host_is_named: bool) -> Sp
 
 def _config(env: Mapping[str, Any], port: int | None) -> dict[str, str]:
     """Return the variables that do not follow from other settings."""
-    own = {key: value for key, value in env.items() if key not in (_TCP, BACKUP)}
+    own = {key: value for key, value in env.items() if key not in (_TCP, BACKUP, SETUP)}
     return {key: str(value) for key, value in own.items() if (key, value) != ("PORT", str(port))}
 
 

@@ -32,6 +32,7 @@ class Spec:
     stored: tuple[str, ...] = ()
     config_revision: int = 0
     secret_revisions: Mapping[str, int] = field(default_factory=dict)  # by name; 0.3.0 stored none
+    original_data: str = ""  # the path of the folder that `data` had first, if that is not its first path now
 
     @property
     def uses(self) -> list[str]:
@@ -90,6 +91,8 @@ class Spec:
                 edges=self.edges,
                 domains=self.domains,
                 skips_entrypoint=self.skips_entrypoint,
+                original_data=self.original_data,
+                lasting_name=True,
             )
         made = {**self.verbatim, "instances": application.instances}
         if image:

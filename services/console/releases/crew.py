@@ -93,7 +93,7 @@ class Crew:
             before,
             version=app.version,
             seconds=progress.elapsed(before, at),
-            patience=self._job.patience,
+            patience=settings.update.patience,
             replaces=bool(self._job.workers[name]),
             stop=settings.update.stop,
             settings=settings,

@@ -380,7 +380,8 @@ class Deployment:
             versions = (job.base, self._record.journal.version)
             found = [await specs.of_version(self._console, job.app_id, each) for each in versions]
             live = (await self._settings(app)).update.stop if app else 0
-            self._stop = max([live, *(each.application.update.stop for each in found if each)])
+            parts = [part for each in found if each for part in (each, *each.workers().values())]
+            self._stop = max([live, *(part.application.update.stop for part in parts)])
         return self._stop
 
     async def _route_back(self) -> None:

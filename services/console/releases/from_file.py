@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import base64
 from dataclasses import replace
+from functools import partial
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import pull_name
-from services.console.records import changes, compare, migration, specs
+from services.console.records import changes, compare, data_paths, migration, specs
 from services.console.records.changes import Change
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts
@@ -17,9 +19,10 @@ from services.console.releases.draft import Draft, counted, day, of_release
 from services.console.releases.request import Request
 from services.console.settings import Settings
 from utopia import definition as utopia
-from utopia.definition import Application, DefinitionError
+from utopia.definition import Application, DefinitionError, files, labels, references
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
+_PARAMETERS = ("container", "docker", "parameters")
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
 _NEW_DEFAULTS = "0.2.0 deployed this release. Today's defaults apply with the next change, or with `--overwrite`"
 
@@ -35,6 +38,7 @@ def wanted(request: Request, facts: Facts, settings: Settings) -> Spec:
     routes = utopia.host_names(application, settings.app_domains)
     edges = settings.edges if application.uses else ()
     spec = Spec(application=application, routes=routes, domains=settings.app_domains, edges=edges)
+    spec = replace(spec, original_data=data_paths.original(application, facts))
     return spec.with_image(str(_image(request, application, facts, settings)))
 
 
@@ -56,6 +60,7 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
         found += changes.differences(before, spec) + changes.staying(live, kept)
         if before.skips_entrypoint and not spec.skips_entrypoint and isinstance(spec.application.command, str):
             found.append(Change("note", _ENTRYPOINT))
+        found += _since_upgrade(live, spec, at_once=request.overwrite)
         if note or count != facts.live.wanted:
             found.append(counted(facts.live.wanted, count, note))
         found += of_workers + from_processes.repairs(facts, spec)
@@ -63,6 +68,20 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
     return of_release(
         facts, spec, found, file_instances=file.application.instances, file_processes=in_file, scaled=scaled
     )
+
+
+def _since_upgrade(live: Json, spec: Spec, *, at_once: bool) -> list[Change]:
+    """Return what an older platform did not do for the same settings. The upgrade alone replaces no instance."""
+    app, old, new = spec.application, compare.flat(live), compare.flat(spec.definition())
+    texts = {}
+    had, has = (any(each["key"] == "hostname" for each in one.get(_PARAMETERS, ())) for one in (old, new))
+    if has and not had and not app.hostname and migration.writes_data(app.id, live):
+        texts["hostname"] = f"the host name becomes {app.name}, and stays; `hostname` can keep the present one"
+    if ("env", labels.SETUP) not in old and any(references.named(each, app.secrets) for each in app.config.values()):
+        texts["secrets"] = "secrets inside variables are replaced"
+    if at_once:
+        return [Change(key, text, key, False, True) for key, text in texts.items()]
+    return [Change("note", f"with any change, or with `--overwrite`, {text}") for text in texts.values()]
 
 
 def _only_defaults_differ(facts: Facts, before: Spec, spec: Spec) -> bool:
@@ -91,6 +110,7 @@ def _changed_outside(facts: Facts, live: Json, new: Spec) -> list[compare.Path]:
 def _application(request: Request, facts: Facts, environment: str) -> Application:
     try:
         application = utopia.read(request.file, request.path, environment)
+        application = files.attached(application, request.path, partial(_content, request))
     except DefinitionError as error:
         findings = [finding.document() for finding in error.findings]
         what = f"{error}; nothing was changed"
@@ -99,6 +119,13 @@ def _application(request: Request, facts: Facts, environment: str) -> Applicatio
         what = f"{request.path} describes {application.id}, not {facts.app}; nothing was changed"
         raise ConsoleError(what, status=Exit.INVALID, http=422)
     return application
+
+
+def _content(request: Request, source: str) -> bytes:
+    """Raise ValueError."""
+    if source not in request.files:
+        raise ValueError("`files` of the request lacks its content")
+    return base64.b64decode(request.files[source], validate=True)
 
 
 def _image(request: Request, application: Application, facts: Facts, settings: Settings) -> ImageName:

@@ -59,7 +59,7 @@ def one(request: Request, facts: Facts) -> Draft:
         known = ", ".join([processes.MAIN, *sorted(spec.application.processes.keys() & facts.workers.keys())])
         what = f"{facts.app} has no process {name}; nothing was changed"
         raise ConsoleError(what, status=Exit.INVALID, http=404, lines=[f"its processes: {known}"])
-    now, patience = facts.workers[name].wanted, spec.application.update.patience
+    now, patience = facts.workers[name].wanted, processes.worker(spec.application, name).update.patience
     if request.do == "restart":
         return Draft(title=f"restart of {name}", changed=now > 0, instances=now, patience=patience, spec=spec)
     in_file = facts.record.file_processes.get(name, now) if facts.record else now

@@ -12,11 +12,11 @@ from services.console.config import state as config_state
 from services.console.config.revisions import Revision
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import capacity
-from services.console.platform import drains, recovery, secrets
+from services.console.platform import drains, image_programs, recovery, secrets
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
-from services.console.records import specs, watches, workers
+from services.console.records import command_lines, specs, watches, workers
 from services.console.records.changes import Change
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
@@ -57,6 +57,7 @@ class Plan:
     mark: str = ""
     ruling: house.Ruling | None = None
     move: Json | None = None  # of `data`: `from` and `to`, and its `bytes` if they are known
+    commands: Sequence[command_lines.Line] = ()
 
 
 async def make(console: Console, app: str, request: Request, *, automatic: bool = False) -> Plan:
@@ -94,6 +95,8 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         surroundings.gather(console, facts.spec, [spec], images), _room(console, request, facts, drafted)
     )
     proposal = Proposal(spec=spec, before=facts.spec, do=request.do, data_host=facts.data_host, around=around)
+    if request.do == "deploy" and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
+        proposal = replace(proposal, program=await image_programs.read(console.settings, spec.application.image))
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
     findings += await _taken_names(console, facts, spec)
@@ -116,7 +119,8 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     if drafted.changed:
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
-    return replace(plan, config=config, revision=revision, mark=mark, ruling=ruling)
+    commands = command_lines.of(spec, proposal.program) if request.do == "deploy" else []
+    return replace(plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands)
 
 
 UNKNOWN: Json = {"fits": True, "text": "", "lines": []}
@@ -236,6 +240,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "stops": plan.stops,
         "watch": verdicts.pending(plan.watch) if plan.watch else None,
         "failed_as": _failed_as(plan),
+        **({"commands": [line.document() for line in plan.commands]} if plan.commands else {}),
         **({"move": plan.move} if plan.move else {}),
     }
 

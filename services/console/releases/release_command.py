@@ -24,7 +24,7 @@ from services.console.runs import excerpt, scheduler
 from services.console.runs.excerpt import MARK, Shown
 from services.console.runs.run import FAILED, LOST, RELEASE, RUNNING, STARTING, SUCCEEDED, TIMED_OUT, WAITING, Run
 from services.console.runs.sandbox import GoneError
-from utopia.definition import command
+from utopia.definition.marathon import run_of
 
 STEP = "release command"
 QUIET_SECONDS = 5.0  # of waiting, before people see the reason
@@ -112,16 +112,16 @@ def _is_changed(job: Job, app: App | None) -> bool:
 
 async def _request(console: Console, job: Job) -> Json:
     release = await history.read(console.store, job.app, job.release)
-    wanted = spec.load(release.spec).application.release if release and release.spec else None
-    if wanted is None:
+    application = spec.load(release.spec).application if release and release.spec else None
+    if application is None or (wanted := application.release) is None:
         raise LookupError(f"{job.app}: the record of release {job.release} has no release command")
-    begin = command.start(wanted.command)
+    begin = run_of(application, wanted)
     return {
         "kind": RELEASE,
         "by": job.by,
         "app": job.definition,
-        "args": list(begin.arguments),
-        "env": dict(begin.variables),
+        **begin,
+        "env": {**begin["env"], **wanted.config},
         "timeout": wanted.timeout,
         **({"mem": wanted.memory} if wanted.memory else {}),
     }

@@ -44,6 +44,8 @@ class Request:
     to: str = ""
     # restore: the name of a backup or of a former folder; without it: the newest backup
     backup: str = ""
+    # deploy: the content of each source in `files` of utopia.yaml, in base64
+    files: dict[str, str] = field(default_factory=dict, repr=False)
 
     @property
     def worker(self) -> str:

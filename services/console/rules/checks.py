@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from services.console.records import specs
-from services.console.rules import data, edge, image, neighbours, runs
+from services.console.rules import container, data, edge, image, neighbours, runs
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -24,6 +24,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.avoids_drains,
     data.stays_attached,
     data.follows_move,
+    data.keeps_folders,
     neighbours.free_routes,
     neighbours.free_port,
     edge.has_router,
@@ -33,6 +34,8 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     image.is_of_team,
     image.exists,
     image.is_exact,
+    container.has_scheduler,
+    container.commands_run,
     runs.have_scheduler,
     runs.share_data,
     _can_be_stored,

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import permutations
 
+from services.console.records.spec import Spec
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -49,16 +51,41 @@ def follows_move(proposal: Proposal) -> Iterator[Finding]:
 
 def stays_attached(proposal: Proposal) -> Iterator[Finding]:
     """Warn if the application gets other data than it has now."""
-    folder, host, kept_on = proposal.spec.application.data, proposal.spec.host, proposal.data_host
-    before = proposal.before.application.data if proposal.before else ""
+    folder, host, kept_on = ", ".join(proposal.spec.application.folders), proposal.spec.host, proposal.data_host
+    before = ", ".join(proposal.before.application.folders) if proposal.before else ""
+    old, new = _paths(proposal.before), _paths(proposal.spec)
     if before and not folder:
         text = f"the data of {before} stays on {kept_on or 'its host'}, and the application no longer sees it"
     elif host and kept_on and host != kept_on:
         text = f"the data stays behind on {kept_on}: on {host}, {folder} is new or has older data"
     elif folder and not before and kept_on:
         text = f"{folder} gets the data that an earlier release left on {kept_on}"
-    elif before and folder != before:
-        text = f"the data of {before} will be in {folder}"
+    elif left := ", ".join(path for name, path in old.items() if name not in new):
+        text = f"the application no longer sees the data of {left}; it is kept, and returns when `data` lists it again"
+    elif "" in old and old[""] != new[""]:
+        text = f"the data of {old['']} will be in {new['']}"
     else:
         return
     yield Finding("data", f"{text}; see `utopia data list`", refuses=False)
+
+
+def keeps_folders(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse what looks like a new path for a folder, but would start the application on another folder."""
+    old, new, backup = _paths(proposal.before), _paths(proposal.spec), proposal.spec.application.backup
+    left, added = (", ".join(path for name, path in a.items() if name not in b) for a, b in ((old, new), (new, old)))
+    if proposal.do == "deploy" and left and added:
+        steps = ("deploy with both in `data`, copy the files with `utopia job run`, then remove the old path",)
+        if any(f"{a}/".startswith(f"{b}/") for a, b in permutations({*old.values(), *new.values()}, 2)):
+            steps = (f"keep {left} in `data`, and add only folders outside of it",)
+        yield Finding("data", f"{added} would not have the files of {left}", "each folder keeps its path", steps)
+    if new and "" not in new and backup and backup.folder:
+        what = f"`backup.folder` works only in {proposal.spec.original_data}, the folder that `data` had first"
+        yield Finding("backup.folder", what, next_steps=("remove `backup.folder`, so that all files are saved",))
+
+
+def _paths(spec: Spec | None) -> dict[str, str]:
+    """Return the path for each folder on the host. The one that `data` had first has an empty name."""
+    if spec is None:
+        return {}
+    original = spec.original_data or spec.application.data
+    return {"" if path == original else path: path for path in spec.application.folders}

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from services.console.errors import ConsoleError, Exit
+from services.console.platform.image_programs import Program
 from services.console.records.documents import Json
 from services.console.records.spec import Spec
 from services.console.rules.surroundings import Surroundings
@@ -26,6 +27,7 @@ class Proposal:
     needs_host: bool = False
     drained: Collection[str] = ()  # hosts
     around: Surroundings = field(default_factory=Surroundings)
+    program: Program | None = None  # of the image, if it is known
 
 
 @dataclass(frozen=True, slots=True)

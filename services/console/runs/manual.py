@@ -37,15 +37,17 @@ class Wanted:
     memory: int | None = None
     input: bool = False  # the command starts when the client has connected to its input
     term: str = ""  # TERM, for input from a terminal
+    entrypoint: tuple[str, ...] | None = None  # as in utopia.yaml
 
     def check(self) -> None:
         """Raise ConsoleError with all errors."""
-        size = sum(len(word.encode()) + 1 for word in self.command)
+        size = sum(len(word.encode()) + 1 for word in (*(self.entrypoint or ()), *self.command))
         problems = {
             "id: expected manual- and 8 to 32 hexadecimal digits": not _ID.fullmatch(self.id),
             "expected either `command` or `job`": bool(self.command) == bool(self.job),
             "job: expected the name of a job in utopia.yaml": bool(self.job) and not is_label(self.job),
             "a job has the `timeout` and `memory` of utopia.yaml": bool(self.job and (self.timeout or self.memory)),
+            "a job has the `entrypoint` of utopia.yaml": bool(self.job) and self.entrypoint is not None,
             "command: the first word is empty": bool(self.command) and not self.command[0].strip(),
             "command: it has a NUL byte": any("\0" in word for word in self.command),
             f"command: expected at most {MOST_BYTES // 1024} KiB; put a script into the image": size > MOST_BYTES,
@@ -64,20 +66,21 @@ class Wanted:
     @property
     def text(self) -> str:
         """Return what runs, for the audit trail."""
-        return f"job {self.job}" if self.job else shlex.join(self.command)[:200]
+        return f"job {self.job}" if self.job else shlex.join((*(self.entrypoint or ()), *self.command))[:200]
 
     def request(self, by: str) -> Json:
         """Return the request for the scheduler. One word alone is a text, as in utopia.yaml."""
         attached = {"input": "terminal" if self.term else "pipe"} if self.input else {}
         if self.job:
             return {"job": self.job, "by": by, **attached}
-        begin = command.start(self.command[0] if len(self.command) == 1 else self.command)
+        begin = command.after(self.entrypoint, self.command[0] if len(self.command) == 1 else self.command)
         return {
             "kind": MANUAL,
             "by": by,
             "args": list(begin.arguments),
             "env": dict(begin.variables) | ({"TERM": self.term} if self.term else {}),
             **attached,
+            **({} if self.entrypoint is None else {"skips_entrypoint": True}),
             "timeout": self.timeout or TIMEOUT,
             **({"mem": self.memory} if self.memory else {}),
         }

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from services.common import patterns
 from services.common.constraints import Constraint
 from services.common.numbers import whole
-from services.scheduler.definitions import rules_checks, rules_network, rules_secrets
+from services.scheduler.definitions import container_setup, rules_checks, rules_network, rules_secrets
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.build import SINGLE_INSTANCE
 from services.scheduler.definitions.errors import Problems
@@ -60,6 +60,7 @@ def check(app: App, *, roles: Collection[str] | None, problems: Problems) -> Non
     rules_network.check(app, problems)
     rules_checks.check(app, problems)
     rules_secrets.check(app, problems)
+    container_setup.read(app, problems)
     jobs.check(app, problems)
 
 

@@ -128,6 +128,8 @@ class Mover:
         needed = max(0, app.instances - sum(not self.lacks(app, each) for each in staying))
         movable = [each for each in displaced if not pins.reason(app, each.hostname)]
         idle = sum(not actions.old_serves(app, each) for each in movable)  # they come first in the selection
+        if app.labels.get(labels.STOP_FIRST) == labels.ON:
+            needed = max(0, needed - 1)  # one stops before its replacement starts
         self._kill(kill_selection.select(app, movable, max(idle, len(displaced) - needed)))
         self._kill(kill_selection.select(app, staying, len(staying) - app.instances))
         actions.want(app, self._launches(app), self._parts)
@@ -137,6 +139,8 @@ class Mover:
         instances = self._parts.instances.of(app.id).values()
         active = sum(each.condition.is_active for each in instances)
         ending = sum(each.condition is Condition.KILLING for each in instances)
+        if app.labels.get(labels.STOP_FIRST) == labels.ON:
+            return max(0, app.instances - active - ending)
         most = max(app.instances + 1, upgrade.maximum_total(app.instances, app.upgrade_strategy))
         if app.labels.get(labels.GROW) == labels.ON:  # its definition has proved itself on the drained host
             most = max(most, upgrade.maximum_total(app.instances, upgrade.grown(app.instances, app.upgrade_strategy)))

@@ -61,8 +61,9 @@ def is_checked(app: App, instance: Instance) -> bool:
 
 
 def awaits_stop(app: App, instances: Iterable[Instance]) -> bool:
-    """Return whether no instance may start yet, because it would share its data with one that is being killed."""
-    return app.labels.get(labels.ALONE) == labels.ON and any(i.condition is Condition.KILLING for i in instances)
+    """Return whether no instance may start yet, because it must not run beside one that is being killed."""
+    is_alone = labels.ON in (app.labels.get(labels.ALONE), app.labels.get(labels.STOP_FIRST))
+    return is_alone and any(i.condition is Condition.KILLING for i in instances)
 
 
 def _age(instance: Instance) -> tuple[str, str]:

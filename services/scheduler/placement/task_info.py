@@ -20,6 +20,7 @@ from services.scheduler.policy import limits
 from services.scheduler.policy.permissions import AS_MARATHON, Permissions, of_app
 from services.scheduler.secrets import envelope
 from services.scheduler.secrets.vault import Vault
+from utopia.definition.labels import SETUP
 
 Json = dict[str, Any]
 
@@ -48,7 +49,7 @@ def build(
     values = _variables(app, instance, ports, settings, enforces_role=enforces_role)
     sealed = None
     if can_open_envelopes(app):
-        private = [*app.env, LICENSE] if settings.seal_variables else []
+        private = [*app.env, LICENSE] if settings.seal_variables or SETUP in app.env else []
         config = {name: values.pop(name) for name in private if name in values and not is_reserved(name)}
         sealed = envelope.seal(settings.vault, app, instance, config) if config or app.secrets else None
     has_image = app.container is not None and app.container.image is not None
@@ -56,6 +57,8 @@ def build(
     command = _command(app, values, settings)
     if sealed:
         command["environment"]["variables"].append(envelope.MARK)
+        if SETUP in app.env:
+            command["environment"]["variables"].append(envelope.SETUP_MARK)
     bridge = settings.mesos_bridge_name
     container = container_info(app, ports.mappings, instance.task_id, inside, mesos_bridge=bridge)
     may = of_app(settings.policy, app.id)

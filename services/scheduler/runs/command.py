@@ -24,6 +24,8 @@ FIELDS: Mapping[str, shapes.Shape] = {
     "cpus": shapes.number(least=0.001, most=1_000_000),
     "mem": shapes.number(least=1, most=1_000_000_000),
     "timeout": shapes.integer(least=1, most=MOST_TIMEOUT),
+    "skips_entrypoint": shapes.boolean,
+    "stop": shapes.integer(least=1, most=86_400),
 }
 
 
@@ -36,6 +38,8 @@ class Command:
     cpus: float | None = None
     mem: float | None = None
     timeout: int = 3600
+    skips_entrypoint: bool = False  # `args` start with the program
+    stop: int | None = None  # seconds after the stop signal
 
 
 def read(document: Mapping[str, Any], path: str, problems: Problems) -> Command:
@@ -73,7 +77,7 @@ def new_run(app: App, command: Command, *, run_id: str, kind: str, due: float, b
 def definition(app: App, command: Command) -> App:
     """Return the definition of the run's tasks: without ports, checks, and constraints that count instances."""
     cpus, mem = command.cpus or app.cpus, command.mem or app.mem
-    container, args = _started(app.container, command.args)
+    container, args = _started(app.container, command)
     return replace(
         app,
         cmd=None if command.args else app.cmd,
@@ -81,6 +85,7 @@ def definition(app: App, command: Command) -> App:
         env={**app.env, **command.env},
         labels={name: value for name, value in app.labels.items() if name != labels.JOBS},
         instances=1,
+        task_kill_grace_period_seconds=command.stop or app.task_kill_grace_period_seconds,
         cpus=cpus,
         mem=mem,
         cpus_limit=None if app.cpus_limit is None else max(app.cpus_limit, cpus),
@@ -95,10 +100,15 @@ def definition(app: App, command: Command) -> App:
     )
 
 
-def _started(container: Container | None, args: tuple[str, ...]) -> tuple[Container | None, tuple[str, ...]]:
+def _started(container: Container | None, command: Command) -> tuple[Container | None, tuple[str, ...]]:
     """Return container and arguments. A parameter `entrypoint` is the program of the instances, so it is replaced."""
-    if container is None or not args or all(key != "entrypoint" for key, _ in container.parameters):
+    args = command.args
+    if container is None or not args:
         return container, args
+    if all(key != "entrypoint" for key, _ in container.parameters):
+        if not (command.skips_entrypoint and container.type == "DOCKER"):
+            return container, args
+        return replace(container, parameters=(*container.parameters, ("entrypoint", args[0]))), args[1:]
     parameters = tuple((key, args[0] if key == "entrypoint" else value) for key, value in container.parameters)
     return replace(container, parameters=parameters), args[1:]
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import orjson
 
-from services.scheduler.definitions import shapes
+from services.scheduler.definitions import container_setup, shapes
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.errors import INVALID_OBJECT, Problems
 from services.scheduler.runs import command, wall_clock
@@ -74,11 +74,12 @@ def _read(app: App, problems: Problems) -> dict[str, Job]:
         return {}
     if app.id.count("/") != 2:
         problems.add(_PATH, "only applications with an id such as /TEAM/NAME can have jobs")
-    found = (_job(name, document, problems) for name, document in documents.items())
+    config = container_setup.read(app, Problems()).get("jobs", {})  # its mistakes have a check of their own
+    found = (_job(name, document, config.get(name, {}), problems) for name, document in documents.items())
     return {job.name: job for job in found if job is not None}
 
 
-def _job(name: str, document: Any, problems: Problems) -> Job | None:
+def _job(name: str, document: Any, config: Mapping[str, str], problems: Problems) -> Job | None:
     if not _NAME.fullmatch(name):
         problems.add(_PATH, f"{name[:80]!r} is no name for a job: use a-z, 0-9 and '-', at most 63 characters")
         return None
@@ -90,6 +91,7 @@ def _job(name: str, document: Any, problems: Problems) -> Job | None:
     if own:
         return None
     settings = {key: value for key, value in clean.items() if key not in command.FIELDS}
+    clean["env"] = {**clean.get("env", {}), **config}
     job = Job(name, command.read(clean, path, problems), **settings)
     try:
         if job.after(wall_clock.now() // 60 * 60) is None:

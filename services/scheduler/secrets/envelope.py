@@ -12,13 +12,16 @@ from typing import Any
 import orjson
 
 from services.common.secret_keys import agent_key, key_id, transport_key
+from services.scheduler.definitions import container_setup
 from services.scheduler.definitions.app import App
+from services.scheduler.definitions.errors import Problems
 from services.scheduler.definitions.rules_secrets import is_of_team
 from services.scheduler.instances.instance import Instance
 from services.scheduler.placement.environment import changes_docker, is_reserved
 from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.errors import SecretError
 from services.scheduler.secrets.vault import ONLY_FILE, Vault, is_text
+from utopia.definition import labels, references
 
 MOST_SEALED = 512 * 1024  # bytes of secrets in one task, which may use those of several applications
 # Older executors would start the container without the sealed values. They refuse a task with this variable.
@@ -27,6 +30,8 @@ MARK = {
     "type": "SECRET",
     "secret": {"type": "REFERENCE", "reference": {"name": "data"}},
 }
+SETUP_MARK = {**MARK, "name": "UTOPIA_SETUP_NEEDS_AGENT_0_4"}
+_MOST_VARIABLE = 127 * 1024  # bytes; Linux starts no program with 128 KiB in one
 
 
 def seal(vault: Vault | None, app: App, instance: Instance, config: Mapping[str, str]) -> dict[str, str]:
@@ -35,7 +40,13 @@ def seal(vault: Vault | None, app: App, instance: Instance, config: Mapping[str,
         raise SecretError("this scheduler has no store of secrets")
     key = agent_key(transport_key(vault.keys()[0]), instance.hostname)
     values = _values(vault, app) if app.secrets else {}
+    setup = container_setup.read(app, problems := Problems())
+    if problems:
+        raise SecretError(f"the variable {labels.SETUP} of {app.id} is invalid")
+    config = {name: value for name, value in config.items() if name != labels.SETUP}
     secret = {variable: values[name].decode() for variable, name in app.secret_variables.items()}
+    if setup.get("fill"):
+        secret = _filled(config, values) | secret
     variables = {name: value for name, value in {**config, **secret}.items() if not is_reserved(name)}
     content: dict[str, Any] = {
         "variables": variables,
@@ -43,7 +54,26 @@ def seal(vault: Vault | None, app: App, instance: Instance, config: Mapping[str,
         "inside": list(filter(changes_docker, variables)),
         "files": {path: base64.b64encode(values[name]).decode() for path, name in app.secret_files.items()},
     }
+    if setup:
+        content["setup"] = {name: value for name, value in setup.items() if name not in ("fill", "jobs")}
     return {"key": key_id(key), "content": keys.encrypt(key, orjson.dumps(content), instance.task_id)}
+
+
+def _filled(config: Mapping[str, str], values: Mapping[str, bytes]) -> dict[str, str]:
+    """Return the variables that have secrets inside, with their values."""
+    found, total = {}, 0
+    for variable, text in config.items():
+        if variable == labels.BACKUP or not (names := references.named(text, values)):  # a shell reads that command
+            continue
+        size = len(text.encode()) + sum(len(values[name]) for name in names)
+        total += size
+        if size > _MOST_VARIABLE or total > MOST_SEALED:
+            limits = f"one may have {_MOST_VARIABLE} bytes, and all together {MOST_SEALED}"
+            raise SecretError(f"the variable {variable} is too long with its secrets: {limits}")
+        if binary := [name for name in names if not is_text(values[name])]:
+            raise SecretError(f"the secret {binary[0]} in {variable} {ONLY_FILE}")
+        found[variable] = references.filled(text, {name: values[name].decode() for name in names})
+    return found
 
 
 def _values(vault: Vault, app: App) -> dict[str, bytes]:

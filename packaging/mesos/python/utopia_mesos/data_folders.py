@@ -52,9 +52,10 @@ class Folder:
         both = (self.path, self.unfinished)
         return [path for path in both if _is_folder(path)] if _is_folder(self.path.parent) else []
 
-    def create(self, fill: Callable[[Path], None]) -> None:
-        """Create the folder with what `fill` writes, unless it exists. Raise OSError."""
-        if os.path.lexists(self.path):
+    def create(self, fill: Callable[[Path], None], subfolder: Path | None = None) -> None:
+        """Create the folder or a subfolder with what `fill` writes, unless it exists. Raise OSError."""
+        path = subfolder or self.path
+        if os.path.lexists(path):
             return
         self.root.mkdir(mode=0o700, exist_ok=True)
         draft = self.unfinished / uuid.uuid4().hex
@@ -62,8 +63,8 @@ class Folder:
         try:
             draft.chmod(0o755)  # as a volume whose path is not in the image
             fill(draft)
-            if not os.path.lexists(self.path):
-                draft.rename(self.path)
+            if not os.path.lexists(path):
+                draft.rename(path)
         finally:
             _delete(draft)
             with contextlib.suppress(OSError):  # other work is still in it

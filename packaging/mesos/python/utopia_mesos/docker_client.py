@@ -96,6 +96,30 @@ class DockerClient:
         """Return the daemon's data about itself, or {} if it does not answer."""
         return self._read("/info") or {}
 
+    def output(self, *arguments: str, seconds: float = ANSWER_SECONDS) -> str:
+        """Run a docker command, and return what it prints. Raise OSError."""
+        done = self._ask(*arguments, seconds=seconds)
+        if done is None:
+            raise OSError(f"docker {arguments[0]} did not answer within {seconds:g} s")
+        if done.returncode:
+            raise OSError(done.stderr.decode(errors="replace").strip())
+        return done.stdout.decode().strip()
+
+    def fetch(self, method: str, path: str, most: int = 1 << 26) -> bytes | None:
+        """Return up to `most` bytes of the daemon's answer, or None for "not found". Raise OSError."""
+        daemon = Daemon(self._socket)
+        try:
+            daemon.request(method, path)
+            response = daemon.getresponse()
+            answer = response.read(most)
+        except http.client.HTTPException as error:
+            raise OSError(f"Docker does not answer: {error!r}") from error
+        finally:
+            daemon.close()
+        if response.status not in (http.HTTPStatus.OK, http.HTTPStatus.NOT_FOUND):
+            raise OSError(f"Docker answered {urllib.parse.unquote(path)} with status {response.status}")
+        return answer if response.status == http.HTTPStatus.OK else None
+
     def _read(self, path: str) -> dict[str, Any] | None:
         """Return a document of the daemon, or None if it does not exist or the daemon does not answer."""
         daemon = Daemon(self._socket)

@@ -7,45 +7,103 @@ that never starts. No program of the image runs.
 from __future__ import annotations
 
 import csv
+import fcntl
 import io
-import subprocess
+import json
+import os
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
 
-from . import data_folders, data_hold
+from . import data_folders, data_hold, data_layout, docker_image
+from .data_folders import Folder
 from .docker_client import DockerClient
 from .task import TaskError
 from .values import Json
 
-COPY_SECONDS = 600.0
+STARTS = Path("/run/utopia-data-starts")  # a lock for each folder. It has the inode of a folder that we have divided
 
 
-def prepare(container: Json, docker: DockerClient, root: Path = data_folders.ROOT) -> None:
-    """Create the missing `data` folders among the volumes of a ContainerInfo. Raise TaskError."""
+@contextmanager
+def turn(container: Json, root: Path = data_folders.ROOT) -> Iterator[None]:
+    """Keep other tasks from dividing the folders, from `prepare` until the container has started. Raise TaskError."""
+    folders = {folder for volume in container.get("volumes", []) if (folder := _folder(volume, root))}
+    with ExitStack() as stack:
+        try:
+            for folder in sorted(folders, key=lambda each: each.app):
+                fcntl.flock(lock := stack.enter_context(_lock(folder).open("a")), fcntl.LOCK_EX)
+                if not data_layout.is_divided(folder):  # a new folder may have the inode of a removed one
+                    lock.truncate(0)
+        except OSError as error:
+            raise TaskError(f"Failed to lock the data folder: {error}") from error
+        yield
+
+
+def prepare(container: Json, docker: DockerClient, root: Path = data_folders.ROOT, setup: Json | None = None) -> Json:
+    """Create the missing `data` folders of a ContainerInfo. Return it with a volume for each. Raise TaskError."""
+    volumes = []
     for volume in container.get("volumes", []):
-        host, inside = Path(volume.get("host_path", "")), volume["container_path"]
-        folder = data_folders.named(root, str(host.relative_to(root))) if host.is_relative_to(root) else None
-        if folder and inside.startswith("/"):
-            try:
-                if data_hold.holder(folder):
-                    raise TaskError("The data folder is being moved to another host, so nothing may start on it")
-                folder.create(partial(_copy, docker, container["docker"]["image"], inside))
-            except (OSError, subprocess.TimeoutExpired) as error:
-                raise TaskError(f"Failed to create the data folder from {inside} of the image: {error}") from error
+        folder = _folder(volume, root)
+        try:
+            volumes += _volumes(folder, volume, container, docker, setup or {}) if folder else [volume]
+        except OSError as error:
+            paths = ", ".join((setup or {}).get("folders") or [volume["container_path"]])
+            raise TaskError(f"Failed to create the data folder from {paths} of the image: {error}") from error
+    return {**container, "volumes": volumes}
 
 
-def _copy(docker: DockerClient, image: str, inside: str, target: Path) -> None:
+def _folder(volume: Json, root: Path) -> Folder | None:
+    """Return the `data` folder that a volume names, if it names one."""
+    host = Path(volume.get("host_path", ""))
+    return data_folders.named(root, str(host.relative_to(root))) if host.is_relative_to(root) else None
+
+
+def _volumes(folder: Folder, volume: Json, container: Json, docker: DockerClient, setup: Json) -> list[Json]:
+    if data_hold.holder(folder):
+        raise TaskError("The data folder is being moved to another host, so nothing may start on it")
+    inside = volume["container_path"]
+    paths, original = (setup["folders"], setup.get("original", inside)) if setup.get("folders") else ([inside], inside)
+    data_layout.resume(folder)
+    if data_layout.is_divided(folder):
+        _check_closed(folder, docker)
+    elif paths == [original]:
+        folder.create(partial(_copy, docker, container, inside))
+        return [volume]
+    else:
+        data_layout.divide(folder)
+        _lock(folder).write_text(str(folder.path.stat().st_ino))
+    parts = {path: data_layout.part(folder, path, original, partial(_copy, docker, container, path)) for path in paths}
+    return [{**volume, "container_path": path, "host_path": str(host)} for path, host in parts.items()]
+
+
+def _check_closed(folder: Folder, docker: DockerClient) -> None:
+    """Raise OSError if a container has the whole folder. One from before our division has only a subfolder now."""
+    lock = _lock(folder)
+    if lock.exists() and lock.read_text() == str(folder.path.stat().st_ino):
+        return
+    for each in json.loads(docker.fetch("GET", "/containers/json") or "[]"):
+        if any(Path(mount.get("Source") or "/").resolve() == folder.path.resolve() for mount in each["Mounts"] or ()):
+            raise OSError(f"the name {data_layout.MARK} belongs to the platform; remove this file from the folder")
+
+
+def _lock(folder: Folder) -> Path:
+    STARTS.mkdir(mode=0o700, exist_ok=True)
+    return STARTS / folder.app.replace("/", ":")
+
+
+def _copy(docker: DockerClient, container: Json, inside: str, target: Path) -> None:
+    if not inside.startswith("/"):  # a path in the sandbox
+        return
     options = (f"volume-opt={option}" for option in ("type=none", "o=bind", f"device={target}"))
     mount = io.StringIO()
     # Docker reads CSV here. With quotes, a comma in the path stays a part of the path.
     csv.writer(mount, quoting=csv.QUOTE_ALL, lineterminator="").writerow(["type=volume", f"target={inside}", *options])
-    created = _run(docker, "create", "--net=none", "--entrypoint=/none", f"--mount={mount.getvalue()}", "--", image)
-    _run(docker, "rm", "--volumes", created)  # the files stay: the volume only refers to them
-
-
-def _run(docker: DockerClient, *arguments: str) -> str:
-    command = docker.command(*arguments)
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=COPY_SECONDS, check=False)
-    if done.returncode:
-        raise OSError(done.stderr.decode(errors="replace").strip())
-    return done.stdout.decode().strip()
+    # The files stay afterwards: the volume only refers to them.
+    with docker_image.opened(docker, container, f"--mount={mount.getvalue()}") as image:
+        if docker_image.parameter(container, "user"):  # the image has prepared the folder for another user
+            ids = image.ids()
+            os.chown(target, *ids)
+            for parent, folders, files in os.walk(target):
+                for name in (*folders, *files):
+                    os.lchown(Path(parent, name), *ids)

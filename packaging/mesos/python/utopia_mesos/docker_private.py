@@ -12,6 +12,7 @@ import os
 import shutil
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from .survival import Guard
@@ -21,15 +22,32 @@ ROOT = Path("/run/utopia-secrets")  # a folder for each container that is starti
 _IN_MEMORY = ("tmpfs", "ramfs")
 
 
+@dataclass(frozen=True)
+class Access:
+    """Owner and mode of a file. The default suits any user of the image; on the host, its folder keeps others out."""
+
+    user: int = -1
+    group: int = -1
+    mode: int = 0o444
+
+    def write(self, file: Path, content: bytes) -> None:
+        """Create the file. Raise OSError."""
+        file.write_bytes(content)
+        file.chmod(self.mode)
+        os.chown(file, self.user, self.group)
+
+
 @contextmanager
-def provided(lines: Sequence[str], files: Mapping[str, bytes], folder: Path) -> Iterator[list[str]]:
-    """Yield the arguments for `docker run`. `files`: by path in the container. Raise TaskError."""
+def provided(
+    lines: Sequence[str], files: Mapping[str, bytes], folder: Path, access: Mapping[str, Access] | None = None
+) -> Iterator[list[str]]:
+    """Yield the arguments for `docker run`. `files` and `access`: by path in the container. Raise TaskError."""
     with ExitStack() as stack:
         try:
             listed = stack.enter_context(open(os.memfd_create("variables"), "wb"))  # noqa: PTH123 - a descriptor
             listed.write("".join(f"{line}\n" for line in lines).encode())
             listed.flush()
-            mounts = stack.enter_context(_written(files, folder)) if files else []
+            mounts = stack.enter_context(_written(files, folder, access or {})) if files else []
         except OSError as error:
             raise TaskError(f"Failed to keep the task's variables and secrets in memory: {error}") from error
         yield [f"--env-file=/proc/{os.getpid()}/fd/{listed.fileno()}", *mounts]
@@ -43,7 +61,7 @@ def is_in_memory(folder: Path, mounts: Path = Path("/proc/mounts")) -> bool:
 
 
 @contextmanager
-def _written(files: Mapping[str, bytes], folder: Path) -> Iterator[list[str]]:
+def _written(files: Mapping[str, bytes], folder: Path, access: Mapping[str, Access]) -> Iterator[list[str]]:
     if not is_in_memory(folder):
         raise TaskError(f"Secret files need a tmpfs, but {folder.parent} is on a disk")
     folder.parent.mkdir(mode=0o700, exist_ok=True)
@@ -53,8 +71,7 @@ def _written(files: Mapping[str, bytes], folder: Path) -> Iterator[list[str]]:
         mounts = []
         for number, (path, value) in enumerate(files.items()):
             file = folder / str(number)
-            file.write_bytes(value)
-            file.chmod(0o444)  # for any user of the image; on the host, the folder keeps others out
+            access.get(path, Access()).write(file, value)
             mounts.append(_mount(file, path))
         yield mounts
     finally:

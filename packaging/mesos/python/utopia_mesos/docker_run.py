@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
 from .docker_variables import Variables, divide
-from .envelope import MARK, Opened
+from .envelope import MARK, SETUP_MARK, Opened
 from .task import TaskError
 from .values import Json, limit, plain_variables, ports, scalar, secret_variables
 
@@ -141,7 +141,8 @@ def _variables(command: Json, settings: RunSettings, sealed: Opened | None, assi
     unresolved = [
         variable["name"]
         for variable in command.get("environment", {}).get("variables", [])
-        if variable.get("type") == "SECRET" and variable["name"] not in (*secrets, *([MARK] if sealed else []))
+        if variable.get("type") == "SECRET"
+        and variable["name"] not in (*secrets, *([MARK, SETUP_MARK] if sealed else []))
     ]
     if unresolved:
         raise TaskError(f"Secrets by reference are not possible in Docker tasks: {', '.join(sorted(unresolved))}")

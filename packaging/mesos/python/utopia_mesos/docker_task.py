@@ -11,6 +11,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -41,8 +42,16 @@ class DockerTask(Task):
         self._settings = settings
         limit = disk_limit(info)
         limited = replace(settings, disk_quota=quota(limit, docker.engine())) if limit else settings
-        self._line = compose(info, limited, envelope.opened(info))
-        docker_data.prepare(info["container"], docker)
+        sealed = envelope.opened(info)
+        compose(info, limited, sealed)  # an impossible task creates no folder
+        setup = sealed.setup if sealed else {}
+        with ExitStack() as stack:
+            stack.enter_context(docker_data.turn(info["container"]))
+            container = docker_data.prepare(info["container"], docker, setup=setup)
+            self._placed = docker_files.place(container, docker, settings, setup)
+            container["volumes"] += self._placed.volumes
+            self._line = compose({**info, "container": container}, limited, sealed)
+            self._turn = stack.pop_all()
         self._ended, self._stopping = threading.Event(), threading.Event()
         self._is_gated = docker_gate.is_gated(self._line.options)
         self.default_grace = stop_timeout or DEFAULT_GRACE
@@ -53,9 +62,15 @@ class DockerTask(Task):
         guard = Guard(self._docker.command("stop", "-t", str(seconds), self._settings.container))
         line = self._line
         try:
-            with docker_private.provided(
-                line.lines, line.files, docker_private.ROOT / self._settings.container
-            ) as more:
+            with (
+                self._turn,
+                docker_private.provided(
+                    line.lines,
+                    line.files | self._placed.files,
+                    docker_private.ROOT / self._settings.container,
+                    self._placed.access,
+                ) as more,
+            ):
                 try:
                     client = self._start([*line.options, *more])
                 except OSError as error:

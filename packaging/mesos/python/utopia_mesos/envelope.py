@@ -15,6 +15,7 @@ from .values import Json
 
 KEY_FILE = Path("/etc/mesos/secrets-key")  # hexadecimal keys, one on each line
 MARK = "UTOPIA_SEALED_NEEDS_AGENT_0_3"  # a secret by reference, which makes older executors refuse the task
+SETUP_MARK = "UTOPIA_SETUP_NEEDS_AGENT_0_4"  # the same for `setup`
 _NONCE = 12  # bytes
 _REPAIR = "an operator must run `bootstrap cluster`"
 
@@ -27,6 +28,7 @@ class Opened:
     secret: frozenset[str] = frozenset()
     inside: frozenset[str] = frozenset()
     files: dict[str, bytes] = field(default_factory=dict)
+    setup: Json = field(default_factory=dict)  # see utopia/definition/container_setup.py
 
 
 def opened(task: Json, key_file: Path = KEY_FILE) -> Opened | None:
@@ -44,7 +46,13 @@ def opened(task: Json, key_file: Path = KEY_FILE) -> Opened | None:
         raise TaskError(f"No key in {key_file} opens the task's sealed values (key {key_id}): {_REPAIR}")
     content = json.loads(plain)
     files = {path: base64.b64decode(text) for path, text in content["files"].items()}
-    return Opened(content["variables"], frozenset(content["secret"]), frozenset(content["inside"]), files)
+    return Opened(
+        content["variables"],
+        frozenset(content["secret"]),
+        frozenset(content["inside"]),
+        files,
+        content.get("setup", {}),
+    )
 
 
 def _keys(file: Path) -> list[bytes]:

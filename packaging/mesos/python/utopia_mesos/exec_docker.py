@@ -157,7 +157,8 @@ def start(docker_socket: str, request: Request) -> Command:
 def variables_of_users(docker_socket: str, folder: Path) -> Iterator[dict[str, str]]:
     """Yield the variables of each running container that has this folder of the host. Raise DockerError."""
     for listed in _call(docker_socket, "GET", "/containers/json"):
-        if any(Path(mount.get("Source") or "/").resolve() == folder.resolve() for mount in listed.get("Mounts") or ()):
+        sources = (Path(mount.get("Source") or "/").resolve() for mount in listed.get("Mounts") or ())
+        if any(source.is_relative_to(folder.resolve()) for source in sources):
             try:
                 found = _call(docker_socket, "GET", f"/containers/{listed['Id']}/json")
             except DockerError as error:

@@ -95,7 +95,7 @@
     port: 5432
     tcp: 15432
     data: /var/lib/postgresql
-  with: {host: agent-1}
+  with: {host: agent-1, lasting_name: true}
   marathon:
     constraints: [[hostname, IS, agent-1]]
     labels: {UTOPIA_ALONE: "true", UTOPIA_AWAIT_EDGES: "true", UTOPIA_HEALTH_HOST: db.shop, UTOPIA_OWN_VARIABLES: "true"}

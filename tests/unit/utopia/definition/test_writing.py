@@ -8,7 +8,9 @@ from utopia import definition
 CHOICES = (
     ["owner: Zoë"],
     ["image: redis:7", "build: ..", "build: {dockerfile: a, target: b, args: {A: ''}, secrets: {s: {env: S}}}"],
-    ["command: 'a: \"b\" # c'", "command: [a, '', 1.10]"],
+    ["command: 'a: \"b\" # c'", "command: [a, '', 1.10]", "command: a\nentrypoint: []", "entrypoint: a 'b c'"],
+    ["user: 1:2\nhostname: a.b"],
+    ["files: {/g: ./a, /h: {source: b/c, owner: a, mode: 755}}"],
     [
         "port: 80\nhealth: /\nroutes: a.example.com",
         "port: 80\ntcp: 15000\nhealth: {every: 1m}",
@@ -21,10 +23,12 @@ CHOICES = (
     [
         "instances: 0",
         "data: /d",
+        "data: [/d, /e]",
+        "processes: {a: {command: b, entrypoint: '', config: {A: ''}, update: {extra: 0, stop: 1m}}}",
         "data: /d\nbackup: {command: [a], timeout: 1m, folder: /d/e}",
         "processes: {a: b, c: {command: [d], instances: 0, cpu: 1, memory: 9, health: e}}",
     ],
-    ["secrets: [S, {F: {file: /f}}]"],
+    ["secrets: [S, {F: {file: /f}}]", "secrets: {F: {file: /f, mode: 0600}}"],
     ["release: a", "release: [a, b]", "release: {command: a, timeout: 1m, memory: 9}"],
     ["jobs: {a: {command: b, schedule: '* * * * *', timezone: Asia/Tokyo, timeout: 1m, retries: 1, overlap: true}}"],
     ["place: {apart: rack, only: {zone: 1.10}}"],

@@ -1,0 +1,61 @@
+"""Read ENTRYPOINT and CMD of an image from its registry."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from typing import Any, NamedTuple
+
+import aiohttp
+
+from services.console.platform import registries
+from services.console.platform.image_name import ImageName
+from services.console.settings import Settings
+
+log = logging.getLogger(__name__)
+
+_OF_HOSTS = {"os": "linux", "architecture": "amd64"}
+_MOST_KNOWN, _MOST_CHARACTERS = 500, 16_384
+
+
+class Program(NamedTuple):
+    """What an image starts."""
+
+    entrypoint: tuple[str, ...] = ()
+    command: tuple[str, ...] = ()
+
+
+_known: dict[str, Program] = {}  # a digest never changes its content, and public registries count each request
+
+
+async def read(settings: Settings, image: str) -> Program | None:
+    """Return what an image with a digest starts, or None if its registry does not show that in time."""
+    name = ImageName.of(image)
+    if not name.digest or not registries.is_queried(settings, image):
+        return None
+    if name.pulled not in _known:
+        try:
+            async with asyncio.timeout(registries.SECONDS), registries.documents(settings, name) as get:
+                manifest = await get("manifests", name.digest)
+                if "manifests" in manifest:
+                    ours = [
+                        one for one in manifest["manifests"] if _OF_HOSTS.items() <= one.get("platform", {}).items()
+                    ]
+                    manifest = await get("manifests", (ours or manifest["manifests"])[0]["digest"])
+                config = (await get("blobs", manifest["config"]["digest"])).get("config") or {}
+                program = Program(_words(config.get("Entrypoint")), _words(config.get("Cmd")))
+        except (aiohttp.ClientError, TimeoutError, ValueError, LookupError, TypeError, AttributeError) as error:
+            log.info("cannot read the configuration of %s: %s", image, type(error).__name__)
+            return None
+        if len(_known) >= _MOST_KNOWN:
+            del _known[next(iter(_known))]
+        _known[name.pulled] = program
+    return _known[name.pulled]
+
+
+def _words(given: Any) -> tuple[str, ...]:
+    """Raise ValueError and TypeError."""
+    words = (given,) if isinstance(given, str) else tuple(given or ())
+    if len(" ".join(words)) > _MOST_CHARACTERS:
+        raise ValueError("the command is too long")
+    return words if any(words) else ()

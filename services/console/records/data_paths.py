@@ -1,0 +1,33 @@
+"""Keep each folder of `data` at its path, however the list in utopia.yaml changes. Pure.
+
+A host finds the folders by their paths, except for the one that the application had first. Each release hands the path
+of that one on to the next.
+"""
+
+from __future__ import annotations
+
+from services.console.records.documents import FAILED, LIVE
+from services.console.records.facts import Facts
+from services.console.records.spec import load
+from utopia.definition import Application
+
+
+def original(app: Application, facts: Facts) -> str:
+    """Return `Spec.original_data` for a new release of the application."""
+    if not app.data or not facts.data_host:
+        return ""
+    # One that was rolled back counts last. It may be a first attempt, which has written data.
+    releases = sorted(facts.releases, key=lambda each: each.result not in (LIVE, FAILED))
+    stored = (load(each.spec) for each in releases if each.spec and each.host)
+    earlier = [each for each in (facts.spec, *stored) if each and each.application.data]
+    if not earlier:
+        return ""
+    paths = [each.original_data or each.application.data for each in earlier]
+    others = {
+        folder
+        for each, path in zip(earlier, paths, strict=True)
+        for folder in each.application.folders
+        if folder != path
+    }
+    is_renamed = earlier[0].application.folders == (paths[0],) and not app.more_data and app.data not in others
+    return "" if is_renamed or paths[0] == app.data else paths[0]

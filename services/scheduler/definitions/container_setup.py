@@ -1,0 +1,66 @@
+"""Read the variable UTOPIA_SETUP, which utopia/definition/container_setup.py describes. Any client can write it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import orjson
+
+from services.scheduler.definitions import shapes
+from services.scheduler.definitions.app import App
+from services.scheduler.definitions.errors import Problems
+from services.scheduler.definitions.rules_secrets import can_open_envelopes
+from utopia.definition import files, labels
+from utopia.definition.reading_container import LONGEST_FOLDER, MOST_FILES, MOST_FOLDERS, USER
+from utopia.names import data_folder
+
+_PLACE = f"/env/{labels.SETUP}"
+_ABSOLUTE = r"(/(?!\.\.(/|$))[A-Za-z0-9_.-]+)+"
+_PATH = shapes.string(pattern=_ABSOLUTE, says="an absolute path without ..")
+_FOLDER = shapes.string(most=LONGEST_FOLDER, pattern=_ABSOLUTE, says="an absolute path without ..")
+_BASE64 = r"(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=)?"
+_ACCESS = {
+    "owner": shapes.string(pattern=f"({USER})?", says="USER or USER:GROUP"),
+    "mode": shapes.string(pattern="0[0-7]{3}", says="a mode such as 0600"),
+}
+_SETUP = shapes.record(
+    {
+        "fill": shapes.boolean,
+        "jobs": shapes.mapping(shapes.mapping(shapes.string(pattern=r"[^\x00]*", says="a text without NUL"))),
+        "files": shapes.mapping(shapes.string(most=2 * files.MOST_BYTES, pattern=_BASE64, says="base64")),
+        "access": shapes.mapping(shapes.record(_ACCESS, required=frozenset(_ACCESS))),
+        "folders": shapes.array(_FOLDER, most=MOST_FOLDERS),
+        "original": _PATH,
+    }
+)
+
+
+def read(app: App, problems: Problems) -> dict[str, Any]:
+    """Return the content of the variable, and report every mistake. It is empty if there are problems."""
+    if labels.SETUP not in app.env:
+        return {}
+    try:
+        setup: dict[str, Any] = _SETUP(orjson.loads(app.env[labels.SETUP]), _PLACE, problems)
+    except orjson.JSONDecodeError:
+        problems.add(_PLACE, "must be a JSON object")
+    if not problems:
+        _check(app, setup, problems)
+    return {} if problems else setup
+
+
+def _check(app: App, setup: dict[str, Any], problems: Problems) -> None:
+    contents = setup.get("files", {})
+    if not can_open_envelopes(app):
+        problems.add(_PLACE, "needs an image and no executor of your own")
+    if (
+        len(contents) > MOST_FILES
+        or sum(len(text.rstrip("=")) * 3 // 4 for text in contents.values()) > files.MOST_BYTES
+    ):
+        problems.add(f"{_PLACE}/files", f"at most {MOST_FILES} files with {files.MOST_BYTES} bytes are allowed")
+    for path in (*contents, *setup.get("access", {})):
+        _PATH(path, f"{_PLACE}/files", problems)
+    if contents.keys() & app.secret_files.keys():
+        problems.add(f"{_PLACE}/files", "a file has the path of a secret")
+    volumes = app.container.volumes if app.container else ()
+    if setup.get("folders") and [each.host_path for each in volumes].count(data_folder(app.id[1:])) != 1:
+        problems.add(f"{_PLACE}/folders", f"needs one volume with the hostPath {data_folder(app.id[1:])}")

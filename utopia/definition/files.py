@@ -1,0 +1,38 @@
+"""Add the content of `files` to an application, so that its release has it. Pure."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Callable
+from dataclasses import replace
+
+from utopia.definition.application import Application
+from utopia.definition.finding import DefinitionError, Finding
+
+MOST_BYTES = 128 * 1024  # of all files: each release stores them in one node of ZooKeeper
+
+
+def attached(app: Application, path: str, read: Callable[[str], bytes]) -> Application:
+    """Return the application with the content of each source. Raise DefinitionError for the file at `path`.
+
+    `read` raises ValueError with the reason why a source is not available.
+    """
+    found, findings, size = {}, [], 0
+    for target, file in app.files.items():
+        key = f"files.{target}"
+        try:
+            content = read(file.source)
+        except ValueError as error:
+            needs = "a file in the application's folder"
+            findings.append(Finding(app.lines.get(key, 0), key, file.source, needs, str(error)))
+            continue
+        if size + len(content) > MOST_BYTES:
+            needs = f"at most {MOST_BYTES // 1024} KiB in all files together"
+            why = "each release stores them; larger files belong in the image"
+            findings.append(Finding(app.lines.get(key, 0), key, file.source, needs, why))
+            continue
+        size += len(content)
+        found[target] = replace(file, content=base64.b64encode(content).decode())
+    if findings:
+        raise DefinitionError(path, findings)
+    return replace(app, files=found)
