@@ -75,7 +75,7 @@ async def _start(console: Console, app: str, wanted: manual.Wanted, by: str) -> 
         others = await scheduler.latest_documents(console)
         warnings += await one_off.admit_run(console, spec.application, None, wanted.memory, others)
         if wanted.entrypoint is None:
-            wanted = replace(wanted, entrypoint=settings.entrypoint)
+            wanted = replace(wanted, entrypoint=spec.application.entrypoint)
     return await manual.start(console, app, wanted, by, definition), warnings
 
 

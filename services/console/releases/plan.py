@@ -36,6 +36,7 @@ from services.console.releases.draft import Draft
 from services.console.releases.request import Request
 from services.console.rules import checks, house, neighbours, surroundings, trial
 from services.console.rules.finding import Finding, Proposal
+from services.console.rules.image import is_of_team
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

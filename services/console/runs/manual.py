@@ -106,6 +106,8 @@ def _with_definition(app: str, request: Json, definition: Json) -> Json:
         jobs = orjson.loads(definition["labels"].get(labels.JOBS, "{}"))
         _check_job(app, name, list(jobs))
         made |= {key: value for key, value in jobs[name].items() if key not in _OF_SCHEDULES}
+        config = orjson.loads(definition["env"].get(labels.SETUP, "{}")).get("jobs", {}).get(name, {})
+        made["env"] = {**made.get("env", {}), **config}
     return made
 
 

@@ -16,7 +16,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from . import docker_data, docker_gate, docker_log, docker_private, envelope, probes
+from . import docker_data, docker_files, docker_gate, docker_log, docker_private, envelope, probes
 from .docker_client import CLIENT_FAILED, DockerClient, State
 from .docker_disk import folders, quota
 from .docker_run import RunSettings, compose, network_of
