@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import random
 import signal
 import subprocess
 import sys
@@ -12,6 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 from marathon_api import IMAGE
+from terminal import Terminal
 from waiting import eventually
 
 pytestmark = [pytest.mark.e2e, pytest.mark.release, pytest.mark.usefixtures("local")]
@@ -23,8 +25,8 @@ SETTINGS = {
 }
 
 
-def utopia(*words: str) -> subprocess.CompletedProcess[bytes]:
-    return subprocess.run([UTOPIA, *words], capture_output=True, timeout=300, check=False)
+def utopia(*words: str, given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+    return subprocess.run([UTOPIA, *words], input=given, capture_output=True, timeout=300, check=False)
 
 
 def deploy(**changes: object) -> subprocess.CompletedProcess[bytes]:
@@ -68,3 +70,34 @@ def test_a_scheduled_job_fails_while_the_application_is_stopped() -> None:
     eventually(lambda: problem in utopia("why").stdout, 180, lambda: str(utopia("job", "list")))
     assert utopia("job", "logs", "-f", "often").stdout == b"tried\n"
     eventually(lambda: b"[run] tried" in utopia("logs").stdout, 120, lambda: str(utopia("logs")))
+
+
+def test_input_and_a_terminal_also_without_a_live_release(tmp_path: Path) -> None:
+    assert deploy(release="exit 3", jobs={"count": {"command": "wc -c", "schedule": "0 0 1 1 *"}}).returncode == 21
+    assert b"the release command exited with status 3" in utopia("why").stdout
+    data = random.Random(1).randbytes(3_000_000)
+    done = utopia("job", "run", "--", "cat; exit 42", given=data)
+    assert (done.returncode, done.stdout == data) == (42, True), done.stderr
+    assert utopia("job", "run", "count", given=b"abc").stdout == b"3\n"
+    assert utopia("job", "run", "--", "true", given=data).returncode == 0
+    assert utopia("job", "run", "--", "no-such-program", "x", given=data).returncode == 127
+    with Terminal(tmp_path) as terminal:
+        terminal.type("utopia job run -- bash")
+        terminal.wait_for(":/#", 120)
+        terminal.type("echo $VERSION $(stty size); exit 7")
+        terminal.wait_for("one 50 140")
+        assert terminal.finished().status == 7
+
+
+@pytest.mark.parametrize(("given", "script", "status"), [(b"half\n", "head -n1; cat", 137), (b"", "echo; sleep 5", 0)])
+def test_a_lost_client_ends_only_a_run_with_half_of_its_input(given: bytes, script: str, status: int) -> None:
+    assert deploy(instances=0).returncode == 0
+    with subprocess.Popen(
+        [UTOPIA, "job", "run", "--", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0
+    ) as process:
+        process.stdin.write(given)
+        assert process.stdout.readline()
+        process.kill()
+        process.wait()
+    utopia("job", "logs", "-f")
+    assert json.loads(utopia("job", "list", "--json").stdout)["runs"][0]["exit_status"] == status

@@ -20,8 +20,15 @@ from services.scheduler.storage.writer import TooLargeError
 
 _ID = re.compile(r"[a-z0-9-]{1,64}")
 _BY = shapes.string(most=200)
-_OF_A_JOB = {"job": shapes.string(least=1, most=63), "by": _BY, "kind": shapes.enum(MANUAL)}
-_OF_A_COMMAND = {**command.FIELDS, "kind": shapes.enum(RELEASE, MANUAL), "by": _BY, "app": shapes.anything}
+_INPUT = shapes.enum("pipe", "terminal")
+_OF_A_JOB = {"job": shapes.string(least=1, most=63), "by": _BY, "kind": shapes.enum(MANUAL), "input": _INPUT}
+_OF_A_COMMAND = {
+    **command.FIELDS,
+    "kind": shapes.enum(RELEASE, MANUAL),
+    "by": _BY,
+    "app": shapes.anything,
+    "input": _INPUT,
+}
 
 
 async def get_all(context: Context, request: web.Request) -> web.StreamResponse:  # noqa: ARG001
@@ -95,6 +102,8 @@ def _new(context: Context, app_id: str, run_id: str, document: Any) -> Run:
         problems.raise_as(INVALID_OBJECT)
         run = command.new_run(app, wanted, run_id=run_id, kind=given.get("kind", MANUAL), due=now, by=by)
         refusals.refuse([app, command.definition(app, wanted)], context.settings.policy, context.settings.mesos_user)
+    if "input" in given:
+        command.await_input(run, given["input"])
     size, most = len(stored.from_run(run)), context.settings.zk_max_node_size
     if size > most:
         raise TooLargeError(f"{app_id}: the run has {size} bytes with its definition, {most} can be stored")

@@ -9,7 +9,8 @@ from typing import Any
 from services.common.constraints import OF_THE_AGENT, Constraint
 from services.scheduler.definitions import shapes
 from services.scheduler.definitions.app import App, Container
-from services.scheduler.definitions.errors import Problems
+from services.scheduler.definitions.errors import Problems, not_valid
+from services.scheduler.definitions.rules_secrets import can_open_envelopes
 from services.scheduler.runs.run import Run
 from utopia.definition import labels
 
@@ -72,6 +73,16 @@ def new_run(app: App, command: Command, *, run_id: str, kind: str, due: float, b
         ready=due,
         definition=task,
     )
+
+
+def await_input(run: Run, kind: str) -> None:
+    """Make a run start only when a client has connected to its input. Raise InvalidDefinition."""
+    app = run.definition
+    if app is None or app.container is None or not can_open_envelopes(app):
+        raise not_valid("/input", "input needs an image, and no executor of your own")
+    parameters = (*app.container.parameters, ("utopia-input", kind))  # see docker_gate.py of the executor
+    run.definition = replace(app, container=replace(app.container, parameters=parameters))
+    run.retries = 0  # input can be read only once
 
 
 def definition(app: App, command: Command) -> App:

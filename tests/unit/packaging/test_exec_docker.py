@@ -27,7 +27,7 @@ def start(monkeypatch):
             return [{"Id": str(each)} for each in range(len(containers))]
 
         created = []
-        monkeypatch.setattr(exec_docker, "_call", call)
+        monkeypatch.setattr(exec_docker, "call", call)
         with pytest.raises(exec_docker.DockerError, match="enough"):
             exec_docker.start("", REQUEST)
         return created[0]

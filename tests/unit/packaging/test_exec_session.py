@@ -30,8 +30,8 @@ class Rig:
         self.console.settimeout(60)
         self.answers = self.console.makefile("rb")
         self.stops, self.running = [], True
-        monkeypatch.setattr(exec_docker, "_call", lambda *_: {"Id": "e", "Pid": 7, "ExitCode": 3})
-        monkeypatch.setattr(exec_docker, "_attached", lambda *_: stream)
+        monkeypatch.setattr(exec_docker, "call", lambda *_: {"Id": "e", "Pid": 7, "ExitCode": 3})
+        monkeypatch.setattr(exec_docker, "attached", lambda *_: stream)
         self.command = exec_docker.Command("", "c", Request("/a/b", "t", ["cat"], "", 0, 0), ["cat"])
         self.command.processes = SimpleNamespace(
             running=lambda: self.running, stop=lambda: self.stops.append("open" if stream.fileno() >= 0 else "closed")

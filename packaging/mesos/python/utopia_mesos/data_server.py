@@ -34,6 +34,7 @@ from .data_folders import Folder
 from .docker_client import Daemon
 from .exec_request import RefusedError
 from .exec_session import Session
+from .run_input import RunCommand
 from .values import Json
 
 PATH = "/v1/data"
@@ -186,7 +187,8 @@ class _Handler(BaseHTTPRequestHandler):
             raise RefusedError(403, "off", "exec is switched off on this agent")
         with exec_request.place(Path(self._settings.locks)):
             self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            command = exec_docker.start(self._settings.docker_socket, request)
+            docker, signals = self._settings.docker_socket, Path(self._settings.locks)
+            command = RunCommand(docker, request, signals) if request.attach else exec_docker.start(docker, request)
             self._answered = True
             Session(self.connection, command).run(request.rows, request.columns)
 

@@ -82,6 +82,12 @@ class DockerClient:
             self.command(*arguments), stdin=subprocess.DEVNULL, env=environment, start_new_session=True
         )
 
+    def create(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:
+        """Run `docker create`. Return the container's id, or an empty text after an error in the sandbox's stderr."""
+        words = self.command("create", *arguments)
+        done = subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, env=environment, check=False)
+        return "" if done.returncode else done.stdout.decode().strip()
+
     def attach(self) -> None:
         """Copy the container's output until its end, or until the daemon goes away."""
         arguments = self.command("attach", "--no-stdin", "--sig-proxy=false", self._container)

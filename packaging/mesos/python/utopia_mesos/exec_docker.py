@@ -48,9 +48,7 @@ class Command:
         self.buffered = bytearray()
         self.output_ended = False
         self._piece = (0, 0)  # the stream of the current piece, and the number of its bytes that are still to come
-        created = _call(docker_socket, "POST", f"/containers/{container}/exec", self._definition())
-        self._path = f"/exec/{created['Id']}"
-        self.stream = _attached(docker_socket, f"{self._path}/start", {"Detach": False, "Tty": self.terminal})
+        self._open()
         try:
             self.processes = Processes(self._started(), container)
         except BaseException:
@@ -84,7 +82,7 @@ class Command:
     def resize(self, rows: int, columns: int) -> None:
         """Set the size of the terminal. Raise DockerError."""
         try:
-            _call(self._docker, "POST", f"{self._path}/resize?h={rows}&w={columns}")
+            call(self._docker, "POST", f"{self._path}/resize?h={rows}&w={columns}")
         except DockerError:
             if self.processes.running():
                 raise
@@ -92,11 +90,20 @@ class Command:
     def exit_status(self) -> int:
         """Return the exit status, after the end of the output. Raise DockerError."""
         end = time.monotonic() + END_SECONDS
-        while (status := _call(self._docker, "GET", f"{self._path}/json")["ExitCode"]) is None:
+        while (status := call(self._docker, "GET", f"{self._path}/json")["ExitCode"]) is None:
             if time.monotonic() > end:
                 raise DockerError("Docker has closed the connection to the command")
             time.sleep(10 * POLL_SECONDS)
         return int(status)
+
+    def abandon(self, *, begun: bool, whole: bool) -> None:  # noqa: ARG002 - they matter for a run
+        """Handle the loss of the client. `begun` and `whole`: it has sent some, and all of the input."""
+        self.processes.stop()
+
+    def _open(self) -> None:
+        created = call(self._docker, "POST", f"/containers/{self._container}/exec", self._definition())
+        self._path = f"/exec/{created['Id']}"
+        self.stream = attached(self._docker, f"{self._path}/start", {"Detach": False, "Tty": self.terminal})
 
     def _definition(self) -> Json:
         """Without `User`, the command has the user of the container."""
@@ -134,7 +141,7 @@ class Command:
         """Wait for the start. Return 0 if it has failed."""
         end = time.monotonic() + START_SECONDS
         while time.monotonic() < end:
-            state = _call(self._docker, "GET", f"{self._path}/json")
+            state = call(self._docker, "GET", f"{self._path}/json")
             if state["Pid"] or state["ExitCode"] is not None:
                 return int(state["Pid"])
             time.sleep(POLL_SECONDS)
@@ -144,7 +151,7 @@ class Command:
 def start(docker_socket: str, request: Request) -> Command:
     """Start the command, or a shell. Raise RefusedError and DockerError."""
     try:
-        container = _container_of(docker_socket, request)
+        container = container_of(docker_socket, request)
         if request.command:
             return Command(docker_socket, container, request, request.command)
         return _shell(docker_socket, container, request)
@@ -156,11 +163,11 @@ def start(docker_socket: str, request: Request) -> Command:
 
 def variables_of_users(docker_socket: str, folder: Path) -> Iterator[dict[str, str]]:
     """Yield the variables of each running container that has this folder of the host. Raise DockerError."""
-    for listed in _call(docker_socket, "GET", "/containers/json"):
+    for listed in call(docker_socket, "GET", "/containers/json"):
         sources = (Path(mount.get("Source") or "/").resolve() for mount in listed.get("Mounts") or ())
         if any(source.is_relative_to(folder.resolve()) for source in sources):
             try:
-                found = _call(docker_socket, "GET", f"/containers/{listed['Id']}/json")
+                found = call(docker_socket, "GET", f"/containers/{listed['Id']}/json")
             except DockerError as error:
                 if error.status == http.HTTPStatus.NOT_FOUND:  # it has just ended
                     continue
@@ -178,15 +185,15 @@ def _shell(docker_socket: str, container: str, request: Request) -> Command:
     raise RefusedError(422, "no shell", f"it has none of {', '.join(SHELLS)}")
 
 
-def _container_of(docker_socket: str, request: Request) -> str:
+def container_of(docker_socket: str, request: Request) -> str:
     """Return the id of the task's container, if the task belongs to the application.
 
     Any application can give its container any label. Only the scheduler sets these two variables.
     """
-    query = urlencode({"filters": json.dumps({"label": [f"MESOS_TASK_ID={request.task}"]})})
+    query = urlencode({"all": int(request.attach), "filters": json.dumps({"label": [f"MESOS_TASK_ID={request.task}"]})})
     wanted = {f"MARATHON_APP_ID={request.app}", f"MESOS_TASK_ID={request.task}"}
-    for listed in _call(docker_socket, "GET", f"/containers/json?{query}"):
-        found = _call(docker_socket, "GET", f"/containers/{listed['Id']}/json")
+    for listed in call(docker_socket, "GET", f"/containers/json?{query}"):
+        found = call(docker_socket, "GET", f"/containers/{listed['Id']}/json")
         own = {each for each in found["Config"]["Env"] or () if each.startswith(("MARATHON_APP_ID=", "MESOS_TASK_ID="))}
         if own == wanted and found["Name"].startswith("/mesos-"):
             if found["HostConfig"]["Privileged"]:
@@ -195,7 +202,7 @@ def _container_of(docker_socket: str, request: Request) -> str:
     raise RefusedError(404, "no container", "no running Docker container belongs to this task of the application")
 
 
-def _call(docker_socket: str, method: str, path: str, document: Json | None = None) -> Any:
+def call(docker_socket: str, method: str, path: str, document: Json | None = None) -> Any:
     """Return the document of Docker's answer. Raise DockerError."""
     daemon = Daemon(docker_socket)
     try:
@@ -213,13 +220,13 @@ def _call(docker_socket: str, method: str, path: str, document: Json | None = No
     return json.loads(body) if body.strip() else None
 
 
-def _attached(docker_socket: str, path: str, document: Json) -> socket.socket:
+def attached(docker_socket: str, path: str, document: Json | None) -> socket.socket:
     """Return a connection that has become the command's stream, and does not block. Raise DockerError."""
     daemon = Daemon(docker_socket)
     headers = {"Content-Type": "application/json", "Connection": "Upgrade", "Upgrade": "tcp"}
     head = b""
     try:
-        daemon.request("POST", path, json.dumps(document), headers)
+        daemon.request("POST", path, document and json.dumps(document), headers)
         # Byte by byte: http.client would read ahead, and keep the first output.
         while not head.endswith(b"\r\n\r\n") and (byte := daemon.sock.recv(1)):
             head += byte

@@ -31,6 +31,7 @@ class Request:
     term: str
     rows: int
     columns: int
+    attach: bool = False  # to the task's own command, which waits for its input
 
 
 def parse(body: bytes) -> Request:
@@ -44,6 +45,8 @@ def parse(body: bytes) -> Request:
         raise RefusedError(400, "invalid", "app, task, term and the words of command must be texts without NUL")
     if not all(type(number) is int and 0 <= number <= 0xFFFF for number in (request.rows, request.columns)):
         raise RefusedError(400, "invalid", "rows and columns must be 0 to 65535")
+    if type(request.attach) is not bool:
+        raise RefusedError(400, "invalid", "attach must be true or false")
     return request
 
 

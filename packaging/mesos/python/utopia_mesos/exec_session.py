@@ -39,7 +39,7 @@ class Session:
     def __init__(self, console: socket.socket, command: Command) -> None:
         self._console, self._command = console, command
         self._received, self._to_send, self._input = bytearray(), bytearray(), bytearray()
-        self._input_ends = False
+        self._input_ends = self._input_begun = self._input_whole = False
         self._unconfirmed = 0
         self._began = self._heard = self._spoke = time.monotonic()
 
@@ -53,7 +53,8 @@ class Session:
             exited = kind == EXITED
         finally:
             if not exited:
-                self._command.processes.stop()  # first: the command must not take half of its input for all of it
+                # First: the command must not take half of its input for all of it.
+                self._command.abandon(begun=self._input_begun, whole=self._input_whole)
             self._command.stream.close()
         self._say(kind, json.dumps(document).encode())
         self._finish()
@@ -119,6 +120,7 @@ class Session:
     def _handle(self, kind: bytes, content: bytes) -> None:
         if kind == INPUT and len(self._input) + len(content) <= WINDOW:
             self._input += content
+            self._input_begun = True
             self._input_ends |= not content and not self._command.terminal  # there, it would end the output too
         elif kind == CONFIRM and len(content) == COUNT.size and COUNT.unpack(content)[0] <= self._unconfirmed:
             self._unconfirmed -= COUNT.unpack(content)[0]
@@ -140,6 +142,7 @@ class Session:
             if self._input_ends and not self._input:
                 self._input_ends = False
                 self._command.stream.shutdown(socket.SHUT_WR)
+                self._input_whole = True
         except BlockingIOError:
             return
         except ConnectionError:  # the command has exited; without a confirmation, the client stops sending
