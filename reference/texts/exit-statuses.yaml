@@ -59,7 +59,8 @@ bootstrap SUDO: >-
   The login works, but the user cannot become root. The message says why: no sudo, a wrong or missing password, or no rule
   for the user.
 bootstrap BACKUP: >-
-  A backup or restore failed, would overwrite data, or has no configured place. The message contains the service's answer.
+  A backup or restore failed, is incomplete, would overwrite data, or has no configured place.
+  The message contains the service's answer.
   docs/operate/backup.md describes the settings.
 bootstrap FILE_ACCESS: >-
   A file of the state folder or the cache belongs to another user, often because a command ran with `sudo`. The message has
