@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from bootstrap.base import paths
 from bootstrap.topology import backup, edge_address, pure_yaml, reading, waivable
 from bootstrap.topology.model import BASE_ROLE, VAGRANT_PROVIDERS, Role
+from bootstrap.topology.pinned.table import PINS
 from bootstrap.topology.rules import drivers, resources, ssh_driver
 from bootstrap.topology.rules import roles as role_table
 from reference import components, markup, schemas
@@ -42,6 +43,10 @@ def schema(texts: Descriptions) -> Schema:
         schemas.describe(setting, texts.required(path, path.replace("hosts.NAME.", "")))
     names = sorted({component for role in roles.values() for component in _components(role)})
     found["properties"]["settings"]["properties"] = {name: components.schema(name, texts) for name in names}
+    pinned = {pin.key for pin in PINS}
+    for path, setting, _ in schemas.settings(found):
+        if path.removeprefix("settings.") in pinned:
+            setting["description"] += " Stored data depends on it: see docs/operate/pinned-settings.md."
     return {"$schema": schemas.DRAFT, "title": "cluster.yaml", **found}
 
 

@@ -98,7 +98,7 @@ def _row(path: str, schema: Schema, required: bool) -> tuple[str, str, str]:
         meaning += f" One of {', '.join(choices)}."
     if "minimum" in schema and "maximum" in schema:
         meaning += f" From {schema['minimum']} to {schema['maximum']}."
-    if schema.get("default") not in (None, "", [], {}):
+    if schema.get("default") not in (None, [], {}):
         listed = yaml.safe_dump([schema["default"]], default_flow_style=True, sort_keys=False, width=sys.maxsize)
         default = f"`{listed.strip()[1:-1]}`"
     otherwise = "required" if required else "" if any(schema.get("properties", {}).values()) else "none"
