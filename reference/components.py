@@ -109,9 +109,9 @@ def _deprecated(why: str) -> Schema:
     return {"deprecated": True, "deprecationMessage": why}  # editors read the second key
 
 
-def _comments(mapping: yaml.MappingNode, lines: list[str], above: str = "") -> Iterator[tuple[str, str]]:
+def _comments(mapping: yaml.Node | None, lines: list[str], above: str = "") -> Iterator[tuple[str, str]]:
     """Yield the path and the comment of each key that starts a line."""
-    for key, value in mapping.value:
+    for key, value in mapping.value if mapping else ():
         number = key.start_mark.line
         before = reversed(list(takewhile(_is_comment, reversed(lines[:number]))))
         end = value.end_mark.column if value.end_mark.line == number else key.end_mark.column
