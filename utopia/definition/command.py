@@ -59,7 +59,9 @@ def after(entrypoint: Sequence[str] | None, command: str | Sequence[str], port: 
     If a text has only arguments, a shell replaces their variables before the entry point gets them.
     """
     if entrypoint and isinstance(command, str) and is_arguments(command):
-        program = "'" + entrypoint[0].replace("'", "'\\''") + "'"  # with quotes, it is no word of the shell
+        program = shlex.quote(entrypoint[0])
+        if _OF_THE_SHELL.fullmatch(program) or _ASSIGNMENT.match(program):
+            program = f"'{program}'"
         return start(" ".join([program, *map(shlex.quote, entrypoint[1:]), command.strip()]), port)
     found = start(command, port)
     return Start((*(entrypoint or ()), *found.arguments), found.variables)

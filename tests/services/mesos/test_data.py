@@ -14,12 +14,15 @@ from bootstrap.drivers.docker_cli import docker
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "packaging/mesos/python"))
 
-from utopia_mesos import docker_data
+from utopia_mesos import docker_data, docker_files
 from utopia_mesos.docker_client import DockerClient
+from utopia_mesos.docker_private import Access
+from utopia_mesos.docker_run import RunSettings
 from utopia_mesos.task import TaskError
 
 ODD = '/a,readonly "b"'
 OWNER = (1234, 5678)
+ENGINE = DockerClient("docker", "/var/run/docker.sock", "")
 
 
 @pytest.fixture(scope="module")
@@ -34,6 +37,9 @@ def bare_image(prerequisites: None) -> Iterator[str]:
             member = tarfile.TarInfo(name)
             member.type, member.mode, (member.uid, member.gid) = kind, mode, OWNER
             tar.addfile(member)
+        member, line = tarfile.TarInfo("etc/passwd"), b"app:x:70:71::/home/app:\n"
+        member.size = len(line)
+        tar.addfile(member, io.BytesIO(line))
     image = docker("import", "--change", "VOLUME /data", "-", stdin=archive.getvalue())
     yield image
     docker("rmi", image)  # fails if a container is left
@@ -42,7 +48,7 @@ def bare_image(prerequisites: None) -> Iterator[str]:
 def prepare(image: str, inside: str, root: Path) -> Path:
     folder = root / "shop/db"
     container = {"docker": {"image": image}, "volumes": [{"host_path": str(folder), "container_path": inside}]}
-    docker_data.prepare(container, DockerClient("docker", "/var/run/docker.sock", ""), root)
+    docker_data.prepare(container, ENGINE, root)
     return folder
 
 
@@ -63,3 +69,48 @@ def test_a_file_cannot_become_a_folder(bare_image: str, tmp_path: Path) -> None:
     with pytest.raises(TaskError, match="data folder from /data/first of the image"):
         prepare(bare_image, "/data/first", tmp_path)
     assert list((tmp_path / "shop").iterdir()) == []
+
+
+def as_app(image, root):
+    docker = {"image": image, "parameters": [{"key": "user", "value": "app"}]}
+    return {"docker": docker, "volumes": [{"host_path": str(root / "shop/db"), "container_path": "/data"}]}
+
+
+def test_from_one_folder_to_several_and_back(bare_image, tmp_path, monkeypatch):
+    monkeypatch.setattr(docker_data, "STARTS", tmp_path / "locks")
+    container = as_app(bare_image, tmp_path)
+
+    def start(*paths):
+        with docker_data.turn(container, tmp_path):
+            found = docker_data.prepare(container, ENGINE, tmp_path, {"folders": paths, "original": "/data"})
+        return {each["container_path"]: Path(each["host_path"]) for each in found["volumes"]}
+
+    inode = start()["/data"].stat().st_ino  # which a running container has
+    both = start("/more", "/data")
+    assert both["/data"].stat().st_ino == inode
+    assert [each.stat().st_uid for each in (both["/more"], both["/data"] / "first")] == [70, 70]
+    (tmp_path / "shop/db").rename(tmp_path / "shop/db@dividing")  # as after a crash between the two renames
+    assert start() | start("/more") == both
+    assert both["/data"].stat().st_ino == inode
+    both["/more"].rmdir()
+    both["/more"].symlink_to(tmp_path)
+    with pytest.raises(TaskError, match="not a folder"):
+        start("/more")
+
+
+def test_files_and_their_missing_parents_get_the_owner(bare_image, tmp_path):
+    (data := tmp_path / "shop/db").mkdir(parents=True)
+    (data / "link").symlink_to(tmp_path)
+
+    def place(owners):
+        setup = {"access": {path: {"owner": owner, "mode": "0600"} for path, owner in owners.items()}}
+        return docker_files.place(as_app(bare_image, tmp_path), ENGINE, RunSettings("", str(tmp_path)), setup, tmp_path)
+
+    placed = place({"/home/.ssh/key": "", "/etc/key": "5:6", "/data/tls/key": "app", "/data/link/out/key": ""})
+    assert (placed.access["/home/.ssh/key"], placed.access["/etc/key"]) == (Access(70, 71, 0o600), Access(5, 6, 0o600))
+    [home] = placed.volumes
+    assert home["container_path"] == "/home"
+    assert [each.stat().st_uid for each in (Path(home["host_path"], ".ssh"), data / "tls")] == [70, 70]
+    assert not (tmp_path / "out").exists()
+    with pytest.raises(TaskError, match="/etc/passwd of the image has no other"):
+        place({"/key": "other"})

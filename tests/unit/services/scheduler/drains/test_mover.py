@@ -52,6 +52,18 @@ def test_the_wanted_number_serves_all_the_time(fields, most):
     run(play)
 
 
+def test_a_process_that_stops_first_never_runs_twice():
+    async def play(cluster):
+        await cluster.deploy(app(instances=1, over=(0.0, 0.0), labels={labels.STOP_FIRST: labels.ON}))
+        join(cluster, agent(1))
+        cluster.note()
+        await drain(cluster)
+        await drained(cluster)
+        assert (hosts(cluster), cluster.most) == (["host-1"], 1)
+
+    run(play)
+
+
 def test_the_old_instance_waits_for_health_and_for_the_edges():
     async def play(cluster):
         await cluster.deploy(app(instances=1, labels={labels.AWAIT_EDGES: labels.ON}))
