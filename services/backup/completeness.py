@@ -101,11 +101,14 @@ def _entries(document: live.Json) -> dict[str, Entry]:
 
 
 def _data(app: str, definition: live.Json, records: Mapping[int, live.Json]) -> Iterator[Missing]:
-    """Yield the folder of an application that has run with it. Before its first start, there is none."""
+    """Yield the folder of an application that has run with it. A folder that its team has deleted is no gap."""
     volumes = (definition.get("container") or {}).get("volumes") or ()
     if not any(f"{each.get('host_path')}/".startswith(f"{data_folder(app)}/") for each in volumes):
         return
+    removed = max((record.get("data_removed", 0) for record in records.values()), default=0)
     for _, record in sorted(records.items(), reverse=True):
+        if max(record.get("at", 0), record.get("adjusted", 0)) < removed:
+            continue
         application = (record.get("spec") or {}).get("application") or {}
         has_run = record.get("result") == live.WAS_LIVE and (application.get("instances") or record.get("adjusted"))
         if has_run and application.get("data") and (host := record.get("host")):

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import time
+
 from services.console.data import agents, claims, restore_origin
 from services.console.errors import ConsoleError, Exit
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.service import Answer
-from services.console.records import data_hosts, running, watches
+from services.console.records import data_hosts, history, running, watches
 
 
 async def remove(console: Console, app: str, host: str) -> bool:
@@ -36,6 +38,9 @@ async def remove(console: Console, app: str, host: str) -> bool:
         )
     if state == claims.LEFT:  # a stopped application starts on the same host again
         await data_hosts.forget(console.store, app, host)
+    elif state == claims.STOPPED:  # otherwise backups would report the folder as lost, and a restore would return it
+        for newest in (await history.numbers(console.store, app))[:1]:
+            await history.change(console.store, app, newest, data_removed=time.time())
     return bool(answer.document.get("finished", True))
 
 
