@@ -53,7 +53,7 @@ def take(env: BackupLab, status: ExitStatus = ExitStatus.OK) -> dict[str, Any]:
 
 
 def listed(env: BackupLab) -> list[dict[str, Any]]:
-    return list(env.run("backup", "--list", "--json").expect().document["backups"])
+    return list(env.run("backup", "--list", "--json").document["backups"])
 
 
 def rows(env: BackupLab, role: str = backup.ROLE) -> str:

@@ -226,3 +226,25 @@ def test_the_login_of_the_backup_deletes_nothing(source):
 
     assert ask(source, "DELETE", f"/v2/stays/web/manifests/{image}", BACKUP)[0] == 403
     assert has(source, "stays/web:1") == image
+
+
+def test_images_are_saved_after_a_change_of_the_domain(source, store, of):
+    image = push(source, BACKUP, "moved/web", "1", b"moved")
+    store("/utopia/apps/moved:web/releases/1", image=f"registry.former:5000/moved/web@{image}", result="live")
+    store("/utopia/apps/other:web/releases/1", image="registry.company:5000/other/web:1", result="live")
+
+    streams, missing = saved(images, of(source))
+
+    assert (images.names(streams), missing) == ({f"moved/web@{image}", "moved/web:1"}, [])
+
+
+def test_the_registry_names_the_images_that_cannot_be_pulled(source):
+    pushed = {name: push(source, BACKUP, f"stock/{name}", "1", name.encode() * 2) for name in ("ok", "cut", "bare")}
+    layer_file(source, b"cutcut").write_bytes(b"cut")
+    layer_file(source, b"barebare").unlink()
+    lacking = ["stock/cut:1", "stock/bare:1", "stock/ok:2", f"stock/cut@{pushed['ok']}", "stock/../stock/ok:1", ""]
+    body = json.dumps([f"{OWN}/stock/ok:1", f"{OWN}/stock/ok@{pushed['ok']}", *lacking])
+
+    assert json.loads(ask(source, "POST", "/lacking", body=body)[1]) == lacking
+    assert ask(source, "POST", "/lacking", body="[1]")[0] == 400
+    assert ask(source, "POST", "/lacking", ("agent", "wrong"), body=body)[0] == 401

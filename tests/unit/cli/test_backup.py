@@ -125,3 +125,11 @@ def test_a_refused_command_does_not_reach_the_service(backup: Backups, tmp_path:
 def test_a_confirmed_removal(backup: Backups, tmp_path: Path) -> None:
     status, out, _ = backup("--remove", NAME, "--yes", "backed", says=lines.result({"name": NAME}))
     assert (status, out, (tmp_path / "asked").read_text()) == (ExitStatus.OK, f"deleted: {NAME}\n", f"remove {NAME}\n")
+
+
+def test_a_gap_decides_the_status_of_a_list_and_a_verification(backup: Backups) -> None:
+    status, out, _ = backup("--verify", NAME, says=lines.result(INCOMPLETE))
+    assert (status, "NOT COMPLETE" in out) == (ExitStatus.BACKUP, True)
+    status, _, err = backup("--list", says=lines.result({"backups": [WHOLE, INCOMPLETE], "damaged": []}))
+    assert (status, "the last whole backup is" in err) == (ExitStatus.BACKUP, True)
+    assert backup("--list", says=lines.result({"backups": [INCOMPLETE, WHOLE], "damaged": []}))[0] == ExitStatus.OK

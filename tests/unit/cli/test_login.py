@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import socket
 from pathlib import Path
 from typing import Any
 
@@ -88,3 +89,12 @@ def test_a_removed_environment_is_forgotten() -> None:
     _login.forget("local")
     _login.forget("never-there")
     assert environments.saved() == {}
+
+
+def test_a_name_without_an_address_is_the_reason(monkeypatch: pytest.MonkeyPatch) -> None:
+    def resolve(*_args: Any, **_more: Any) -> None:
+        raise socket.gaierror(socket.EAI_NONAME, "not known")
+
+    monkeypatch.setattr(socket, "getaddrinfo", resolve)
+    with pytest.raises(client.AwayError, match=r"cannot resolve the name utopia\.invalid"):
+        client.Console(Environment("", "https://utopia.invalid")).get("/v1/me")

@@ -10,6 +10,10 @@ import pytest
 from bootstrap import cli
 from bootstrap.base import engine, paths, terminal
 from bootstrap.base.errors import ExitStatus
+from bootstrap.base.report import Report
+from bootstrap.cli import _restore_parts
+from bootstrap.phases import PhaseResult
+from bootstrap.phases.execute import Outcome, PhaseOutcome
 from bootstrap.state import shared_files
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
@@ -155,3 +159,13 @@ def test_after_a_new_start_at_the_same_destination_the_backup_must_be_named(lapt
 def test_options_that_do_not_fit_are_explained(laptop, words, what):
     assert what in laptop.bootstrap("restore", "--env", "small", *words, status=ExitStatus.USAGE)["what"]
     assert laptop.files() == []
+
+
+@pytest.mark.parametrize(
+    ("warning", "lacks", "status"),
+    [("state", [], 0), ("state", ["an image"], 18), ("load-data", [], 18), ("applications", [], 14)],
+)
+def test_only_a_complete_restore_succeeds(capsys, warning, lacks, status):
+    outcome = Outcome("live", 1, (PhaseOutcome(warning, 1, PhaseResult(warnings=("text",))),), ())
+    assert _restore_parts.verdict(outcome, Report(as_json=True), lacks, done="", failed="") == status
+    assert json.loads(capsys.readouterr().out)["status"] == status

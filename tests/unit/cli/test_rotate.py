@@ -4,14 +4,20 @@ from __future__ import annotations
 
 import json
 import time
+from argparse import Namespace
 from pathlib import Path
 
 import pytest
+from more_topologies import with_backup
 
 from bootstrap import cli
 from bootstrap.base.errors import ExitStatus
+from bootstrap.base.report import Report
+from bootstrap.cli import rotate
+from bootstrap.phases.execute import Outcome
 from bootstrap.state.certificates import CA_DAYS, Authority
 from bootstrap.state.secrets import Secrets
+from bootstrap.topology import config, plan
 
 
 @pytest.fixture(autouse=True)
@@ -42,3 +48,9 @@ def test_looking_creates_nothing(state: Path, capsys: pytest.CaptureFixture[str]
 @pytest.mark.parametrize("words", [[], ["ca", "--list"], ["nothing"], ["ssh-key", "--until", "offer"]])
 def test_wrong_arguments(words: list[str]) -> None:
     assert cli.main(["rotate", *words, "--env", "local"]) == ExitStatus.USAGE
+
+
+def test_with_a_destination_the_advice_is_a_backup(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    made, args = plan.make(config.load(with_backup(tmp_path))), Namespace(what=["passwords"], until="")
+    rotate._show(made, args, ("router-api",), Outcome(made.env, 1, (), ()), Report())
+    assert "Run `bootstrap backup` now" in capsys.readouterr().out

@@ -29,6 +29,7 @@ WELL |= dict.fromkeys(("running", "hold", "old"), False)
         ({"newest": NEWEST | {"missing": ["images: no answer"]}}, True, "lacks images: no answer"),
         ({"newest": NEWEST | {"missing": ["data: no scheduler answers"]}}, True, "lacks data: no scheduler"),
         ({"newest": NEWEST | {"missing": [f"data shop/{n}: exit 1" for n in "abcde"]}}, False, "c: exit 1; and 2 more"),
+        ({"newest": NEWEST | dict.fromkeys(("missing", "without_copy"), ("data a/b: gone",))}, True, "lacks data a/b"),
         ({"retention": "locked"}, False, "old backups were not removed: locked"),
     ],
 )

@@ -311,3 +311,8 @@ def test_no_secret_is_in_a_command(lab: Any) -> None:
     commands = [*lab.hosts.scripts, *(command for _node, command in lab.hosts.ran)]
     assert commands
     assert not [command for command in commands if any(value in command for value in values)]
+
+
+def test_only_keys_of_strangers_are_reported(lab: Any) -> None:
+    lab.hosts.inspected += "\n== unknown\nadmin-1\nstranger"
+    assert run(lab).warnings == ("the master has not accepted the keys offered as stranger",)
