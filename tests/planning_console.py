@@ -88,7 +88,7 @@ class Planning:
         document, _ = await requests.start(self.console, APP, Request(do=do, **request), "dev1")
         if job := await running.job_of(store, APP):
             if do == "remove":
-                del self.answers[PATH]
+                self.answers.pop(PATH, None)  # a failed first release has none
                 self.drop_versions()
             elif result == LIVE:
                 version = self.put(job.definition or {**self.live, "instances": job.instances})

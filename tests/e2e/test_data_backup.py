@@ -194,6 +194,35 @@ def test_rabbitmq_keeps_its_queues_through_a_restart_a_move_and_a_restore(databa
     rabbit.utopia("remove", "--yes")
 
 
+def test_several_folders_and_private_files_through_a_move_and_a_restore(database: Database, tmp_path: Path) -> None:
+    app = Database(database.env, shutil.copytree(SOURCE.with_name("strict"), tmp_path / "strict"))
+    file = app.folder / "utopia.yaml"
+
+    def shell(text: str) -> list[str]:
+        return app.utopia("exec", "--", "sh", "-c", text).split()
+
+    subprocess.run(app.command("secret", "set", "KEY"), cwd=app.folder, input=b"example", check=True)
+    assert "strict app db://app:example@db release app:600" in app.utopia("deploy")
+    shell("echo 1 >/srv/one/file")
+    file.write_text(file.read_text().replace("data: /srv/one", "data: [/srv/two, /srv/one]"))
+    app.utopia("deploy")
+    shell("echo 2 >/srv/two/file")
+
+    (target,) = {FIRST, OTHER} - {app.folders()[0][0]}
+    app.utopia("data", "move", "--to", target, "--yes")
+    app.utopia("data", "backup")
+    shell("rm /srv/one/file /srv/two/file")
+    app.utopia("data", "restore", "--yes")
+    assert shell("cat /srv/*/file") == ["1", "2"]
+    assert "strict app db://app:example@db job app:600" in app.utopia("job", "run", "report")
+
+    assert "no longer sees the data of /srv/two" in app.utopia("rollback", "1")
+    assert shell("cat /srv/*/file") == ["1"]
+    app.utopia("deploy")
+    assert shell("cat /srv/*/file") == ["1", "2"]
+    app.utopia("remove", "--yes")
+
+
 def test_the_data_of_a_dead_host_returns_on_another(database: Database) -> None:
     saved = database.add()
     database.utopia("data", "backup")

@@ -76,7 +76,7 @@ async def _start(console: Console, app: str, wanted: manual.Wanted, by: str) -> 
         warnings += await one_off.admit_run(console, spec.application, None, wanted.memory, others)
         if wanted.entrypoint is None:
             wanted = replace(wanted, entrypoint=spec.application.entrypoint)
-    return await manual.start(console, app, wanted, by, definition), warnings
+    return await manual.start(console, app, wanted, by, definition, application=spec.application), warnings
 
 
 async def one(request: web.Request) -> web.Response:

@@ -8,7 +8,6 @@ import shlex
 from collections.abc import Iterator
 
 from services.console.records import command_lines
-from services.console.records.command_lines import Line
 from services.console.rules.finding import Finding, Proposal
 from services.console.runs.scheduler import OURS, SWITCH
 from utopia.definition import command, container_setup
@@ -44,7 +43,7 @@ def commands_run(proposal: Proposal) -> Iterator[Finding]:
         without = f"`{line.prefix}entrypoint: []` runs the command itself"
         named = f"`{line.prefix}entrypoint: {json.dumps(line.entrypoint)}`"
         is_options = command_lines.text(part.command).lstrip().startswith("-")
-        if _ignores_arguments(line):
+        if _ignores_arguments(line.entrypoint):
             yield Finding(key, f"`{key}` has no effect, because `{entry}` ignores it; {without}", refuses=False)
         elif line.gets_shell and is_options:
             cause = f"its text needs a shell, so `{entry}` would get `/bin/sh -c` as its arguments"
@@ -52,7 +51,7 @@ def commands_run(proposal: Proposal) -> Iterator[Finding]:
             if not command.is_arguments(str(part.command)):
                 steps = (f"start the text with the program; {without}",)
             yield Finding(key, f"`{key}` cannot run with this image", cause, steps, refuses=line not in running)
-        elif _runs_arguments(line, usual):
+        elif _runs_arguments(line.entrypoint[-1], usual):
             continue
         elif line.gets_shell:
             what = f"`{key}` needs a shell, so `{entry}` gets `/bin/sh -c` as its arguments; {without}"
@@ -64,13 +63,12 @@ def commands_run(proposal: Proposal) -> Iterator[Finding]:
             yield Finding(key, what, refuses=False)
 
 
-def _ignores_arguments(line: Line) -> bool:
+def _ignores_arguments(entrypoint: tuple[str, ...]) -> bool:
     """Return whether the entry point is in a Dockerfile's shell form."""
-    shell, script = line.entrypoint[:-1], line.entrypoint[-1]
+    shell, script = entrypoint[:-1], entrypoint[-1]
     return len(shell) == 2 and shell[0].endswith("sh") and shell[1] == "-c" and not re.search(r"\$\{?[@*0-9]", script)
 
 
-def _runs_arguments(line: Line, usual: list[str]) -> bool:
-    """Return whether the entry point is an init, or a script that usually gets a program. `usual`: first arguments."""
-    last = line.entrypoint[-1]
+def _runs_arguments(last: str, usual: list[str]) -> bool:
+    """Return whether an entry point ends with an init, or a script whose `usual` first argument is a program."""
     return bool(_INIT.fullmatch(last) or (_SCRIPT.fullmatch(last) and any(word[:1] != "-" for word in usual)))

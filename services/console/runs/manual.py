@@ -6,8 +6,6 @@ import re
 import shlex
 from dataclasses import dataclass
 
-import orjson
-
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
 from services.console.platform.marathon import RejectedError
@@ -15,14 +13,14 @@ from services.console.records.documents import Json
 from services.console.runs import scheduler
 from services.console.runs.run import MANUAL, Run
 from utopia.console.exec_messages import TERM
-from utopia.definition import command, labels
+from utopia.definition import Application, command
+from utopia.definition.marathon import run_of
 from utopia.names import is_label
 from utopia.suggestions import suggest
 
 TIMEOUT, LONGEST = 3600, 86400  # s
 LEAST_MEMORY, MOST_MEMORY = 8, 10_000_000  # MiB, as in utopia.yaml
 MOST_BYTES, MOST_WORDS = 16 * 1024, 1000  # of a command
-_OF_SCHEDULES = ("schedule", "timezone", "retries", "overlap")
 _ID = re.compile(r"manual-[0-9a-f]{8,32}")  # so that no client can take the id of a release command or a schedule
 
 
@@ -86,11 +84,19 @@ class Wanted:
         }
 
 
-async def start(console: Console, app: str, wanted: Wanted, by: str, definition: Json | None = None) -> Run:
-    """Start a run of TEAM/NAME. It needs a `definition` if none is live. Raise ConsoleError and AwayError."""
+async def start(
+    console: Console,
+    app: str,
+    wanted: Wanted,
+    by: str,
+    definition: Json | None = None,
+    *,
+    application: Application | None = None,
+) -> Run:
+    """Start a run. If none is live, pass `definition` and `application`. Raise ConsoleError, AwayError."""
     request = wanted.request(by)
-    if definition:
-        request = _with_definition(app, request, definition)
+    if definition and application:
+        request = {**_as_command(application, request), "app": definition}
     elif wanted.job:
         _check_job(app, wanted.job, [job["name"] for job in (await scheduler.overview(console, app)).jobs])
     try:
@@ -99,16 +105,15 @@ async def start(console: Console, app: str, wanted: Wanted, by: str, definition:
         raise _refusal(wanted, error) from error
 
 
-def _with_definition(app: str, request: Json, definition: Json) -> Json:
-    """Return the request with a definition. The scheduler knows no job of it, so a job becomes its command."""
-    made = {**request, "app": definition}
+def _as_command(application: Application, request: Json) -> Json:
+    """Return the request with the settings of its job. The scheduler knows only the jobs of live definitions."""
+    made = dict(request)
     if name := made.pop("job", ""):
-        jobs = orjson.loads(definition["labels"].get(labels.JOBS, "{}"))
-        _check_job(app, name, list(jobs))
-        made |= {key: value for key, value in jobs[name].items() if key not in _OF_SCHEDULES}
-        config = orjson.loads(definition["env"].get(labels.SETUP, "{}")).get("jobs", {}).get(name, {})
-        made["env"] = {**made.get("env", {}), **config}
-    return made
+        _check_job(application.id, name, list(application.jobs))
+        job = application.jobs[name]
+        made |= run_of(application, job) | {"cpus": job.cpu, "mem": job.memory, "timeout": job.timeout}
+        made["env"] |= job.config
+    return {key: value for key, value in made.items() if value is not None}
 
 
 def _check_job(app: str, job: str, names: list[str]) -> None:

@@ -76,4 +76,9 @@ def test_each_default_of_a_component_has_a_row():
 
 def test_each_field_of_an_application_is_a_setting():
     settings = json.loads(editor_schema.OF_APPLICATIONS.read_text())["properties"]
-    assert {field.name for field in dataclasses.fields(Application)} - set(settings) == {"lines", "cpu_capped"}
+    assert {field.name for field in dataclasses.fields(Application)} - set(settings) == {
+        "lines",
+        "cpu_capped",
+        "more_data",
+        "secret_access",
+    }

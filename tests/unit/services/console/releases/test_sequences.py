@@ -26,6 +26,10 @@ VALUES = {
         {"secrets": {"s": {"env": "S"}}},
     ],
     "command": [None, "serve", "a | b", ["serve", "ü"]],
+    "entrypoint": [None, "a", "a b"],
+    "user": [None, "app"],
+    "hostname": [None, "host"],
+    "files": [None, {"/f": "a"}, {"/f": "b"}, {"/f": {"source": "a", "mode": "600"}}],
     "port": [8080, 80],
     "ports": [None, {"metrics": 9000}],
     "health": [None, "/", "/up", {"command": ["ok"]}, {"every": "7s"}, {"failures": 5}, {"start": "10s"}],
@@ -49,8 +53,17 @@ VALUES = {
     "uses": [None, ["db"]],
     "config": [None, {"A": ""}, {"A": "1"}, {"PORT": "8080"}],
     "labels": [None, {"a.b": "c"}],
-    "secrets": [None, ["S"], [{"S": {"file": "/s"}}]],
-    "release": [None, "a", "b", {"command": "a", "timeout": "1m"}, {"command": "a", "memory": 64}],
+    "secrets": [None, ["S"], [{"S": {"file": "/s"}}], [{"S": {"file": "/s", "owner": "a"}}]],
+    "release": [
+        None,
+        "a",
+        "b",
+        {"command": "a", "timeout": "1m"},
+        {"command": "a", "memory": 64},
+        {"command": "a", "entrypoint": []},
+        {"command": "a", "config": {"A": "1"}},
+        {"command": "a", "update": {"stop": "1s"}},
+    ],
     "jobs": [None, *({"j": {"command": "a", "schedule": f"{minute} * * * *"}} for minute in (0, 1))],
     "processes": [None, {"w": "a"}, {"w": {"command": "a", "memory": 64}}],
 }
@@ -58,7 +71,7 @@ USUAL = {key: values[0] for key, values in VALUES.items()}
 
 
 def request(settings):
-    return {"file": file(**settings | {"image": None}), "image": settings["image"]}
+    return {"file": file(**settings | {"image": None}), "image": settings["image"], "files": {"a": "", "b": "Yg=="}}
 
 
 def application(settings):
@@ -83,7 +96,8 @@ def test_every_setting_is_varied():
     usual = dict.fromkeys(VALUES, USUAL) | {"backup": USUAL | {"data": "/data"}}
     every = [application(usual[key] | {key: value}) for key, values in VALUES.items() for value in values]
     assert None not in every
-    assert set(unvaried(every)) == {"name", "team", "image"}  # the image is in the request
+    # The image is in the request. `release` has no `extra` or `patience`. rules/test_container.py varies the folders.
+    assert set(unvaried(every)) == {"name", "team", "image", "extra", "patience", "more_data"}
 
 
 async def check_plans(platform, settings, keys):
