@@ -11,7 +11,7 @@ from services.scheduler.api.answers import Refusal
 from services.scheduler.api.changes import Changes
 from services.scheduler.api.fragments import Fragments
 from services.scheduler.definitions.parse import Policy
-from services.scheduler.policy import refusals
+from services.scheduler.policy import access, refusals
 from services.scheduler.recovery.gate import Gate, State
 
 if TYPE_CHECKING:
@@ -58,6 +58,7 @@ class Context:
             local_port_min=settings.local_port_min,
             local_port_max=settings.local_port_max,
             lenient=settings.lenient_definitions,
+            before_comparing=access.require_values,
         )
         self.changes = Changes(
             self.policy,

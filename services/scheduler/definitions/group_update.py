@@ -145,6 +145,8 @@ class _Change:
 
     def _app(self, document: Mapping[str, Any], app_id: str, group_id: str) -> App:
         old = self._root.app(app_id)
+        if old is not None:
+            self._policy.before_comparing(old)
         new = reading.whole(
             reading.canonical_fields({**document, "id": app_id}, lenient=self._policy.lenient),
             version=self._version,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
 from services.common import patterns
@@ -32,6 +32,7 @@ class Policy:
     local_port_min: int = 10000  # range of assigned service ports
     local_port_max: int = 20000
     lenient: bool = False  # accept what releases up to 0.2.0 accepted
+    before_comparing: Callable[[App], None] = lambda _app: None  # may refuse to compare a client's document with it
 
 
 def check(app: App, *, roles: Collection[str] | None, problems: Problems) -> None:

@@ -32,6 +32,7 @@ def app(
     changes. Raise `InvalidDefinition`. A partial document with `version` is one for `rollback_version`.
     """
     policy = policy or Policy()
+    policy.before_comparing(old)
     if partial and rollback_version(document) is not None:
         raise not_valid("/version", "a former version is taken back by its number only, it cannot be changed")
     if partial:

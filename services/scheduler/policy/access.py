@@ -53,6 +53,12 @@ def require_sight(app_id: str) -> None:
         raise Denied(f"the login {_login.get().name} may not use the secrets of {app_id}; {WHERE}")
 
 
+def require_values(app: App) -> None:
+    """Raise Denied if its variables are hidden from the login. "Nothing changed" would confirm a guessed value."""
+    if not sees(app.id) and shown(app) != app:
+        require([app.id])
+
+
 def sees(app_id: str) -> bool:
     """Return whether the login sees the environment variables of an application."""
     return _login.get().owns(app_id)

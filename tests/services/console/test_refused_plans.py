@@ -32,5 +32,5 @@ def test_what_another_tool_has_taken(lab, app):
     eventually(lambda: f"/{app}/inner" in lab._get(lab.router.port, "/api/routes"), 60, lab.logs)
     said = refusal(lab, app, routes="taken.example")
     assert f"taken.example belongs to /{app}/inner" in said
-    assert f"conflicts with the group /{app}" in said
+    assert f"must have different ids: /{app}" in said
     assert f"/{app}" not in lab.rules()

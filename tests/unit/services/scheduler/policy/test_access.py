@@ -90,6 +90,38 @@ async def _change(api: Api, case: tuple[str, str, Any], team: str, user: str) ->
     return await api.ask(method, path, document, headers=as_user(user))
 
 
+@pytest.mark.parametrize(
+    "path", ["/v2/apps/bank/web", "/v2/apps", "/v2/groups", "/v2/groups?dryRun=true", "/v2/checks"]
+)
+def test_a_right_guess_of_a_variable_is_refused_like_a_wrong_one(path: str) -> None:
+    async def guess(api: Api, value: str) -> tuple[int, str]:
+        app = {"id": "/bank/web", "cmd": "true", "env": {**ENV, "PASSWORD": value}}
+        document = {"id": "/bank", "apps": [app]} if "groups" in path else app if "web" in path else [app]
+        answer = await api.ask("POST" if "checks" in path else "PUT", path, document, headers=as_user("shop"))
+        return answer.status, answer.text
+
+    async def body(api: Api) -> None:
+        right = await guess(api, ENV["PASSWORD"])
+        assert (right[0], right) == (403, await guess(api, "wrong"))
+
+    with_teams(body)
+
+
+def test_a_check_answers_like_the_change_and_changes_nothing() -> None:
+    async def body(api: Api) -> None:
+        before, login = api.core.root.group, as_user("shop")
+        good = await api.ask("POST", "/v2/checks", [{"id": "/shop/new", "cmd": "true"}], headers=login)
+        assert good.json() == {"changed": ["/shop/new"]}
+        for wrong in ({"id": "/bank/new"}, {"id": "/shop/web/inner"}, {"id": "/shop/web", "cpus": -1}):
+            documents = [{"cmd": "true", **wrong}]
+            checked = await api.ask("POST", "/v2/checks", documents, headers=login)
+            tried = await api.ask("PUT", "/v2/apps?partialUpdate=false", documents, headers=login)
+            assert (checked.status, checked.text) == (tried.status, tried.text)
+        assert api.core.root.group is before
+
+    with_teams(body)
+
+
 @pytest.mark.parametrize("case", CHANGES, ids=lambda case: f"{case[0]} {case[1]}")
 def test_a_login_changes_only_its_own_groups(case: tuple[str, str, Any]) -> None:
     async def body(api: Api) -> None:
