@@ -77,8 +77,10 @@ async def releases(request: web.Request) -> web.Response:
         changes = await reports.differences(console, name, before, after)
         return web.json_response({"changes": shown(request, changes)})
     found = await history.latest(console.store, name)
-    obstacles, current = await asyncio.gather(
-        way_back.obstacles(console, name, found), reports.current_release(console, name, found)
+    obstacles, current, serving = await asyncio.gather(
+        way_back.obstacles(console, name, found),
+        reports.current_release(console, name, found),
+        reports.serving_releases(console, name),
     )
     rows = [
         {
@@ -86,6 +88,7 @@ async def releases(request: web.Request) -> web.Response:
             "verdict": private_logs.end(request, each.verdict),
             "no_rollback": obstacles.get(each.release, ""),
             "current": each.release == current,
+            "serving": each.release in serving,
         }
         for each in found
     ]

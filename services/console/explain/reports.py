@@ -15,6 +15,7 @@ from services.console.explain import (
     evidence,
     first_release,
     jobs,
+    serving,
     situation,
     status,
     trends,
@@ -119,10 +120,16 @@ async def _state(console: Console, name: str) -> Json:
     live = situation.live_release(found, releases)
     settings = (await specs.live(console, found, live)).application
     now = time.time()
+    row = status.one(
+        found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name)
+    )
+    answering = await serving.releases(attribution, found)
+    failure = "" if row["deploying"] else serving.failure(found, live, answering)
     return {
-        **status.one(
-            found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name)
-        ),
+        **row,
+        "problem": row["problem"] or failure,
+        "failure": failure,
+        "serving": answering,
         "release_age": short_duration(max(0.0, now - live.at)) if live else "",  # a restart resets `age`
         "address": tcp_address(settings),
         "routing": summary(settings),
@@ -160,6 +167,15 @@ async def current_release(console: Console, name: str, releases: list[Release]) 
         return None
     live = situation.live_release(app, releases) if app else None
     return live.release if live else None
+
+
+async def serving_releases(console: Console, name: str) -> list[int]:
+    """Return the releases that have a healthy instance, as far as that is known."""
+    try:
+        app = await marathon_lists.app(console, f"/{name}")
+    except AwayError:
+        return []
+    return await serving.releases(Attribution(console, name), await evidence.seen(console, app)) if app else []
 
 
 async def differences(console: Console, name: str, before: int, after: int) -> list[Json]:

@@ -8,14 +8,15 @@ from collections.abc import Awaitable
 from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import evidence, usage
+from services.console.explain import evidence, serving, usage
 from services.console.explain.why import Situation
+from services.console.logs.attribution import Attribution
 from services.console.platform import drains, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import journals, recent, running, specs, unreleased
 from services.console.records.changes import Change, differences
-from services.console.records.documents import LIVE, ROLLED_BACK, Release
+from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
 from services.console.records.spec import Spec
 from services.console.records.watches import PLATFORM
@@ -72,7 +73,9 @@ async def gather(console: Console, name: str) -> Situation:
     obstacles = await way_back.obstacles_from(console, spec, [previous], replaced=spec) if previous else {}
     asked = next((each for each in releases if each.by != PLATFORM), None)
     undone = asked if asked and asked.result == ROLLED_BACK else None
+    failed = live and live.result == FAILED and not job
     return Situation(
+        failure=serving.failure(app, live, await serving.releases(Attribution(console, name), app)) if failed else "",
         may_return=not obstacles,
         undone=undone,
         undone_cause=await _cause(console, name, undone) if undone else "",

@@ -17,7 +17,7 @@ from services.console.explain.situation import StartingError
 from services.console.explain.trends import HOUR, PERIODS, Period
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
-from services.console.pages import charts
+from services.console.pages import buttons, charts
 from services.console.pages.paging import cut
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
@@ -73,6 +73,7 @@ async def _application(request: web.Request) -> web.Response:
         period=period,
         periods=PERIODS.values(),
         why=why,
+        button_for=buttons.of_step,
         releases=releases,
         more_releases=not all_releases and len(releases.data or ()) == recent.NUMBER,
         lines=lines if private_logs.readable(request) else None,

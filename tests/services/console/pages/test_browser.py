@@ -16,9 +16,17 @@ from shop_console import DAY, PROMETHEUS, Answers
 from simulated_log_index import SimulatedLogIndex
 
 from services.console.pages.session import COOKIE
+from utopia.screen import reports
 
 APP = "shop/cart"
 Page = Any  # of Playwright
+# Returns the links that have more than one line, or are outside the window.
+WITH_A_LONG_STEP = """() => {
+    document.querySelector("#deployments-part td:nth-child(3)").append(" a long step".repeat(40) + "x".repeat(300));
+    return [...document.querySelectorAll("table a")]
+        .filter(link => link.offsetHeight > 30 || link.getBoundingClientRect().right > innerWidth)
+        .map(link => link.text);
+}"""
 
 
 class Site(NamedTuple):
@@ -116,6 +124,30 @@ def test_a_deployment_fails_while_a_person_watches(site: Site, visit: Callable[.
     page.get_by_role("heading").get_by_role("link", name=APP).click()
     page.get_by_role("row", name=f"{release} rolled back").wait_for()
     page.get_by_text("2 of 2 healthy").wait_for()
+
+
+def test_a_failed_release_beside_the_one_that_serves(site: Site, visit: Callable[..., Page]) -> None:
+    client, name = site.lab.client(), "shop/order-history"
+    client.deploy(name, utopia_yaml(name, instances=1))
+    client.follow(name, 1)
+    site.lab.mesos.behaviour = never_healthy
+    client.deploy(name, utopia_yaml(name, 2, instances=1), rollback=False)
+    page = visit("/", viewport={"width": 1280, "height": 900})
+    page.get_by_role("link", name=f"Watch {name}").wait_for()
+    assert page.evaluate(WITH_A_LONG_STEP) == []
+    page.get_by_role("link", name=f"Watch {name}").click()
+    page.get_by_text("new instance", exact=False).first.wait_for()
+    site.lab.fail(name)
+    client.follow(name, 2)
+
+    page.goto(f"{site.url}/apps/{name}")
+    page.locator("#summary-part .state").get_by_text("Release 2 failed; release 1 still serves").wait_for()
+    page.get_by_role("row", name="1 still serves").wait_for()
+    assert page.locator("#why").bounding_box()["y"] < page.locator("#graphs").bounding_box()["y"]
+    assert "release 1 still serves" in reports.one_app("local", client.ask("GET", f"/v1/apps/{name}"))[0]
+    assert "(still serves)" in reports.releases(client.ask("GET", f"/v1/apps/{name}/releases")["releases"])[2]
+    page.get_by_role("link", name="Return to release 1").first.click()
+    page.get_by_role("heading", name=f"Roll back {name} on local?").wait_for()
 
 
 def test_why_and_the_log(site: Site, visit: Callable[..., Page]) -> None:

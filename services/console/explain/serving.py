@@ -1,0 +1,29 @@
+"""Find which releases answer requests. After a failure without a rollback, that is not the current one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from services.console.logs.attribution import Attribution
+from services.console.phrases import either, joined
+from services.console.platform.marathon import App
+from services.console.records.documents import FAILED, Release
+from services.console.records.progress import serves
+
+
+async def releases(attribution: Attribution, app: App) -> list[int]:
+    """Return the releases that have a healthy instance."""
+    versions = {each.version for each in app.instances if serves(app, each)}
+    return sorted(filter(None, {await attribution.release(version) for version in versions}))
+
+
+def failure(app: App, current: Release | None, serving: Sequence[int]) -> str:
+    """Return that the current release failed and what serves instead, or "" if it works by now or has not failed."""
+    if current is None or current.result != FAILED or not app.wanted:
+        return ""
+    older = [str(number) for number in serving if number != current.release]
+    if older:
+        names = f"{either(len(older), 'release', 'releases')} {joined(older)}"
+        beside = " beside it" if current.release in serving else ""
+        return f"release {current.release} failed; {names} still {either(len(older), 'serves', 'serve')}{beside}"
+    return "" if any(serves(app, each) for each in app.instances) else f"release {current.release} failed; none serves"
