@@ -128,7 +128,7 @@ GET /v1/webhooks/{team}: >-
 PUT /v1/webhooks/{team}: The answer of `GET`. 422 for a wrong address, 409 while notifications are off.
 DELETE /v1/webhooks/{team}: The answer of `GET`.
 POST /v1/webhooks/{team}/test: The answer of `GET`, or 424 with the cause.
-POST /v1/apps/{team}/{name}/plan: The plan, which also shows whether the release fits on the hosts. Nothing is changed.
+POST /v1/apps/{team}/{name}/plan: The plan, which also shows whether the release fits on the hosts. Nothing is changed. Only the team may send a file.
 POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment is in progress, with its person, release and time.
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
   A stream of events, also after the deployment's end. The release `current` is the one in progress.
