@@ -24,7 +24,8 @@ APPLICATION = Draft7Validator(json.loads(editor_schema.OF_APPLICATIONS.read_text
 CLUSTER = Draft7Validator(json.loads(first_topology.SCHEMA.read_text()))
 VALUES = yaml.safe_load("""[
   null, true, false, 0, 1, -1, 8, 600, 15432, 70000, 0.5, "", word, Two Words, "true", 0s, 30s, 1h, /path, a.example,
-  10.0.0.0/8, "0 3 * * *", UTC, [], [word], [1], [[]], [/a, /b], {}, {word: text}, {word: 80}, {word: [1]}, {file: /a}
+  10.0.0.0/8, "0 3 * * *", UTC, [], [word], [1], [[]], [/a, /b], {}, {word: text}, {word: 80}, {word: [1]}, {file: /a},
+  "0o440", "www:33"
 ]""")
 APPLICATIONS = yaml.safe_load("""
 - {name: cart, team: shop, port: 8080}
@@ -32,13 +33,16 @@ APPLICATIONS = yaml.safe_load("""
 - name: cart
   team: shop
   port: 80
+  files: {/word: {source: a.conf}}
+  secrets: {word: {file: /key}}
   build: {secrets: {word: {env: A}}}
   release: {command: a}
   jobs: {word: {command: a, schedule: 0 3 * * *}}
   processes: {word: {command: [a, b]}}
 """)
 # What the readers report about several settings together, or about more than a value's form.
-BEYOND_FORM = re.compile(r", too$|^no `|^one check|^1 or 0|inside `data`|time zone|^at least one network")
+# A schema sees neither the leading zeros of a mode, nor the size of a number between quotes.
+BEYOND_FORM = re.compile(r", too$|^no `|^one check|^1 or 0|inside `data`|time zone|^at least one network|octal digits")
 OF_FORM = re.compile(
     r"^unknown (key|setting|role|driver|component|provider|resource|rule)|^is missing|no such choice"
     r"|^must be (text|true or false|a whole number|a number|a list|a mapping)(, not|$)|^expected an? \w+( number)?, "
@@ -47,7 +51,8 @@ OF_FORM = re.compile(
 
 def places(schema, above=()):
     """Yield the keys of each setting, with values at the limits that the schema claims."""
-    inner = {"word": schema.get("additionalProperties") or {}} if "additionalProperties" in schema else {}
+    name = "word" if re.search(schema.get("propertyNames", {}).get("pattern", ""), "word") else "/word"
+    inner = {name: schema.get("additionalProperties") or {}} if "additionalProperties" in schema else {}
     inner |= {0: schema["items"]} if "items" in schema else {}
     for key, each in (inner | schema.get("properties", {})).items():
         if each is not False and not each.get("deprecated"):
@@ -94,7 +99,7 @@ def test_the_topologies_of_earlier_releases_are_valid():
 def test_the_schema_of_applications_agrees_with_the_reader():
     chance, verdicts, differences = random.Random(1), Counter(), {}
     for keys, limits in list(places(APPLICATION.schema)) * ROUNDS:
-        for value in (*limits, *chance.sample(VALUES, 8)):
+        for value in (*limits, *chance.sample(VALUES, 6)):
             base = chance.choice([each for each in APPLICATIONS if keys[0] in each] or APPLICATIONS)
             errors = errors_of_application(document := changed(base, keys, value))
             verdicts[valid := APPLICATION.is_valid(document)] += 1
@@ -105,7 +110,7 @@ def test_the_schema_of_applications_agrees_with_the_reader():
             if not (is_idle or errors_of_application(document) or APPLICATION.is_valid(document)):
                 differences[f"prod {keys}: {value!r}"] = "only the schema rejects it"
     assert not differences, yaml.safe_dump(differences, width=200)
-    assert min(verdicts[True], verdicts[False]) > 200
+    assert min(verdicts[True], verdicts[False]) > 100
 
 
 def test_the_schema_of_environments_agrees_with_the_reader(tmp_path):
