@@ -21,6 +21,7 @@ from bootstrap.base import hints
 from bootstrap.base.errors import OperatorError
 from bootstrap.base.events import Event, Kind
 from bootstrap.base.run_log import RunLog
+from utopia.screen import harmless
 
 if TYPE_CHECKING:
     from bootstrap.base.pulse import Pulse
@@ -50,11 +51,11 @@ class Report:
     def line(self, text: str = "") -> None:
         """Print one line of a result. With `--json`, print nothing."""
         if not self.as_json:
-            print(hints.with_env(text, self.env))
+            print(harmless.coloured(hints.with_env(text, self.env)))
 
     def warning(self, text: str) -> None:
         """Print a warning to standard error, also with `--json`."""
-        print(f"warning: {hints.with_env(text, self.env)}", file=sys.stderr, flush=True)
+        print(f"warning: {harmless.plain(hints.with_env(text, self.env))}", file=sys.stderr, flush=True)
 
     def heading(self, text: str) -> None:
         """Print a heading."""
@@ -88,7 +89,7 @@ class Report:
         """Report an event of a phase, or of one of its nodes or artifacts."""
         if self._stopped:
             return
-        text = hints.with_env(text, self.env)
+        text = harmless.plain(hints.with_env(text, self.env))
         event = Event(phase, text, node, kind)
         if self._log is not None:
             self._log.write(event)
@@ -151,7 +152,7 @@ class Report:
         if error.next_step:
             out.append(f"  next:  {error.next_step}")
         with self._lock:
-            print(hints.with_env("\n".join(out), self.env), file=sys.stderr, flush=True)
+            print(harmless.coloured(hints.with_env("\n".join(out), self.env)), file=sys.stderr, flush=True)
 
     def interrupted(self) -> None:
         """Print the end of an interrupted run."""

@@ -10,8 +10,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
-import yaml
-
 from bootstrap.backups.source import Contents, Source
 from bootstrap.base import paths
 from bootstrap.base.errors import FileAccessError, InvalidTopologyError, RefusedError, UsageError
@@ -20,7 +18,7 @@ from bootstrap.cli import _guard
 from bootstrap.cli.backup import LATEST
 from bootstrap.state import lineage
 from bootstrap.state.shared_files import some
-from bootstrap.topology import backup, component_settings, config
+from bootstrap.topology import backup, component_settings, config, pure_yaml
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.pinned import changes
 from bootstrap.topology.pinned.table import DOMAIN, INDEX_PREFIX
@@ -29,7 +27,7 @@ from bootstrap.topology.rules.nodes import is_environment_name
 from services.backup.parts.topology import MAIN
 from services.backup.repository.destination import Access
 from services.backup.repository.manifest import Manifest
-from utopia import atomic
+from utopia import atomic, reading_files
 
 
 class Request:
@@ -62,7 +60,7 @@ class Request:
                 where=str(self.path),
                 next_step=f"write settings: {{{backup.COMPONENT}: {{destination: {self.source.access.destination}}}}}",
             )
-        saved, wanted = changes.values(yaml.safe_load(contents.topology[MAIN])), changes.wanted(cluster)
+        saved, wanted = changes.values(pure_yaml.values(contents.topology[MAIN])), changes.wanted(cluster)
         loads_logs = contents.manifest.of("logs") and not self.args.part and cluster.with_role(INDEX_PREFIX.role)
         for pin in (DOMAIN, INDEX_PREFIX) if loads_logs else (DOMAIN,):
             if (old := saved[pin.key]) != (new := wanted[pin.key]):
@@ -101,7 +99,7 @@ class Request:
         if access.destination != backup.destination(cluster.settings):
             return {}
         files = {secret: getattr(access, key) for key, secret in backup.given(cluster).items()}
-        return {name: Path(file).read_bytes() for name, file in files.items() if file}
+        return {name: reading_files.read(Path(file)) for name, file in files.items() if file}
 
     def describe(self, chosen: Manifest) -> list[str]:
         """Return the lines that say which backup is used, and what it lacks."""

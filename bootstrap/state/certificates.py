@@ -10,14 +10,13 @@ from __future__ import annotations
 import datetime
 import hashlib
 import ipaddress
-import re
 from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
-from utopia import atomic
+from utopia import atomic, pem_file
 
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
@@ -27,7 +26,7 @@ CA_DAYS = 3650
 LEAF_DAYS = 825  # the longest time that common TLS clients accept
 RENEW_DAYS = 30  # renewed if fewer days remain
 _SKEW = datetime.timedelta(hours=1)  # clocks of new machines may be late
-_PEM = re.compile(rb"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n?", re.DOTALL)
+
 _OWN = ("ca", "next.ca", "previous.ca")  # names of files that belong to no node
 
 
@@ -62,7 +61,7 @@ class Authority:
         """Return the certificate of the CA that signs."""
         from cryptography import x509
 
-        trusted: list[bytes] = _PEM.findall(self.ca_pem)
+        trusted: list[bytes] = _certificates(self.ca_pem)
         if len(trusted) == 1:
             return trusted[0]
         public = self._key().public_key()
@@ -219,7 +218,7 @@ def lifetimes(env: str, *, of_ca: bool) -> list[tuple[float, float]]:
 
     folder = paths.state_path(env) / "ca"
     files = folder.glob("ca.crt") if of_ca else _of_nodes(folder)
-    found = (x509.load_pem_x509_certificate(pem) for path in files for pem in _PEM.findall(path.read_bytes()))
+    found = (x509.load_pem_x509_certificate(pem) for path in files for pem in _certificates(path.read_bytes()))
     return [((each.not_valid_before_utc + _SKEW).timestamp(), each.not_valid_after_utc.timestamp()) for each in found]
 
 
@@ -245,7 +244,7 @@ def issuer_name(certificate: bytes) -> str:
 
 def is_issued_by(certificate: bytes, ca: bytes) -> bool:
     """Return whether one of the CAs in `ca` signed the certificate."""
-    return any(_is_signed(certificate, each) for each in _PEM.findall(ca))
+    return any(_is_signed(certificate, each) for each in _certificates(ca))
 
 
 def _is_signed(certificate: bytes, ca: bytes) -> bool:
@@ -296,3 +295,8 @@ def _name(common: str) -> Name:
 
 def _now() -> datetime.datetime:
     return datetime.datetime.now(datetime.UTC)
+
+
+def _certificates(content: bytes) -> list[bytes]:
+    blocks = pem_file.blocks(content.decode(errors="replace"))
+    return [block.text.encode() for block in blocks if block.kind == "CERTIFICATE"]

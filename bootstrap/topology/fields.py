@@ -5,6 +5,7 @@ Each method returns the value, or None (for collections: an empty one) if there 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from decimal import Decimal
 from math import isfinite
@@ -49,7 +50,10 @@ class Fields:
             return None
         if isinstance(value, str):
             return value
-        self.add(key, value, f"must be text, not {kind(value)}", f'put quotes around it: "{plain(value)}"')
+        fix = (
+            f'put quotes around it: "{plain(value)}"' if isinstance(value, int | float) else "write one text, in quotes"
+        )
+        self.add(key, value, f"must be text, not {kind(value)}", fix)
         return None
 
     def flag(self, key: str) -> bool:
@@ -78,7 +82,7 @@ class Fields:
         if value is None:
             return ()
         if not isinstance(value, list):
-            self.add(key, value, f"must be a list, not {kind(value)}", f"write [{plain(value)}]")
+            self.add(key, value, f"must be a list, not {kind(value)}", list_fix(value))
             return ()
         kept: list[str] = []
         for index, item in enumerate(value):
@@ -112,6 +116,14 @@ def kind(value: Any) -> str:
         dict: "a mapping",
     }
     return names.get(type(value), f"a {type(value).__name__}")
+
+
+def list_fix(value: Any) -> str:
+    """Return the fix for a value that must be a list. `none` and `a b` are not lists of that one item."""
+    is_item = isinstance(value, str | int) and re.fullmatch(r"[\w./:@-]+(, *[\w./:@-]+)*", plain(value))
+    if is_item and plain(value).lower() not in ("none", "all", "true", "false"):
+        return f"write [{plain(value)}]"
+    return "write its items between brackets, with commas; [] has none"
 
 
 def plain(value: Any) -> str:

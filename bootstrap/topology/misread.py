@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from math import isfinite
 
 from bootstrap.topology.fields import plain
@@ -22,7 +23,8 @@ def value(file: str, line: int, keys: Keys, text: str, read: object) -> FileFind
             file, keys, None, f"YAML reads {text} as {meaning}", f"{fix}; or write {meaning}", "warning", line
         )
     if isinstance(read, int | float) and isfinite(read):
-        fix += f"; if it is a number, write {meaning}"
+        number = re.sub(r"^([+-]?)0+(?=[0-9]+$)", r"\1", text)  # people read 010 as ten, and 1:30 not as 90
+        fix += "" if ":" in text else f"; if it is a number, write {meaning if number == text else int(number)}"
     return FileFinding(file, keys, None, f"YAML reads {text} as {meaning}", fix, line=line)
 
 

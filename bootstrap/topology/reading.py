@@ -48,7 +48,7 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
         roles=roles,
         driver=driver,
         driver_settings=driver_settings,
-        domain=top.text("domain", required="add domain: <env>.example.com"),
+        domain=top.text("domain", required="add a domain, such as <env>.example.com"),
         network=_network(top),
         production=top.flag("production"),
         entries=entries,
@@ -71,7 +71,7 @@ def _driver(top: Fields) -> tuple[str | None, Mapping[str, Any]]:
     if raw is None:
         top.add("driver", None, "is missing", "add driver: {name: docker}, or name: ssh for machines that exist")
         return None, {}
-    fix = f"write driver: {{name: {raw}}}" if isinstance(raw, str) else "write driver: {name: docker}"
+    fix = f"write driver: {{name: {raw}}}" if isinstance(raw, str) else "write something like driver: {name: ssh}"
     driver = Fields(top.file, ("driver",), raw, top.findings, fix=fix)
     if not driver.understood:
         return None, {}
@@ -84,14 +84,14 @@ def _network(top: Fields) -> IPv4Network | None:
     if text is None:
         return None
     address, _, length = text.partition("/")
-    if not length:
-        top.add("network", text, "has no prefix length", f"write {text}/24, or the length that is right")
-        return None
     try:
-        network = IPv4Network(text, strict=False)
+        network = IPv4Network(text if length else address, strict=False)
     except ValueError:
         kind = "is not an IPv4 network" if ":" not in text else "is an IPv6 network; Mesos speaks IPv4"
         top.add("network", text, kind, "write address/length, such as 10.20.0.0/16")
+        return None
+    if not length:
+        top.add("network", text, "has no prefix length", f"add the length of your network, for example {address}/24")
         return None
     if str(network.network_address) != address:
         top.add("network", text, "is an address inside a network, not a network", f"write {network}")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import sys
 from typing import Any
 
@@ -66,6 +67,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     teams = "operator" if person["operator"] else f"team {', '.join(person['teams'])}"
     screen.json({"environment": environment.name, "url": url, "person": person})
     screen.line(f"Logged in to {environment.name} as {person['name']} ({teams}).")
+    if os.environ.get(environments.VARIABLE, answer["token"]).strip() != answer["token"]:
+        screen.warn(f"this login has no effect while {environments.VARIABLE} is set")
     if about.get("version", __version__) != __version__:
         screen.remark(
             f"This is utopia {__version__}. The one that fits {environment.name}: pip install {about['wheel']}"

@@ -6,7 +6,7 @@ import os
 import threading
 from contextlib import suppress
 
-from utopia.console.client import AwayError, Console, app_path
+from utopia.console.client import Console, app_path
 from utopia.errors import UtopiaError
 
 _RENEW_SECONDS = 8.0  # a place lasts for 30 s
@@ -29,8 +29,8 @@ class Turn:
         """Return the people whose turn comes first. Raise UtopiaError."""
         try:
             return list(self._console.post(self._path, {"do": self._do})["ahead"]) if self.is_held else []
-        except AwayError as error:
-            if not error.lines[0].endswith("status 404"):
+        except UtopiaError as error:
+            if not error.what.startswith("this console does not know"):
                 raise
             self.is_held = False
             return []

@@ -35,7 +35,7 @@ def _commands(text: str, path: str) -> dict[str, str]:
         entry = _ENTRY.fullmatch(line)
         name = entry[1].lower().replace("_", "-") if entry else ""
         if entry is None or not line.replace("\t", " ").isprintable() or line.endswith("\\"):
-            findings.append(Finding(number, "", shown(line), "NAME: COMMAND, on one line", fix="worker: ./work"))
+            findings.append(Finding(number, "", shown(line), "NAME: COMMAND, on one line, for example worker: ./work"))
         elif not names.is_label(name):
             findings.append(Finding(number, entry[1], shown(entry[2]), "a name of a-z, 0-9 and '-'"))
         elif name in commands:

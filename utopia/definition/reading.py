@@ -205,7 +205,7 @@ def _check_together(application: Application, top: Section) -> None:
         top.reject("image", WrongError("no `build`", why="a release has one image: this one, or the one that is built"))
     if application.data and application.instances > 1:
         why = "`data` stays on one host, and two instances would write to it"
-        top.reject("instances", WrongError("1 or 0", why=why, fix="1"))
+        top.reject("instances", WrongError("1 or 0", why=why))
     for key, value in (("routes", application.routes), ("tcp", application.tcp)):
         if value and not top.has("port"):
             top.reject(key, WrongError("`port`, too", why="requests go to this port of the application"))

@@ -31,7 +31,7 @@ def backup(top: Section, data: str) -> BackupCommand | None:
 def _timeout(item: Item) -> int:
     seconds = values.seconds(item)
     if seconds > MOST_SECONDS:
-        raise WrongError("at most 1h", why="the backup of the platform waits for the command", fix="1h")
+        raise WrongError("at most 1h", why="the backup of the platform waits for the command")
     return seconds
 
 
@@ -41,5 +41,5 @@ def _inside(item: Item, data: str) -> str:
     except WrongError:
         folder = ""
     if not folder or "." in folder.removeprefix(data).split("/") or (data and not folder.startswith(f"{data}/")):
-        raise WrongError("the full path of a folder inside `data`", fix=f"{data}/backup" if data else "")
+        raise WrongError("the full path of a folder inside `data`" + (f", for example {data}/backup" if data else ""))
     return folder

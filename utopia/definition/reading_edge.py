@@ -52,7 +52,7 @@ def _route(item: Item) -> str:
         if found.startswith(routes.WILDCARD) and routes.host(found).count(".") < 2:
             raise WrongError("at least two parts after `*.`, such as '*.shop.example'", why="others need these names")
         return found
-    bare = re.sub(r"^(?:[a-z]+://)?([^:/]*)(?::[0-9]+)?", r"\1", given).removesuffix("/*").rstrip("/")
+    bare = re.sub(r"^(?:https?://)?([^:/]*)(?::(?:80|443)\b)?", r"\1", given).removesuffix("/*").rstrip("/")
     why = "a path has letters, digits and `_ . ~ -`, and includes all below it" if _is_route(routes.host(given)) else ""
     raise WrongError(_ROUTE, why=why, fix=bare if _is_route(bare) and "*" not in bare else "")
 
@@ -79,5 +79,5 @@ def _network(item: Item) -> str:
     except ValueError:
         raise WrongError("an IPv4 address or network, for example 10.0.0.0/8") from None
     if str(network.network_address) != given.partition("/")[0]:  # 10.1.2.3/8 may mean one host, or millions
-        raise WrongError("the first address of the network, or one address without `/`", fix=str(network))
+        raise WrongError(f"the first address of the network, {network}, or one address without `/`")
     return str(network)

@@ -13,7 +13,6 @@ from utopia.definition.values import WrongError
 MOST_JOBS = 100
 _RELEASE, _JOB = ReleaseCommand(), ScheduledJob()
 _NIGHTLY = '"0 3 * * *"'
-_WORDS = {"@hourly": '"0 * * * *"', "@daily": '"0 0 * * *"', "@weekly": '"0 0 * * 0"', "@monthly": '"0 0 1 * *"'}
 
 
 def release(top: Section) -> ReleaseCommand | None:
@@ -57,13 +56,13 @@ def _job(section: Section) -> ScheduledJob:
 
 
 def _schedule(item: Item) -> str:
-    text = " ".join(values.text(item).split())
+    text = schedule.spelled_out(values.text(item))
     try:
         if next(schedule.times(text, "UTC", time.time()), None) is None:
             raise schedule.ScheduleError("this time never comes")  # noqa: TRY301
     except schedule.ScheduleError as error:
-        needs = "a cron schedule: minute, hour, day, month and weekday"
-        raise WrongError(needs, why=str(error), fix=_WORDS.get(text, _NIGHTLY)) from None
+        needs = f"a cron schedule: minute, hour, day, month and weekday, for example {_NIGHTLY}"
+        raise WrongError(needs, why=str(error), fix=schedule.of_phrase(text)) from None
     return text
 
 

@@ -9,6 +9,7 @@ misses times where clocks change by half an hour.
 
 from __future__ import annotations
 
+import re
 from collections import deque
 from collections.abc import Iterator
 from datetime import datetime, timedelta, timezone, tzinfo
@@ -16,10 +17,35 @@ from datetime import datetime, timedelta, timezone, tzinfo
 _MOST = 500  # characters
 _LONGEST_CHANGE = 3 * 3600  # seconds
 _UTC = timezone.utc  # noqa: UP017 - Python 3.10 has no datetime.UTC
+_WORDS = {  # of crontab(5)
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+}
 
 
 class ScheduleError(ValueError):
     """The schedule or its time zone is wrong."""
+
+
+def spelled_out(text: str) -> str:
+    """Return five fields for a word such as @daily. Releases store these, so every scheduler can read them."""
+    return _WORDS.get(text.strip().lower(), " ".join(text.split()))
+
+
+def of_phrase(text: str) -> str:
+    """Return the quoted schedule that means exactly a phrase such as "every 10 minutes", or an empty text."""
+    if word := _WORDS.get(f"@{text.lower()}"):
+        return f'"{word}"'
+    found = re.fullmatch(r"@?every ([1-9][0-9]?)? ?(m|mins?|minutes?|h|hours?)", text.lower())
+    if found is None:
+        return ""
+    step, (whole, form) = int(found[1] or 1), (60, '"*/{} * * * *"') if found[2][0] == "m" else (24, '"0 */{} * * *"')
+    return form.format(step) if step < whole and not whole % step else ""  # */7 starts anew in each hour
 
 
 def times(schedule: str, timezone: str, after: float) -> Iterator[datetime]:
@@ -29,6 +55,8 @@ def times(schedule: str, timezone: str, after: float) -> Iterator[datetime]:
     fields = schedule.split()
     if len(schedule) > _MOST:
         raise ScheduleError(f"it has more than {_MOST} characters")
+    if schedule == "@reboot":
+        raise ScheduleError("jobs run only at set times; `release` runs a command once for each deployment")
     if len(fields) != 5:
         raise ScheduleError("it has not five fields")
     zone = _zone(timezone)

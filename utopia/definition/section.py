@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Callable
 from typing import Literal, TypeVar
 
 from utopia import names
-from utopia.definition.finding import Finding
-from utopia.definition.items import Item, long_form
+from utopia.definition.finding import DefinitionError, Finding
+from utopia.definition.items import Item, long_form, parse
 from utopia.definition.values import WrongError
 from utopia.suggestions import nearest
 
 T = TypeVar("T")
 _MOST_UNKNOWN = 50  # that are reported: the search for similar names takes time, which all users of a console share
 
-# What other tools call a setting of ours.
+# What other tools call a setting of ours. Not words with several meanings, such as `host` or `redirect`.
 _OTHER_NAMES = {
     "args": "command",
     "arguments": "args",
@@ -28,23 +30,18 @@ _OTHER_NAMES = {
     "file": "dockerfile",
     "grpc": "http2",
     "healthcheck": "health",
-    "host": "routes",
-    "hosts": "routes",
     "interval": "every",
     "max": "most",
     "maximum": "most",
     "mem": "memory",
     "min": "least",
     "minimum": "least",
-    "networks": "allow",
-    "redirect": "https_only",
     "replicas": "instances",
     "retries": "failures",
     "scale": "instances",
     "tz": "timezone",
     "volume": "data",
     "volumes": "data",
-    "workers": "processes",
 }
 
 
@@ -55,6 +52,7 @@ class Section:
         self._items = item.content if isinstance(item.content, dict) else {}
         self._findings, self._lines, self._prefix = findings, lines, prefix
         self._known: list[str] = []
+        self._readers: dict[str, Callable[[Item], object]] = {}
         self._line = item.line if prefix else 0
 
     def has(self, key: str) -> bool:
@@ -67,20 +65,25 @@ class Section:
 
     def take(self, key: str, read: Callable[[Item], T], default: T) -> T:
         """Return the value of a setting. A missing, empty or wrong one has the default."""
+        self._readers[key] = read
         item = self._found(key)
         if item is None or item.content is None:
             return default
         try:
             return read(item)
         except WrongError as wrong:
+            wrong.fix = wrong.fix if self._accepts(key, wrong.fix) else ""
             self.reject(key, wrong)
             return default
 
     def take_required(self, key: str, read: Callable[[Item], T], example: str) -> T | Literal[""]:
         """Return the value of a setting that every file needs."""
+        self._readers[key] = read
         item = self._found(key)
         if item is None or item.content is None:
-            self.reject_item(self._prefix + key, item or Item(self._line, None), WrongError("a value", fix=example))
+            self.reject_item(
+                self._prefix + key, item or Item(self._line, None), WrongError(f"a value, for example {example}")
+            )
             return ""
         missing: T | Literal[""] = ""
         return self.take(key, read, missing)
@@ -136,9 +139,21 @@ class Section:
         for key, item in unknown[:_MOST_UNKNOWN]:
             other = _OTHER_NAMES.get(key.lower(), "")
             meant = other if other in self._known else nearest(key, self._known)
+            meant = "" if self.has(meant) else meant  # then this key stands for something else
             needs = f"a known setting; did you mean `{meant}`?" if meant else f"one of: {', '.join(self._known)}"
-            fix = f"{meant}: {item}" if meant and not isinstance(item.content, (dict, list)) else ""
+            value = _written(item)
+            fix = f"{meant}: {value}" if self._accepts(meant, value) else ""
             self._findings.append(Finding(item.line, self._prefix + key, str(item), needs, fix=fix))
+
+    def _accepts(self, key: str, written: str) -> bool:
+        """Return whether `key: written` would be valid."""
+        if not written or key not in self._readers:
+            return False
+        try:
+            self._readers[key](parse(written, ""))
+        except (WrongError, DefinitionError):
+            return False
+        return True
 
     def _found(self, key: str) -> Item | None:
         if key not in self._known:
@@ -147,3 +162,12 @@ class Section:
         if item is not None:
             self._lines[self._prefix + key] = item.line
         return item
+
+
+def _written(item: Item) -> str:
+    """Return YAML for exactly this text, or nothing for a long or nested value."""
+    text = str(item)
+    if text != item.content:
+        return ""
+    is_plain = re.fullmatch(r"[\w./]([\w ./@=-]|:\w)*", text) and text.lower() != "null"
+    return text if is_plain else json.dumps(text, ensure_ascii=False)

@@ -24,7 +24,7 @@ _LOADING = re.compile(r"LD_.*|OPENSSL_.*|GLIBC_TUNABLES|GCONV_PATH|LOCPATH|PATH"
 
 
 class WrongError(Exception):
-    """The value does not fit. `fix` is a value that would, if there is an obvious one. `private` hides it."""
+    """The value does not fit. `fix` is the same value, written correctly; never an example. `private` hides it."""
 
     def __init__(self, needs: str, *, why: str = "", fix: str = "", private: bool = False) -> None:
         super().__init__(needs)
@@ -41,7 +41,9 @@ def text(item: Item) -> str:
 def app_name(item: Item) -> str:
     """Return the name of an application."""
     if item.content in _IN_API:
-        raise WrongError("another name", why="Marathon's API has another meaning for it", fix=f"my-{item.content}")
+        raise WrongError(
+            f"another name, for example my-{item.content}", why="Marathon's API has another meaning for it"
+        )
     return name(item)
 
 
@@ -50,7 +52,7 @@ def name(item: Item) -> str:
     given = item.content
     if isinstance(given, str) and names.is_label(given):
         return given
-    fixed = re.sub(r"[^a-z0-9]+", "-", given.lower()).strip("-")[:63] if isinstance(given, str) else ""
+    fixed = re.sub(r"[^a-z0-9]+", "-", given.lower()).strip("-") if isinstance(given, str) and given.isascii() else ""
     raise WrongError("a-z, 0-9 and '-', at most 63 characters", why="it becomes a part of a host name", fix=fixed)
 
 
@@ -59,7 +61,7 @@ def host_name(item: Item) -> str:
     given = item.content
     if isinstance(given, str) and is_host_name(given.lower()):
         return given.lower()
-    bare = re.sub(r"^[a-z]+://|[:/].*$", "", given.lower()) if isinstance(given, str) else ""
+    bare = re.sub(r"^https?://|/$", "", given.lower()) if isinstance(given, str) else ""
     raise WrongError("a host name without protocol, port or path", fix=bare if is_host_name(bare) else "")
 
 
@@ -99,7 +101,8 @@ def path(item: Item) -> str:
     """Return the path of a URL."""
     if isinstance(item.content, str) and re.fullmatch(r"/[!-~]{0,1000}", item.content):
         return item.content
-    raise WrongError("a path that begins with /", fix="/health")
+    is_path = re.fullmatch(r"(health|ready|live|ping|status|\w+/)[\w/-]*", str(item))  # not `tcp` or `none`
+    raise WrongError("a path that begins with /, for example /health", fix=f"/{item}" if is_path else "")
 
 
 def whole(least: int, most: int, unit: str = "") -> Callable[[Item], int]:
@@ -126,7 +129,8 @@ def cores(item: Item) -> float:
     if isinstance(given, str) and re.fullmatch(r"[0-9]{1,4}(\.[0-9]{1,3})?", given) and float(given) >= 0.01:
         return float(given)
     thousandths = re.fullmatch(r"([0-9]{2,6})m", given) if isinstance(given, str) else None
-    raise WrongError("a number of cores from 0.01", fix=f"{int(thousandths[1]) / 1000:g}" if thousandths else "0.5")
+    meant = f"{int(thousandths[1]) / 1000:g}" if thousandths else ""
+    raise WrongError("a number of cores from 0.01", fix=meant)
 
 
 def seconds(item: Item) -> int:
@@ -135,7 +139,7 @@ def seconds(item: Item) -> int:
     found = re.fullmatch(r"([0-9]{1,5})([smh])", given) if isinstance(given, str) else None
     if found and 0 < int(found[1]) * _UNITS[found[2]] <= 86400:
         return int(found[1]) * _UNITS[found[2]]
-    bare = isinstance(given, str) and re.fullmatch(r"[1-9][0-9]{0,4}", given)
+    bare = isinstance(given, str) and re.fullmatch(r"[1-9][0-9]{0,2}", given)  # 5000 may be milliseconds
     raise WrongError("a time with its unit, up to 24h: 30s, 2m or 1h", fix=f"{given}s" if bare else "")
 
 

@@ -91,7 +91,13 @@ def ended(running: Container, app: Application, when: str = "", lines: Sequence[
     what = f"{app.id} ended with exit status {running.exit_status}{when}"
     if running.is_out_of_memory:
         cause = f"it needs more than {app.memory} MiB"
-        return UtopiaError(what, Exit.PROBLEM, lines=lines, cause=cause, next_steps=[f"set `memory: {2 * app.memory}`"])
+        return UtopiaError(
+            what,
+            Exit.PROBLEM,
+            lines=lines,
+            cause=cause,
+            next_steps=[f"raise it, for example to `memory: {2 * app.memory}`"],
+        )
     return UtopiaError(what, Exit.PROBLEM, lines=lines)
 
 

@@ -15,7 +15,7 @@ _MOST_PARTS = 127  # of a domain
 def owner_named(subject: Subject, _options: Options) -> Iterator[Breach]:
     """Require a contact."""
     if not subject.app.owner:
-        yield Breach("owner", "not set", "a contact", "owner: you@example.com")
+        yield Breach("owner", "not set", "a contact", "for example, owner: you@example.com")
 
 
 def name_fits(subject: Subject, options: Options) -> Iterator[Breach]:

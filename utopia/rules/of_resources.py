@@ -27,7 +27,7 @@ def cpu_bounds(subject: Subject, options: Options) -> Iterator[Breach]:
     given |= {f"processes.{name}.": each.cpu for name, each in app.processes.items()}
     given |= {f"jobs.{name}.": each.cpu for name, each in app.jobs.items()}
     if most is not None and not app.cpu_capped and not options.get("shares"):
-        fix = f"cpu: {quota.number(max(min(most, 1), options.get('least', 0)))}"
+        fix = f"for example, cpu: {quota.number(max(min(most, 1), options.get('least', 0)))}"
         yield Breach("cpu", "not set, so it may use all idle cores", f"at most {quota.amount('cpu', most)}", fix)
         del given[""]
     yield from _bounds("cpu", given, options)

@@ -13,12 +13,14 @@ LEAST_STOP = 5  # seconds
 
 def health_check(subject: Subject, options: Options) -> Iterator[Breach]:
     """Require more than an open port from what speaks HTTP. With `workers`, also require checks of workers."""
-    app, command = subject.app, "health: {command: ./check}"
+    app, command = subject.app, "for example, health: {command: ./check}"
     speaks_http = app.port is not None and not app.tcp
     if speaks_http and (app.health is None or app.health.kind == "tcp"):
         value = "only the port is checked" if app.health else "not set"
         # A path is requested with HTTP/1.1, which gRPC servers do not speak.
-        needs, fix = ("a command", command) if app.edge.http2 else ("a path or a command", "health: /health")
+        needs, fix = (
+            ("a command", command) if app.edge.http2 else ("a path or a command", "for example, health: /health")
+        )
         yield Breach("health", value, needs, fix)
     elif app.health is None and (app.port is not None or options.get("workers")):
         yield Breach("health", "not set", "a health check", command)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
@@ -14,6 +13,7 @@ from bootstrap.state.secrets import GIVEN, is_password
 from bootstrap.topology import backup, logins, trees
 from bootstrap.topology.model import Cluster, Role
 from bootstrap.topology.plan import Plan
+from utopia.suggestions import nearest
 
 ALL, PASSWORDS, KEYS = "all", "passwords", "keys"
 EXECUTOR_KEY, SALT_API, CONSOLE = "mesos-executor-key", "salt-api", "console-operator"
@@ -121,8 +121,8 @@ def expand(plan: Plan, words: Sequence[str]) -> tuple[str, ...]:
 
 
 def _unknown(word: str, known: Sequence[str]) -> str:
-    near = difflib.get_close_matches(word[:100], known, n=1)
-    return "this environment has nothing of that name" + (f"; did you mean {near[0]}?" if near else "")
+    near = nearest(word[:100], known)
+    return "this environment has nothing of that name" + (f"; did you mean {near}?" if near else "")
 
 
 def _obstacles(plan: Plan) -> dict[str, str]:

@@ -28,7 +28,9 @@ def overlap(draft: Draft) -> Iterator[FileFinding]:
         return
     bridge = _interface(given)
     if bridge is None:
-        yield draft.finding(_KEYS, given, "must be the bridge's own address, with a prefix length", f"write {free}")
+        yield draft.finding(
+            _KEYS, given, "must be the bridge's own address, with a prefix length", f"write something like {free}"
+        )
     elif bridge.network.overlaps(draft.network):
         yield draft.finding(_KEYS, given, f"overlaps the network {draft.network}", f"use a free range, such as {free}")
 

@@ -56,7 +56,7 @@ def driver(draft: Draft) -> Iterator[FileFinding]:
         elif key == "provider" and value not in VAGRANT_PROVIDERS:
             yield unknown(draft.file, keys, str(value), VAGRANT_PROVIDERS, kind="provider", of="driver vagrant")
         elif key == "port" and isinstance(value, int) and not 1 <= value <= 65535:
-            yield draft.finding(keys, value, "not a port from 1 to 65535", "write port: 22, or where sshd listens")
+            yield draft.finding(keys, value, "not a port from 1 to 65535", "write the port of sshd, such as 22")
     if draft.driver == "ssh":
         yield from ssh_driver.findings(draft)
     yield from ssh_driver.hosts(draft)
@@ -70,7 +70,9 @@ def _publish(draft: Draft, published: Mapping[str, Any]) -> Iterator[FileFinding
         if node not in names:
             yield unknown(draft.file, keys, str(node), names, kind="node")
         elif not isinstance(mappings, list) or not all(_is_mapping(text) for text in mappings):
-            yield draft.finding(keys, mappings, "must be a list of mappings to loopback", 'write ["127.0.0.1:8080:80"]')
+            yield draft.finding(
+                keys, mappings, "must be a list of mappings to loopback", 'write something like ["127.0.0.1:8080:80"]'
+            )
 
 
 def _is_mapping(text: object) -> bool:
@@ -84,7 +86,11 @@ def _fix(key: str, wanted: type, value: object) -> str:
         return ssh_driver.FIXES[wanted]
     if wanted is str:
         return f'put quotes around it: "{plain(value)}"'
-    return "write a number without quotes" if wanted is int else 'write publish: {edge-1: ["127.0.0.1:8080:80"]}'
+    return (
+        "write a number without quotes"
+        if wanted is int
+        else 'write something like publish: {edge-1: ["127.0.0.1:8080:80"]}'
+    )
 
 
 def production(draft: Draft) -> Iterator[FileFinding]:

@@ -25,7 +25,7 @@ def certificates(draft: Draft) -> Iterator[FileFinding]:
     for index, name in enumerate(names):
         keys = ("settings", COMPONENT, "certificates", index)
         if not isinstance(name, str) or not _NAME.fullmatch(name):  # no value is shown: it may be a key
-            fix = f"write company, and put certificate, chain and key into the secret {SECRET}company"
+            fix = f"write a name such as company; put certificate, chain and key into the secret {SECRET}company"
             yield draft.finding(keys, None, "must be a name of small letters, digits and hyphens", fix)
         elif name in names[:index]:
             yield draft.finding(keys, name, "is in the list already", "remove it")

@@ -12,7 +12,7 @@ from bootstrap.topology.logins import COMPONENT, OPERATOR, READ, ROUTER, WRITE
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
 GROUP = re.compile(r"/|(/[a-z0-9][a-z0-9.-]*)+")
-_EXAMPLE = "write {groups: [/shop], may: write}"
+_EXAMPLE = "write something like {groups: [/shop], may: write}"
 
 
 def logins(draft: Draft) -> Iterator[FileFinding]:
@@ -36,6 +36,8 @@ def _login(draft: Draft, name: str, login: Any) -> Iterator[FileFinding]:
         yield draft.finding((*keys, key), login.get(key), "a login has only groups and may", _EXAMPLE)
     for index, group in enumerate(login["groups"]):
         if not isinstance(group, str) or not GROUP.fullmatch(group):
-            yield draft.finding((*keys, "groups", index), group, "must be a group of applications", "write /shop")
+            yield draft.finding(
+                (*keys, "groups", index), group, "must be a group of applications", "write something like /shop"
+            )
     if login.get("may", READ) not in (READ, WRITE):
         yield draft.finding((*keys, "may"), login["may"], "there is no such right", f"write {READ} or {WRITE}")

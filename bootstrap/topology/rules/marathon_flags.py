@@ -67,7 +67,8 @@ def _flag(draft: Draft, flag: str, value: Any) -> Iterator[FileFinding]:
     if flag in GONE:
         yield draft.finding(keys, value, f"Marathon 1.11 has no flag {flag}, and ends with status 112", GONE[flag])
     elif flag not in SWITCHES | VALUES and name in SWITCHES:
-        yield draft.finding(keys, value, f"{flag} is the switch {name}, off", f"write {name}: false")
+        opposite = str(not value).lower() if isinstance(value, bool) else "true or false"
+        yield draft.finding(keys, value, f"{flag} is the switch {name}, off", f"write {name}: {opposite}")
     elif flag not in SWITCHES | VALUES:
         yield unknown(draft.file, keys, flag, sorted(SWITCHES | VALUES), kind="flag", of="Marathon 1.11")
     elif flag in SWITCHES and not isinstance(value, bool):

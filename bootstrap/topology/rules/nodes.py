@@ -101,7 +101,9 @@ def network(draft: Draft) -> Iterator[FileFinding]:
         return
     text = str(draft.network)
     if draft.network.is_loopback or draft.network.is_multicast or draft.network.is_link_local:
-        yield draft.finding(("network",), text, "nodes cannot be in this network", "use a private one: 10.20.0.0/16")
+        yield draft.finding(
+            ("network",), text, "nodes cannot be in this network", "use a private one, such as 10.20.0.0/16"
+        )
     elif draft.network.prefixlen > 30:
         yield draft.finding(("network",), text, "has no room for nodes", "use a prefix length of 30 or less")
 
@@ -159,7 +161,7 @@ def _name_fault(name: str, tail: int) -> tuple[str, str] | None:
     if name in _RESERVED:
         return f"{name} is every machine's name for itself", "choose another name"
     if name.isdigit():
-        return f"{name} would be taken for a number or an address", f"write node-{name}"
+        return f"{name} would be taken for a number or an address", f"choose another name, such as node-{name}"
     if len(name) + tail > _LONGEST_NAME:
         return f"with the domain it has {len(name) + tail} characters, more than {_LONGEST_NAME}", "shorten the name"
     return None
@@ -171,10 +173,11 @@ def _better_name(name: str, fault: str) -> tuple[str, str]:
     if ranged != name:
         return "a range is written with brackets and a colon", f'write "{ranged}"'
     first = name.partition(".")[0].lower()
-    if "." in name and not _label_fault(first):
+    if "." in name and not _label_fault(first) and not first.isdigit():
         return "not a hostname: the domain is added by itself", f"write {first}"
     tidy = re.sub(r"[^a-z0-9-]+", "-", name.lower()).strip("-")[:_LONGEST_LABEL].strip("-")
-    return f"not a hostname: {fault}", f"write {tidy}" if tidy else "use lower-case letters, digits and hyphens"
+    is_same = tidy and name.isascii() and len(name) <= _LONGEST_LABEL
+    return f"not a hostname: {fault}", f"write {tidy}" if is_same else "use lower-case letters, digits and hyphens"
 
 
 def _label_fault(label: str) -> str:

@@ -17,7 +17,7 @@ def policy(draft: Draft) -> Iterator[FileFinding]:
     for group in map(str, _policy(draft.settings.get(COMPONENT))):
         if group.startswith("/") and not GROUP.fullmatch(group):
             keys = ("settings", COMPONENT, "config", "policy", group)
-            yield draft.finding(keys, None, "must be a group of applications", "write /shop")
+            yield draft.finding(keys, None, "must be a group of applications", "write something like /shop")
 
 
 def _policy(settings: Any) -> Mapping[Any, Any]:

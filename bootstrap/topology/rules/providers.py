@@ -18,7 +18,7 @@ def providers(draft: Draft) -> Iterator[FileFinding]:
             continue
         known = [provider.name for provider in choosable[name].providers]
         if not isinstance(asked, str):
-            yield draft.finding(keys, asked, "must be the name of a provider", f"write {name}: {known[0]}")
+            yield draft.finding(keys, asked, "must be the name of a provider", f"write {' or '.join(known)}")
         elif asked not in known:
             yield unknown(draft.file, keys, asked, known, kind="provider", of=f"role {name}")
         elif not any(name in entry.roles for entry in draft.entries):

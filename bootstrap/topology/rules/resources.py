@@ -90,18 +90,20 @@ def _attribute(draft: Draft, entry: Entry, key: str, value: Any) -> Iterator[Fil
 def _quoted(key: str, value: Any) -> str:
     if isinstance(value, list):
         return f'put quotes around it: {key}: "[{",".join(plain(item) for item in value)}]"'
-    return f'write {key}: "1"'
+    return "write one value, in quotes"
 
 
 def _ports_fault(text: str) -> tuple[str, str] | None:
     spans = port_ranges(text)
     if spans is None:
-        return "not ranges of ports from 1 to 65535", 'write ports: "[31000-32000]"'
+        return "not ranges of ports from 1 to 65535", 'write something like ports: "[31000-32000]"'
     ordered = sorted(spans)
     for before, after in pairwise(ordered):
         if after[0] <= before[1]:
             joined = f"[{before[0]}-{max(before[1], after[1])}]"
-            return f"{before[0]}-{before[1]} and {after[0]}-{after[1]} overlap", f"write {joined}"
+            return f"{before[0]}-{before[1]} and {after[0]}-{after[1]} overlap", f"write {joined}" + (
+                " for these two" if spans[2:] else ""
+            )
     return None
 
 
@@ -111,5 +113,10 @@ def _amount_fault(key: str, text: str) -> tuple[str, str] | None:
     measured = _UNIT.fullmatch(text)
     if key in ("mem", "disk"):
         amount = int(float(measured[1]) * _MEGABYTES[measured[2].lower()]) if measured else 4096
-        return f"{key} is a whole number of megabytes, without a unit", f'write "{amount}"'
-    return (f"{key} is a number", 'write "4", or "0.5"') if key == "cpus" else (f"{key} is a whole number", 'write "1"')
+        like = "" if measured else "something like "
+        return f"{key} is a whole number of megabytes, without a unit", f'write {like}"{amount}"'
+    return (
+        (f"{key} is a number", 'write something like "4" or "0.5"')
+        if key == "cpus"
+        else (f"{key} is a whole number", 'write something like "1"')
+    )

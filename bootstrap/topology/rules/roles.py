@@ -202,7 +202,12 @@ def _counts(fields: Fields) -> Iterator[int]:
     if value is None:
         return
     if not isinstance(value, list) or not value or not all(type(item) is int and item > 0 for item in value):
-        fields.add("counts", value, "must be a list of whole numbers above 0", "write [1, 3, 5], or leave it out")
+        fields.add(
+            "counts",
+            value,
+            "must be a list of whole numbers above 0",
+            "write something like [1, 3, 5], or leave it out",
+        )
         return
     yield from sorted(value)
 
@@ -236,7 +241,10 @@ def _restart(fields: Fields) -> Iterator[tuple[str, str]]:
             yield service, at_once
         else:
             Fields(fields.file, (*fields.keys, "restart"), {}, fields.findings).add(
-                service, at_once, "not a number of nodes", 'write "1", or a share such as "10%", with quotes'
+                service,
+                at_once,
+                "not a number of nodes",
+                'write a number such as "1", or a share such as "10%", with quotes',
             )
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from bootstrap.topology.draft import Draft
-from bootstrap.topology.fields import kind, plain
+from bootstrap.topology.fields import kind, list_fix, plain
 from bootstrap.topology.finding import FileFinding, Keys, unknown
 from bootstrap.topology.model import Role
 from bootstrap.topology.rules import service_settings
@@ -191,10 +191,10 @@ def _fits(value: Any, default: Any) -> bool:
 def _fix(value: Any, default: Any) -> str:
     if isinstance(default, str) and isinstance(value, bool | int | float):
         return f'put quotes around it: "{plain(value)}"'
-    if isinstance(default, int | float) and isinstance(value, str) and value.lstrip("-").isdigit():
-        return f"write {value} without quotes"
+    if isinstance(default, int | float) and isinstance(value, str) and re.fullmatch(r"-?[0-9]{1,18}", value):
+        return f"write {int(value)} without quotes"
     if default == "":  # it gives no example
         return "write one value on this line, or remove the setting"
     if isinstance(default, list):
-        return f"write [{plain(value)}]"
+        return list_fix(value)
     return "write keys and values below it" if isinstance(default, dict) else f"write something like {plain(default)}"

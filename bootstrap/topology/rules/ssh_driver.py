@@ -29,7 +29,7 @@ FIXES: Mapping[type, str] = {
     bool: "write true or false, without quotes",
     list: "write it as a list: [...]",
 }
-HOSTS_FIX = "write hosts: {server-1: {user: root}}"
+HOSTS_FIX = "write something like hosts: {server-1: {user: root}}"
 _HOST = ("user", "port", "key", "sudo_password", "host_key", "jump")
 _HOP = ("address", "user", "port", "key", "host_key")
 _PRINT = re.compile(r"SHA256:[A-Za-z0-9+/]{43}")
@@ -98,10 +98,12 @@ def _jump(file: str, keys: Keys, raw: Any, found: list[FileFinding]) -> None:
         return
     if not isinstance(raw, list):
         if len(keys) > 2:  # otherwise the type of the setting is already reported
-            found.append(FileFinding(file, keys, raw, "must be a list", "write jump: [{address: 192.0.2.1}]"))
+            found.append(
+                FileFinding(file, keys, raw, "must be a list", "write something like jump: [{address: 192.0.2.1}]")
+            )
         return
     for index, each in enumerate(raw):
-        hop = Fields(file, (*keys, index), each, found, fix="write {address: 192.0.2.1}")
+        hop = Fields(file, (*keys, index), each, found, fix="write something like {address: 192.0.2.1}")
         if hop.understood:
             hop.only(*_HOP)
             hop.text("address", required="add the jump host's address")
@@ -114,7 +116,7 @@ def _jump(file: str, keys: Keys, raw: Any, found: list[FileFinding]) -> None:
 def _port(fields: Fields) -> None:
     port = fields.whole("port")
     if port is not None and not 1 <= port <= 65535:
-        fields.add("port", port, "not a port from 1 to 65535", "write port: 22, or where sshd listens")
+        fields.add("port", port, "not a port from 1 to 65535", "write the port of sshd, such as 22")
 
 
 def _host_key(fields: Fields) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator
 from urllib.parse import urlencode
 
@@ -11,11 +10,11 @@ from services.backup.data.agents import AgentError, Agents, Json
 from services.backup.data.preparing import Outcome
 from services.backup.parts import Contents, Source
 from services.backup.repository.manifest import Missing
+from utopia.screen import harmless
 
 PART = "data"
 OUTPUT_LINES = 20
 _TAIL = 1 << 14  # bytes, more than the last line of a stream has
-_CONTROL = re.compile(r"\x1b\[[0-9;]*[A-Za-z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 
 def source(agents: Agents, outcome: Outcome) -> Source | Missing:
@@ -23,7 +22,7 @@ def source(agents: Agents, outcome: Outcome) -> Source | Missing:
     app = outcome.app
     if outcome.error is not None:
         output = outcome.error.output if isinstance(outcome.error, AgentError) else ""
-        lines = [_CONTROL.sub("", each) for each in output.splitlines()[-OUTPUT_LINES:]]
+        lines = [harmless.plain(each) for each in output.splitlines()[-OUTPUT_LINES:]]
         return Missing(PART, app.id, str(outcome.error), {"host": app.host, "output": lines})
     facts = {"host": app.host, "command": outcome.prepared, "folder": outcome.folder}
     return Source(app.id, _blocks(agents, outcome, facts), facts, Contents(folders={app.id}))

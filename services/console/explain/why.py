@@ -17,7 +17,7 @@ from services.console.records import failures, specs
 from services.console.records.changes import Change
 from services.console.records.documents import Release
 from services.console.records.failures import LISTEN
-from services.console.records.progress import serves
+from services.console.records.progress import serves, still_starting
 from utopia.definition import Application
 
 Json = dict[str, Any]
@@ -146,6 +146,9 @@ def _unhealthy(situation: Situation) -> list[Problem]:
 def _failing(situation: Situation, cause: str, instances: Sequence[Instance]) -> Problem:
     number = len(instances)
     names = joined(short_id(each.id) for each in instances) if number < 4 else f"{number} instances"
+    if failures.is_closed(cause) and (allowed := _starting_for(situation, instances)):
+        text = f"{names} {either(number, 'is', 'are')} {still_starting(allowed)}: {cause}"
+        return Problem(text, next=["utopia status -w    watch it"])
     if cause:
         text = f"{names} {either(number, 'runs, but its', 'run, but their')} health check fails: {cause}"
     else:
@@ -157,6 +160,13 @@ def _failing(situation: Situation, cause: str, instances: Sequence[Instance]) ->
         lines=example.cause.splitlines()[1:],
         next=[f"utopia logs --instance {short_id(example.id)}    show what it logs", *_back(situation)],
     )
+
+
+def _starting_for(situation: Situation, instances: Sequence[Instance]) -> float:
+    """Return the seconds of `health.start` if all these instances are younger than that, or 0."""
+    health = (situation.settings or specs.unrecorded(situation.app).application).health
+    ages = [age(each.started_at, situation.now) for each in instances]
+    return health.start if health and all(each is not None and each < health.start for each in ages) else 0.0
 
 
 def _where(app: App, sick: Sequence[Instance]) -> list[tuple[str, str]]:

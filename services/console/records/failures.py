@@ -75,14 +75,16 @@ class Cause:
 def explain(failure: Failure) -> Cause:
     """Return the cause of an instance's end."""
     message = failure.message.strip()
-    if _PULL.search(message):
+    if _PULL.search(message) and not message.startswith(_UNHEALTHY):  # that quotes the application
         return _pull(failure.host, message)
     name = short_id(failure.task)
     found = _EXIT.search(message)
-    if "emory limit" in message or "OOM" in message or (found and found[1] == "137"):
-        cause = "the application used more memory than its limit"
-        advice = "set a higher `memory` in utopia.yaml"
-        return Cause(f"{name} on {failure.host} ran out of memory", (), cause, advice, out_of_memory=True)
+    if memory := _memory(
+        f"{name} on {failure.host}",
+        message,
+        killed=bool(found and found[1] == "137" and failure.state != "TASK_KILLED"),
+    ):
+        return memory
     for start, event, cause, advice in _LIMITS:
         if message.startswith(start):
             return Cause(f"{name} on {failure.host} {event}", (), cause, advice)
@@ -101,11 +103,30 @@ def explain(failure: Failure) -> Cause:
 def unhealthy(reason: str) -> tuple[str, str]:
     """Return cause and advice for a failed health check. The cause names a port that is closed to the outside."""
     first = reason.partition("\n")[0]
-    if "outside the container" in first:  # the words of our scheduler
-        return f"the health check failed: {first}", LISTEN
+    if is_closed(first):
+        return f"the health check failed: {first}", f"{LISTEN}; if it only starts slowly, raise `health.start`"
     if re.search(r"the command exited with status 12[67]\b", first):  # the words of our executor
         return f"the health check failed: {health_request.NO_PROGRAM}", health_request.ADD_PROGRAM
     return "the health check failed", ""
+
+
+def is_closed(reason: str) -> bool:
+    """Return whether a health check has found the port closed. The cause may be a slow start or a wrong address."""
+    return "outside the container" in reason  # the words of our scheduler
+
+
+def _memory(who: str, message: str, *, killed: bool) -> Cause | None:
+    """Status 137 only means SIGKILL. Docker does not always notice that the kernel has sent it for lack of memory."""
+    advice = "set a higher `memory` in utopia.yaml"
+    if message.startswith(_UNHEALTHY):
+        return None
+    if re.search(r"emory limit|\bOOM|: it ran out of memory", message):
+        cause = "the application used more memory than its limit"
+        return Cause(f"{who} ran out of memory", (), cause, advice, out_of_memory=True)
+    if killed:
+        event = "was killed (status 137), possibly because it ran out of memory"
+        return Cause(f"{who} {event}", (), f"the application {event}", f"if it did, {advice}", out_of_memory=True)
+    return None
 
 
 def is_crash(failure: Failure) -> bool:

@@ -127,7 +127,7 @@ def look(
     if now.started and not before.started:
         events.append(_started([instance for instance in new if instance.running], app.wanted))
     now, failed = _exit(app, version, now, events)
-    now = _unhealthy(new, now, seconds, events)
+    now = _unhealthy(new, now, seconds, events, _start_seconds(app, settings))
     now = _once([*_slow_starts(new, now), *_slow_stop(now, stop)], now, events)
     live = complete and (app.checked or not app.wanted or now.steady >= STEADY_SECONDS)
     if live:
@@ -145,6 +145,11 @@ def overdue(app: App | None, now: Progress, patience: float, settings: Applicati
     if app and any(map(_is_launched, app.instances)):
         patience = max(patience, PULL_SECONDS)
     return now.waited >= patience and all(spent >= allowed for spent in now.starting.values())
+
+
+def still_starting(allowed: float) -> str:
+    """Return the state of an instance that is not healthy yet, within the seconds for its start."""
+    return f"still starting (`health.start` allows {exact_duration(allowed)})"
 
 
 def _is_launched(instance: Instance) -> bool:
@@ -198,17 +203,20 @@ def _exit(app: App, version: str, now: Progress, events: list[Event]) -> tuple[P
     return now, None
 
 
-def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: list[Event]) -> Progress:
-    """Report why health checks fail, once for each cause. A start may take some seconds."""
+def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: list[Event], allowed: float) -> Progress:
+    """Report why health checks fail, once for each cause. For `allowed` seconds, that is no fault."""
     sick = [instance for instance in new if instance.running and (instance.healthy is False or instance.unreached)]
     failing = {instance.id: now.failing.get(instance.id, -seconds) + seconds for instance in sick}
     reported = list(now.reported)
     for instance in sick:
         first, *more = instance.cause.splitlines() or [instance.unreached]
-        if failing[instance.id] >= STARTING_SECONDS and first not in reported:
-            reported.append(first)
-            text = f"{short_id(instance.id)} is not healthy"
-            events.append(Event(f"{text}: {first}" if first else text, tuple(more[:MOST_LINES])))
+        is_early = now.starting.get(instance.id, 0.0) < allowed
+        key = f"starting: {first}" if is_early else first
+        if failing[instance.id] >= STARTING_SECONDS and key not in reported:
+            reported.append(key)
+            text = f"{short_id(instance.id)} is {still_starting(allowed) if is_early else 'not healthy'}"
+            details = () if is_early and failures.is_closed(first) else tuple(more[:MOST_LINES])
+            events.append(Event(f"{text}: {first}" if first else text, details))
     return replace(now, failing=failing, reported=reported)
 
 

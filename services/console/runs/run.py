@@ -90,7 +90,8 @@ class Run:
         """Return the state as the rest of a sentence about the run: `exited with status 3`."""
         reason = self.message.strip().partition("\n")[0]
         if self.out_of_memory:
-            return f"used more than its {self.memory:.0f} MiB of memory"
+            is_guess = "probably" in self.message  # the scheduler has only seen SIGKILL
+            return f"{'was killed, and has probably ' * is_guess}used more than its {self.memory:.0f} MiB of memory"
         if self.state == FAILED and self.exit_status is not None and not self.started:
             return f"could not be started (status {self.exit_status})"
         if self.state == FAILED and self.exit_status is not None and " exited with status " in reason:

@@ -99,7 +99,7 @@ def _refused(check: Check, user: AsUser | None) -> str:
         return f"nothing listens on port {check.port}"
     return (
         f"nothing listens on port {user.port} for connections from outside the container\n"
-        f"The program must listen on 0.0.0.0:{user.port}, not on 127.0.0.1 or on another port."
+        f"It may still be starting. Once it has started, it must listen on 0.0.0.0:{user.port}."
     )
 
 

@@ -253,7 +253,7 @@ cases:
         name: ssh
         port: 70000
     expect:
-      - 'driver.port: not a port from 1 to 65535 (found 70000); write port: 22, or where sshd listens'
+      - 'driver.port: not a port from 1 to 65535 (found 70000); write the port of sshd, such as 22'
 
   - case: published on a node that is not there
     change:
@@ -261,7 +261,8 @@ cases:
         edge-2:
           - 127.0.0.1:8080:80
     expect:
-      - 'driver.publish.edge-2: unknown node edge-2; did you mean edge-1?'
+      - 'driver.publish.edge-2: unknown node edge-2; known: admin-1, control-1, control-2, control-3, agent-1,
+        agent-2, edge-1'
 
   - case: published beyond loopback
     change:
@@ -269,13 +270,15 @@ cases:
         edge-1:
           - 8080:80
     expect:
-      - 'driver.publish.edge-1: must be a list of mappings to loopback (found ["8080:80"]); write ["127.0.0.1:8080:80"]'
+      - 'driver.publish.edge-1: must be a list of mappings to loopback (found ["8080:80"]); write something like
+        ["127.0.0.1:8080:80"]'
 
   - case: published as text
     change:
       driver/publish: 8080:80
     expect:
-      - 'driver.publish: must be a mapping, not text (found 8080:80); write publish: {edge-1: ["127.0.0.1:8080:80"]}'
+      - 'driver.publish: must be a mapping, not text (found 8080:80); write something like publish: {edge-1:
+        ["127.0.0.1:8080:80"]}'
 
   - case: lab driver in production
     change:
@@ -294,7 +297,7 @@ cases:
     change:
       domain: <remove>
     expect:
-      - 'domain: is missing; add domain: <env>.example.com'
+      - 'domain: is missing; add a domain, such as <env>.example.com'
 
   - case: domain as a number
     change:
@@ -342,7 +345,7 @@ cases:
     change:
       network: 10.1.0.0
     expect:
-      - 'network: has no prefix length (found 10.1.0.0); write 10.1.0.0/24, or the length that is right'
+      - 'network: has no prefix length (found 10.1.0.0); add the length of your network, for example 10.1.0.0/24'
 
   - case: network that is an address
     change:
@@ -377,7 +380,7 @@ cases:
           roles:
             - admin
     expect:
-      - 'network: nodes cannot be in this network (found 127.0.0.0/8); use a private one: 10.20.0.0/16'
+      - 'network: nodes cannot be in this network (found 127.0.0.0/8); use a private one, such as 10.20.0.0/16'
 
   - case: no nodes
     change:
@@ -457,8 +460,8 @@ cases:
         address: 10.1.0.32
         roles: []
     expect:
-      - 'nodes.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee: not a hostname: 64 characters,
-        more than 63; write eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee'
+      - 'nodes.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee: not a hostname: 64 characters, more
+        than 63; use lower-case letters, digits and hyphens'
 
   - case: reserved name
     change:
@@ -474,7 +477,7 @@ cases:
         address: 10.1.0.32
         roles: []
     expect:
-      - 'nodes.12: 12 would be taken for a number or an address; write node-12'
+      - 'nodes.12: 12 would be taken for a number or an address; choose another name, such as node-12'
 
   - case: names that repeat between ranges
     change:
@@ -1116,24 +1119,24 @@ cases:
       nodes/agent-[1:2]/resources:
         ports: 31000-31999
     expect:
-      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found 31000-31999); write ports:
-        "[31000-32000]"'
+      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found 31000-31999); write something
+        like ports: "[31000-32000]"'
 
   - case: ports backwards
     change:
       nodes/agent-[1:2]/resources:
         ports: '[32000-31000]'
     expect:
-      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found [32000-31000]); write ports:
-        "[31000-32000]"'
+      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found [32000-31000]); write something
+        like ports: "[31000-32000]"'
 
   - case: ports above 65535
     change:
       nodes/agent-[1:2]/resources:
         ports: '[31000-70000]'
     expect:
-      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found [31000-70000]); write ports:
-        "[31000-32000]"'
+      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found [31000-70000]); write something
+        like ports: "[31000-32000]"'
 
   - case: ports that overlap
     change:
@@ -1156,15 +1159,15 @@ cases:
       nodes/agent-[1:2]/resources:
         disk: plenty
     expect:
-      - 'nodes.agent-[1:2].resources.disk: disk is a whole number of megabytes, without a unit (found plenty);
-        write "4096"'
+      - 'nodes.agent-[1:2].resources.disk: disk is a whole number of megabytes, without a unit (found plenty); write
+        something like "4096"'
 
   - case: negative CPUs
     change:
       nodes/agent-[1:2]/resources:
         cpus: -1
     expect:
-      - 'nodes.agent-[1:2].resources.cpus: cpus is a number (found -1); write "4", or "0.5"'
+      - 'nodes.agent-[1:2].resources.cpus: cpus is a number (found -1); write something like "4" or "0.5"'
 
   - case: no CPUs
     change:
@@ -1178,21 +1181,21 @@ cases:
       nodes/agent-[1:2]/resources:
         gpus: '0.5'
     expect:
-      - 'nodes.agent-[1:2].resources.gpus: gpus is a whole number (found "0.5"); write "1"'
+      - 'nodes.agent-[1:2].resources.gpus: gpus is a whole number (found "0.5"); write something like "1"'
 
   - case: unknown resource
     change:
       nodes/agent-[1:2]/resources:
         memory: '2048'
     expect:
-      - 'nodes.agent-[1:2].resources.memory: unknown resource memory; did you mean mem?'
+      - 'nodes.agent-[1:2].resources.memory: unknown resource memory; known: cpus, mem, disk, gpus, ports'
 
   - case: CPUs that are true
     change:
       nodes/agent-[1:2]/resources:
         cpus: true
     expect:
-      - 'nodes.agent-[1:2].resources.cpus: must be text, not true or false (found true); write cpus: "1"'
+      - 'nodes.agent-[1:2].resources.cpus: must be text, not true or false (found true); write one value, in quotes'
 
   - case: resources on a node without agent
     change:
@@ -1526,7 +1529,7 @@ cases:
       - 'nodes.Edge_9.attributes: must be a mapping (found [1]); write keys and values below it'
       - 'nodes.Edge_9.resources: nothing reads resources on a node without the role mesos-agent (found {"cpus":
         "many"}); remove them, or add the role'
-      - 'nodes.Edge_9.resources.cpus: cpus is a number (found many); write "4", or "0.5"'
+      - 'nodes.Edge_9.resources.cpus: cpus is a number (found many); write something like "4" or "0.5"'
       - 'nodes.Edge_9.rols: unknown key rols; did you mean roles?'
 
   - case: 'many: on every level'
@@ -1578,7 +1581,7 @@ cases:
       settings: 5
     expect:
       - 'driver: is missing; add driver: {name: docker}, or name: ssh for machines that exist'
-      - 'domain: is missing; add domain: <env>.example.com'
+      - 'domain: is missing; add a domain, such as <env>.example.com'
       - 'network: is missing; add the network of the nodes, such as 10.20.0.0/16'
       - 'production: must be true or false, not a whole number (found 1); write true or false, without quotes'
       - 'nodes: must be a mapping (found ["a", "b"]); write a name with its address and roles per node'
@@ -1706,24 +1709,24 @@ cases:
       roles/docker/counts:
         - '1'
     expect:
-      - 'roles.yaml: roles.docker.counts: must be a list of whole numbers above 0 (found ["1"]); write [1, 3,
-        5], or leave it out'
+      - 'roles.yaml: roles.docker.counts: must be a list of whole numbers above 0 (found ["1"]); write something like
+        [1, 3, 5], or leave it out'
 
   - case: 'table: restart as a number'
     table:
       roles/docker/restart:
         docker: 1
     expect:
-      - 'roles.yaml: roles.docker.restart.docker: not a number of nodes (found 1); write "1", or a share such
-        as "10%", with quotes'
+      - 'roles.yaml: roles.docker.restart.docker: not a number of nodes (found 1); write a number such as "1", or a
+        share such as "10%", with quotes'
 
   - case: 'table: restart of more than all'
     table:
       roles/docker/restart:
         docker: 200%
     expect:
-      - 'roles.yaml: roles.docker.restart.docker: not a number of nodes (found 200%); write "1", or a share such
-        as "10%", with quotes'
+      - 'roles.yaml: roles.docker.restart.docker: not a number of nodes (found 200%); write a number such as "1", or a
+        share such as "10%", with quotes'
 
   - case: 'table: page on a port that is not there'
     table:
@@ -1811,7 +1814,7 @@ cases:
     change:
       providers: {docker: 1}
     expect:
-      - 'providers.docker: must be the name of a provider (found 1); write docker: docker'
+      - 'providers.docker: must be the name of a provider (found 1); write docker'
 
   - case: providers as a list
     change:
@@ -1879,8 +1882,8 @@ cases:
       roles/docker/providers:
         docker: {restart: {docker: all}}
     expect:
-      - 'roles.yaml: roles.docker.providers.docker.restart.docker: not a number of nodes (found all); write "1", or a
-        share such as "10%", with quotes'
+      - 'roles.yaml: roles.docker.providers.docker.restart.docker: not a number of nodes (found all); write a number
+        such as "1", or a share such as "10%", with quotes'
 
   - case: 'table: a provider that adds beside a role that is not there'
     table:
@@ -1896,8 +1899,8 @@ cases:
     expect:
       - 'roles.yaml: roles.docker.providers.docker.with.zookeeper.components: there is no folder salt/moby (found moby);
         correct the name, or add the folder'
-      - 'roles.yaml: roles.docker.providers.docker.with.zookeeper.restart.moby: not a number of nodes (found all); write
-        "1", or a share such as "10%", with quotes'
+      - 'roles.yaml: roles.docker.providers.docker.with.zookeeper.restart.moby: not a number of nodes (found all);
+        write a number such as "1", or a share such as "10%", with quotes'
 
   - case: 'table: a provider that adds nothing beside a role'
     table:
@@ -1962,7 +1965,7 @@ cases:
     expect:
       - 'driver.jump.0.adress: unknown key adress; did you mean address?'
       - 'driver.jump.0.address: is missing; add the jump host''s address'
-      - 'driver.jump.0.port: not a port from 1 to 65535 (found 0); write port: 22, or where sshd listens'
+      - 'driver.jump.0.port: not a port from 1 to 65535 (found 0); write the port of sshd, such as 22'
       - >-
         driver.jump.0.host_key: is neither a SHA256 fingerprint nor a host key (found MD5:aa); write only the word
         SHA256:... that `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows on the host
@@ -1971,7 +1974,8 @@ cases:
     change:
       driver: {name: ssh, hosts: {edge-9: {user: ops}}}
     expect:
-      - 'driver.hosts.edge-9: unknown node edge-9; did you mean edge-1?'
+      - 'driver.hosts.edge-9: unknown node edge-9; known: admin-1, control-1, control-2, control-3, agent-1, agent-2,
+        edge-1'
 
   - case: 'driver ssh: a node twice'
     change:
@@ -1983,7 +1987,7 @@ cases:
     change:
       driver: {name: ssh, hosts: {edge-1: {password: secret}}}
     expect:
-      - 'driver.hosts.edge-1.password: unknown key password; did you mean sudo_password?'
+      - 'driver.hosts.edge-1.password: unknown key password; known: user, port, key, sudo_password, host_key, jump'
 
   - case: 'driver ssh: hosts on one kernel carry no production'
     change:
@@ -2001,7 +2005,8 @@ cases:
     change:
       driver: {name: docker, hosts: {edge-9: {}, edge-1: {usr: ops}}, publish: {edge-1: ['127.0.0.1:8080:80']}}
     expect:
-      - 'driver.hosts.edge-9: unknown node edge-9; did you mean edge-1?'
+      - 'driver.hosts.edge-9: unknown node edge-9; known: admin-1, control-1, control-2, control-3, agent-1, agent-2,
+        edge-1'
       - 'driver.hosts.edge-1.usr: unknown key usr; did you mean user?'
       - 'driver.publish.edge-1: edge-1 is an existing host, and only machines that we create publish ports; remove it'
 
@@ -2015,7 +2020,8 @@ cases:
     change:
       driver: {name: docker, hosts: [edge-1]}
     expect:
-      - 'driver.hosts: must be a mapping, not a list (found ["edge-1"]); write hosts: {server-1: {user: root}}'
+      - 'driver.hosts: must be a mapping, not a list (found ["edge-1"]); write something like hosts: {server-1: {user:
+        root}}'
 
   - case: no packet filter on a node that is not there
     change:
@@ -2228,10 +2234,12 @@ cases:
         rack: true
         a;b: c
     expect:
-      - 'nodes.agent-[1:2].resources.cpus: cpus is a number (found two); write "4", or "0.5"'
+      - 'nodes.agent-[1:2].resources.cpus: cpus is a number (found two); write something like "4" or "0.5"'
       - 'nodes.agent-[1:2].resources.mem: mem is a whole number of megabytes, without a unit (found 2g); write "2048"'
-      - 'nodes.agent-[1:2].resources.disk: disk is a whole number of megabytes, without a unit (found -1); write "4096"'
-      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found "31000"); write ports: "[31000-32000]"'
+      - 'nodes.agent-[1:2].resources.disk: disk is a whole number of megabytes, without a unit (found -1); write
+        something like "4096"'
+      - 'nodes.agent-[1:2].resources.ports: not ranges of ports from 1 to 65535 (found "31000"); write something like
+        ports: "[31000-32000]"'
       - 'nodes.agent-[1:2].resources.gpu: unknown resource gpu; did you mean gpus?'
       - 'nodes.agent-[1:2].attributes.rack: must be text, not true or false (found true); put quotes around it: "true"'
       - 'nodes.agent-[1:2].attributes.a;b: not a name for an attribute: a;b; letters, digits, dots, hyphens and underscores,
@@ -2320,8 +2328,10 @@ cases:
     expect:
       - 'driver.memory: must be text, not a list (found ["2g"]); put quotes around it: "..."'
       - 'driver.publsh: unknown setting publsh of driver docker; did you mean publish?'
-      - 'driver.publish.edge-9: unknown node edge-9; did you mean edge-1?'
-      - 'driver.publish.edge-1: must be a list of mappings to loopback (found ["0.0.0.0:80:80"]); write ["127.0.0.1:8080:80"]'
+      - 'driver.publish.edge-9: unknown node edge-9; known: admin-1, control-1, control-2, control-3, agent-1,
+        agent-2, edge-1'
+      - 'driver.publish.edge-1: must be a list of mappings to loopback (found ["0.0.0.0:80:80"]); write something like
+        ["127.0.0.1:8080:80"]'
 
   - case: 'many: hosts over SSH'
     change:
@@ -2335,9 +2345,10 @@ cases:
             sudo_pasword: x
       domain: localhost
     expect:
-      - 'driver.port: not a port from 1 to 65535 (found 0); write port: 22, or where sshd listens'
+      - 'driver.port: not a port from 1 to 65535 (found 0); write the port of sshd, such as 22'
       - 'driver.agent: must be true or false, not text (found "yes"); write true or false, without quotes'
-      - 'driver.hosts.edge-9: unknown node edge-9; did you mean edge-1?'
+      - 'driver.hosts.edge-9: unknown node edge-9; known: admin-1, control-1, control-2, control-3, agent-1, agent-2,
+        edge-1'
       - 'driver.hosts.edge-1.sudo_pasword: unknown key sudo_pasword; did you mean sudo_password?'
       - 'domain: not a domain that nodes can be in (found localhost); write something like prod.example.com'
 
@@ -2420,7 +2431,7 @@ cases:
       nodes/edge-1/roles: <remove>
     expect:
       - 'driver: is missing; add driver: {name: docker}, or name: ssh for machines that exist'
-      - 'domain: is missing; add domain: <env>.example.com'
+      - 'domain: is missing; add a domain, such as <env>.example.com'
       - 'network: is missing; add the network of the nodes, such as 10.20.0.0/16'
       - 'nodes.edge-1.address: is missing; add its address'
       - 'nodes.edge-1.roles: is missing; add roles: [...], or roles: [] for a node with the host baseline only'

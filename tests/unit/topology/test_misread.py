@@ -40,7 +40,9 @@ def check(tmp_path, monkeypatch):
 @pytest.mark.parametrize(("text", "read"), NUMBERS.items())
 def test_a_number(check, text, read):
     found, _ = check("os: debian", f"os: {text}")
-    assert found == ["error: 7: nodes.agent-1.attributes.os: " + NUMBER.format(text, read)]
+    fact, advice, _ = NUMBER.format(text, read).partition("; if it is a number, write ")
+    meant = {"010": "10", "0777": "777"}.get(text, read)
+    assert found == [f"error: 7: nodes.agent-1.attributes.os: {fact}" + ("" if ":" in text else advice + meant)]
 
 
 @pytest.mark.parametrize(("text", "read"), OTHERS.items())
@@ -76,10 +78,11 @@ def test_a_value_between_quotes(check, text):
 
 def test_amounts_and_ids(check):
     assert check("disk: 4096", "disk: 010000")[0] == [
-        "error: 7: nodes.agent-1.resources.disk: " + NUMBER.format("010000", "4096")
+        "error: 7: nodes.agent-1.resources.disk: "
+        + NUMBER.format("010000", "4096").replace("write 4096", "write 10000")
     ]
     assert check("zookeeper_id: 1", "zookeeper_id: 0400")[0] == [
-        "error: 6: nodes.control-1.zookeeper_id: " + NUMBER.format("0400", "256")
+        "error: 6: nodes.control-1.zookeeper_id: " + NUMBER.format("0400", "256").replace("write 256", "write 400")
     ]
     assert check("zookeeper_id: 1", "zookeeper_id: 08")[0] == [
         'error: 6: nodes.control-1.zookeeper_id: must be a whole number, not text (found "08"); write 8 without quotes'

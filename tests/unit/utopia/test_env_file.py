@@ -132,3 +132,22 @@ def test_a_shell_reads_quoted_values_alike(value):
     text = f"export A=\"{double}\" # comment\nB='{single}'\n"
     shell = subprocess.run(["sh"], input=f'{text}printf "%s|%s" "$A" "$B"'.encode(), capture_output=True, check=True)
     assert "|".join(env_file.read(text.encode()).values()) == shell.stdout.decode()
+
+
+@pytest.mark.parametrize(
+    ("written", "value", "tool"),
+    [
+        ("text#more", "text#more", "Node"),
+        ("#fff", "#fff", "Node"),
+        ('{"a":1}', '{"a":1}', "shell"),
+        (r"'a\\b'", r"a\\b", "Python"),
+        (r'"a\tb"', "a\tb", "Node"),
+        ("'text#more'", "text#more", ""),
+        ("text #more", "text", ""),
+        (r'"a\nb"', "a\nb", ""),
+    ],
+)
+def test_a_value_that_one_tool_reads_differently_causes_a_warning(written, value, tool):
+    warnings = []
+    assert env_file.read(f"\nA={written}".encode(), warn=warnings.append) == {"A": value}
+    assert [(each.line, tool in each.text) for each in warnings] == [(2, True)] * bool(tool)

@@ -15,6 +15,15 @@ from utopia.suggestions import nearest, suggest
         ("ticktime", ["tickTime"], "tickTime"),
         ("redis", ["zookeeper", "docker"], ""),
         ("x", [], ""),
+        ("httpsOnly", ["https_only"], "https_only"),
+        ("hostname", ["name"], ""),
+        ("undeploy", ["deploy"], ""),
+        ("restore", ["restart", "remove"], ""),
+        ("--rollback", ["--no-rollback"], ""),
+        ("agent-3", ["agent-2"], ""),
+        ("agent-02", ["agent-1", "agent-2"], "agent-2"),
+        ("https", ["http2"], ""),
+        ("min_instances", ["max_instances"], ""),
     ],
 )
 def test_nearest(word: str, known: list[str], meant: str) -> None:

@@ -35,7 +35,7 @@ def test_without_a_login_rules_only_warn(utopia):
 utopia.yaml is valid: shop/cart, with settings for prod
 rules         14 of 16 passed, 2 warnings (defaults; `utopia rules` fetches the published ones)
   image-pinned   image: a/cart:latest; fix: image: a/cart:VERSION
-  owner-named    owner: not set; fix: owner: you@example.com
+  owner-named    owner: not set; fix: for example, owner: you@example.com
   2 more rules are checked when you deploy
 """,
     )

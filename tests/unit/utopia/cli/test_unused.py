@@ -18,6 +18,15 @@ from utopia.screen.output import Screen
         ("login --token-stdin --user a", "--user has no effect with --token-stdin"),
         ("admin people list -a a/b", "--app has no effect on `utopia admin`"),
         ("deploy -a a/b -f c --tag 1 --build", ""),
+        ("config set A=1 --later --wait 1m", "--wait has no effect with --later"),
+        ("config unset A --later --no-verdict", "--verdict has no effect with --later"),
+        ("data move --plan --yes", "--yes has no effect with --plan"),
+        ("webhook remove --team a -a b/c", "--app has no effect with --team"),
+        ("admin tokens add ci --team a --team b", "--team is given 2 times; only the last value has an effect"),
+        ("config -e a set A=1 -e b", "--env is given 2 times; only the last value has an effect"),
+        ("deploy --tag=", "--tag has no effect, because its value is empty"),
+        ("config set A=1 --later", ""),
+        ("data move --yes", ""),
         ("logs -f -a a/b", ""),
     ],
 )
@@ -31,3 +40,9 @@ def test_validate_warns_of_another_application_and_passes(tmp_path, capsys):
     (tmp_path / "utopia.yaml").write_text("name: cart\nteam: shop\n")
     assert cli.main(["validate", "-a", "shop/mail", "-f", str(tmp_path / "utopia.yaml")]) == 0
     assert "-a shop/mail has no effect" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("command", ["deploy --plan=", "remove --yes --app=", "data remove --yes -a a/b --former="])
+def test_an_empty_value_does_not_choose_something_else_to_replace_or_delete(command, prod, capsys):
+    assert cli.main(command.split()) == 2
+    assert "is empty; nothing was changed" in capsys.readouterr().err

@@ -28,7 +28,7 @@ def test_all_errors_are_reported_with_line_and_fix(case):
 def test_a_name_that_marathon_understands_as_something_else():
     with pytest.raises(DefinitionError) as error:
         definition.read("name: tasks\nteam: shop", "utopia.yaml", "")
-    assert [finding.fix for finding in error.value.findings] == ["name: my-tasks"]
+    assert [finding.needs for finding in error.value.findings] == ["another name, for example my-tasks"]
 
 
 def test_defaults():

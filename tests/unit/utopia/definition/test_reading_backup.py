@@ -43,9 +43,9 @@ def test_all_errors_are_reported(folder):
         read(f"backup: {{timeout: 2h, folder: {folder}, memory: 5}}\n")
     found = {finding.key: finding.needs for finding in raised.value.findings}
     assert found == {
-        "backup.command": "a value",
+        "backup.command": "a value, for example ./dump",
         "backup.timeout": "at most 1h",
-        "backup.folder": "the full path of a folder inside `data`",
+        "backup.folder": "the full path of a folder inside `data`, for example /data/backup",
         "backup.memory": "one of: command, timeout, folder",
     }
 

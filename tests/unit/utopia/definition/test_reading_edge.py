@@ -54,7 +54,7 @@ def test_health_checks_use_a_real_host_name(routes, host):
         ("routes: shop.example/a/../b", "a path has letters"),
         ("edge: {allow: []}", "to allow all, remove"),
         ("edge:\n  allow:\n  # - 10.0.0.0/8", "to allow all, remove"),
-        ("edge: {allow: 10.1.2.3/8}", "allow: 10.0.0.0/8"),
+        ("edge: {allow: 10.1.2.3/8}", "the network, 10.0.0.0/8, or one address"),
         ("edge: {allow: ['::1', office]}", "`::1`, `office`"),
         ("edge: {timeout: 70}", "timeout: 70s"),
         ("edge: {grpc: true}", "http2: true"),

@@ -48,13 +48,13 @@ def test_the_smallest_file_gets_one_warning():
     app = definition.read("name: cart\nteam: shop\nimage: a/cart:1\nport: 8080\nhealth: /health", "utopia.yaml", "")
     verdict = judge(Book(), Subject(app=app))
     assert verdict.summary == "17 of 18 passed, 1 warning"
-    assert verdict.lines() == ["owner-named   owner: not set; fix: owner: you@example.com"]
+    assert verdict.lines() == ["owner-named   owner: not set; fix: for example, owner: you@example.com"]
 
 
 def test_a_grpc_server_is_not_told_to_use_a_health_path():
     text = "name: cart\nteam: shop\nport: 50051\nedge: {http2: true}"
     found = judge(Book(), Subject(app=definition.read(text, "utopia.yaml", ""))).violations
-    assert [each.fix for each in found if each.rule == "health-check"] == ["health: {command: ./check}"]
+    assert [each.fix for each in found if each.rule == "health-check"] == ["for example, health: {command: ./check}"]
 
 
 def test_a_violation_has_the_line_of_its_environment():

@@ -137,4 +137,4 @@ def test_all_errors_of_an_exception_at_once(api):
     status, answer = api("ops", "POST", "/v1/apps/shop/cart/exceptions/owner", {"until": "soon", "why": "a\x1b[2J"})
     rule, until, why = answer["error"]["lines"]
     assert (status, until[:7], why[:5]) == (400, "--until", "--why")
-    assert "did you mean `owner-named`?" in rule
+    assert "choose from: image-pinned" in rule

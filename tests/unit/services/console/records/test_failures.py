@@ -43,7 +43,21 @@ def test_an_image_that_cannot_be_pulled(error: str, cause: str | None, certain: 
 EXITS = [
     ("Container exited with status 1", "exited with status 1", "the application exited with status 1"),
     ("Command terminated with signal Killed", "ended with signal Killed", "the application ended with signal Killed"),
-    ("Container exited with status 137", "ran out of memory", "the application used more memory than its limit"),
+    (
+        "Container exited with status 137",
+        "was killed (status 137), possibly because it ran out of memory",
+        "the application was killed (status 137), possibly because it ran out of memory",
+    ),
+    (
+        "health check failed: ROOM is full",
+        "was stopped because it is not healthy: ROOM is full",
+        "the health check failed",
+    ),
+    (
+        "Container exited with status 137: it ran out of memory",
+        "ran out of memory",
+        "the application used more memory than its limit",
+    ),
     ("Memory limit exceeded: Requested: 32MB", "ran out of memory", "the application used more memory than its limit"),
     (
         "Disk limit exceeded: the task may use 10 MB, and its files use 12 MB",

@@ -122,6 +122,24 @@ def test_no_progress() -> None:
     assert "cccc" in found.failed.instance
 
 
+CLOSED = "TCP check: nothing listens on port 5672 for connections from outside the container"
+
+
+@pytest.mark.parametrize("cause", [CLOSED, "GET /health returned 503", "TCP check: no answer within 5 s"])
+def test_an_instance_is_starting_until_its_time_is_over(cause: str) -> None:
+    slow = NEW | {"healthChecks": [{"gracePeriodSeconds": 120}]}
+    state = {"tasks": [task("cccc", healthy=False, cause=cause)], **BUSY}
+    starting = f"cccc is still starting (`health.start` allows 2 minutes): {cause}"
+    assert watch([state] * 119, definition=slow)[0][1:] == [starting]
+    assert watch([state] * 120, definition=slow)[0][1:] == [starting, f"cccc is not healthy: {cause}"]
+
+
+def test_a_start_gets_no_advice_about_its_address() -> None:
+    state = {"tasks": [task("cccc", healthy=False, cause=f"{CLOSED}\nIt must listen on 0.0.0.0")], **BUSY}
+    _, found = watch([state] * 11, definition=NEW | {"healthChecks": [{"gracePeriodSeconds": 120}]})
+    assert [event.lines for event in found.events] == [()]
+
+
 def test_a_slow_start_is_not_reported() -> None:
     starting = task("cccc", healthy=False, cause="GET /health: nothing listens on port 8080")
     texts, _ = watch([*[{"tasks": [starting], **BUSY}] * 9, {"tasks": [task("cccc")], **BUSY}], patience=15)

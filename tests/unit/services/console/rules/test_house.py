@@ -56,7 +56,7 @@ def test_rules_only_warn_until_they_are_published(platform):
     plan = deploy(platform, owner=None)
     assert "\n".join(layout.plan(plan)).splitlines()[1:3] == [
         "rules         17 of 18 passed, 1 warning",
-        "  owner-named   owner: not set; fix: owner: you@example.com",
+        "  owner-named   owner: not set; fix: for example, owner: you@example.com",
     ]
     publish(platform)
     assert refused(platform.deploy(**GOOD | {"owner": None, "memory": 64})) == ["owner-named"]
