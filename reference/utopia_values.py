@@ -84,7 +84,7 @@ _SCHEMAS: dict[str, Schema] = {
     "reading_container.user": _USER,
     "reading_edge._networks": _listed(_text(r"[0-9]{1,3}(\.[0-9]{1,3}){3}(/[0-9.]+)?")) | {"minItems": 1},
     "reading_edge.route_list": _listed(_text(r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]*(/[\w.~-]+)*/?", float, bool)),
-    "reading_runs._schedule": _text(r" *\S+( +\S+){4} *"),
+    "reading_runs._schedule": _text(r" *(\S+( +\S+){4}|@[A-Za-z]+) *"),
     "reading_runs._timezone": _text(r"[A-Za-z][\w+/-]*"),
     "reading_secrets.secrets": _listed(_SECRET),
 }

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from utopia import atomic
+from utopia import atomic, reading_files
 
 OF_APPLICATIONS = Path(__file__).with_name("utopia.schema.json")
 
@@ -22,9 +22,12 @@ def refresh(schema: Path, file: Path) -> str:
     """Create or update the copy, if `file` names it. Return a warning if that fails, else an empty text."""
     copy = file.parent / f".{schema.name}"
     try:
-        if file.is_file() and line(schema).encode() in file.read_bytes():
+        if file.is_file() and line(schema).encode() in reading_files.read(file):
             wanted = schema.read_bytes()
-            if not copy.is_file() or copy.read_bytes().splitlines() != wanted.splitlines():  # git may write CRLF
+            if (
+                not copy.is_file()
+                or reading_files.start(copy, reading_files.MOST_BYTES).splitlines() != wanted.splitlines()
+            ):  # git may write CRLF
                 atomic.write(copy, wanted, mode=0o644, durable=False)
     except OSError as error:
         return f"cannot write {copy} ({error.strerror}), so your editor may not know all settings"

@@ -2,7 +2,7 @@
 utopia: "`utopia job run` and `utopia exec` also exit with the status of their command."
 utopia OK: Success.
 utopia DEFECT: A bug in `utopia` or the console.
-utopia USAGE: An unknown command, option or environment.
+utopia USAGE: An unknown command, option or environment, or a question that you did not confirm.
 utopia INVALID: >-
   `utopia.yaml` has errors, a house rule is broken, the image cannot be built, or the plan is outdated; nothing was changed.
 utopia ENGINE: Docker does not answer on this machine.

@@ -80,7 +80,7 @@ release.memory: "MiB for the command. Default: the application's"
 jobs: Commands that run on a schedule, by name. See docs/develop/jobs.md.
 jobs.NAME.command: A text or a list of words.
 jobs.NAME.schedule: >-
-  Minute, hour, day, month and weekday, as in cron: `"0 3 * * *"`.
+  Minute, hour, day, month and weekday, as in cron: `"0 3 * * *"`. Or `"@hourly"`, `"@daily"`, `"@weekly"`, `"@monthly"` or `"@yearly"`.
 jobs.NAME.timezone: The time zone of the schedule, such as `Europe/Berlin`.
 jobs.NAME.timeout: The time limit of each attempt.
 jobs.NAME.retries: Further attempts after a failure.

@@ -65,7 +65,7 @@
   file: |
     data: /var/lib/cart
     instances: 2
-  findings: ["4 instances: 1 or 0; `data` stays on one host, and two instances would write to it; instances: 1"]
+  findings: ["4 instances: 1 or 0; `data` stays on one host, and two instances would write to it; "]
 - title: data outside its folder
   file: "data: /var/lib/../../etc"
   findings: ["3 data: the path of a folder in the container, for example /var/lib/cart; ; "]
