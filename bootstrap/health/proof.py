@@ -14,7 +14,7 @@ from bootstrap.topology.sites import INGRESS
 from services.common import node_proof
 from services.common.node_proof import Proof
 
-_FRESH_SECONDS = 120.0  # the first pull may be slow
+_FRESH_SECONDS = 300.0  # longer than the node itself waits
 _FRESH_AT_ONCE = 100  # each agent calls the registry
 _NO_EDGE = "edges"  # the step that fails if no edge answers the agent
 

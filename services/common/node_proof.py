@@ -7,6 +7,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+_CONNECT_SECONDS = 10
 _LONGEST = 32_768  # bytes of an answer
 
 
@@ -41,7 +42,7 @@ async def fetch(address: str, port: int, seconds: float, *, fresh: bool = False)
     """
     answer = b""
     async with asyncio.timeout(seconds):
-        reader, writer = await asyncio.open_connection(address, port)
+        reader, writer = await asyncio.wait_for(asyncio.open_connection(address, port), _CONNECT_SECONDS)
         try:
             writer.write(b"%s /proof HTTP/1.0\r\n\r\n" % (b"POST" if fresh else b"GET"))
             while part := await reader.read(_LONGEST - len(answer)):

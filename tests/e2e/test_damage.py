@@ -25,13 +25,18 @@ SPARING_THE_LAB = (
     "rules=$(iptables-save -t nat | grep -E '^[*]|^COMMIT|DOCKER_(OUTPUT|POSTROUTING)'); {}; "
     'echo "$rules" | iptables-restore --noflush'
 )
+# Without the bridge, packets for containers would leave the machine by its default route.
+KEEP_INSIDE = (
+    "nft 'add table damage; add chain damage out { type filter hook postrouting priority 0; }'; "
+    "nft add rule damage out oifname eth0 ip daddr $(ip -4 route show dev docker0 | cut -d ' ' -f 1) drop; "
+)
 # Name -> the command, and what `status` says.
 REPAIRED = {
     "iptables flushed": (SPARING_THE_LAB.format("iptables -F; iptables -t nat -F"), "packet rules are missing"),
     "filter emptied": ("nft flush table inet utopia", "packet filter is off"),
     "forwarding off": ("sysctl net.ipv4.ip_forward=0", "edge-1 cannot reach"),
-    "bridge down": ("ip link set docker0 down; ip address flush dev docker0", "docker0 is down"),
-    "bridge deleted": ("ip link delete docker0", "docker0 is missing"),
+    "bridge down": (KEEP_INSIDE + "ip link set docker0 down; ip address flush dev docker0", "docker0 is down"),
+    "bridge deleted": (KEEP_INSIDE + "ip link delete docker0", "docker0 is missing"),
     "loopback reset": (
         "ip route replace unreachable 169.254.53.53; ip address delete 169.254.53.53/32 dev lo",  # no query leaves
         "cannot resolve",
@@ -42,6 +47,7 @@ REPAIRED = {
     "certificates removed": ("rm -r /etc/docker/certs.d/registry.*", "cannot pull"),
     "proof stopped": ("systemctl stop node-proof", "no proof that it works"),
 }
+PHASES = {"filter emptied": "firewall", "forwarding off": "base", "proof stopped": "base"}  # for the others: docker
 HARMLESS = {"engine restarted": "systemctl restart docker", "image pruned": "docker rmi --force utopia/task:1"}
 
 
@@ -63,9 +69,9 @@ class Agent:
         self.prove()
         return self.status()
 
-    def repair(self):
+    def repair(self, phases="base,firewall,docker"):
         """Return the number of changes."""
-        run = bootstrap("cluster", "--env", SPEC, "--json", "--node", NODE, "--only", "base,firewall,docker")
+        run = bootstrap("cluster", "--env", SPEC, "--json", "--node", NODE, "--only", phases)
         assert run.status == 0, run.out + run.err
         return run.document["changes"]
 
@@ -82,7 +88,7 @@ def application(local, marathon):
     wait_for("the application answers", Agent(local).serves, within=60)
     yield
     marathon.remove(APP)
-    on_node(NODE, "ip route flush type unreachable to 169.254.53.53")
+    on_node(NODE, "ip route flush type unreachable to 169.254.53.53; nft 'add table damage; delete table damage'")
 
 
 @pytest.fixture
@@ -128,7 +134,7 @@ def test_flushed_rules(agent, marathon):
 def test_named_and_repaired(agent, name):
     command, text = REPAIRED[name]
     assert text in agent.damage(command)
-    assert agent.repair()
+    assert agent.repair(PHASES.get(name, "docker"))
 
 
 @pytest.mark.parametrize("name", HARMLESS)
@@ -141,9 +147,9 @@ def test_harmless(agent, marathon, name):
 def test_rewritten_hosts_file(agent):
     found = agent.damage(f"printf '%s\\n' '127.0.0.1 localhost' '127.0.1.1 {NODE}' '{OWN_LINE}' >/etc/hosts")
     assert "/etc/hosts has lost" in found
-    assert agent.repair()
+    assert agent.repair("base")
     assert OWN_LINE in on_node(NODE, "cat /etc/hosts").splitlines()
-    assert (agent.prove(), agent.repair()) == ({}, 0)
+    assert (agent.prove(), agent.repair("base")) == ({}, 0)
     on_node(NODE, "cat /etc/utopia/hosts >/etc/hosts")
 
 

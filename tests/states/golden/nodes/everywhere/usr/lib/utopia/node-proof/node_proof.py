@@ -9,7 +9,9 @@ GET /witness/registry   on edges: call the registry
 
 import http.client
 import json
+import os
 import random
+import socket
 import socketserver
 import ssl
 import sys
@@ -28,6 +30,7 @@ from node_steps import ERRORS, Findings, Settings
 ROUND_SECONDS = (50, 60)  # a range, so that agents do not call the registry together
 CONFIRM_SECONDS = 1  # before a new problem is tried again
 STALE_SECONDS = 110
+FRESH_SECONDS = 290  # that a request waits for its round: the first pull may be slow
 RETRY_SECONDS = (3, 30)  # while there is a problem: at first, and at last
 _HARMLESS = ("filter", "hosts")  # steps without which an application still works
 # The second one is missing until an upgrade reaches the role docker.
@@ -84,7 +87,7 @@ class Prover:
         with self._news:
             begun = self._begun
             self._wanted.set()
-            self._news.wait_for(lambda: self._done > begun, STALE_SECONDS)
+            self._news.wait_for(lambda: self._done > begun, FRESH_SECONDS)
         return self.result()
 
     def result(self) -> dict[str, Any]:
@@ -159,6 +162,9 @@ def main(file: str) -> None:
     """Prove in the main thread, so that an unexpected error ends the service."""
     prover = Prover(partial(one_round, file))
     threading.Thread(target=Server(file, prover).serve_forever, args=(60,), daemon=True).start()
+    if systemd := os.environ.pop("NOTIFY_SOCKET", ""):  # its start ends when the port is open
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
+            connection.sendto(b"READY=1", systemd)
     prover.run()
 
 
