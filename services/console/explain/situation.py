@@ -92,6 +92,7 @@ async def gather(console: Console, name: str) -> Situation:
         failing=failing.get(name),
         unrouted=await evidence.unrouted(console, app, spec.application),
         drains=await drains.known(console),
+        broken_hosts=await drains.failing(console),
     )
 
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from services.console.explain import drained, restarts, risks, routing, waiting
+from services.console.explain import drained, failing_hosts, restarts, risks, routing
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.phrases import age, count, duration, either, joined
@@ -50,6 +50,7 @@ class Situation:
     drains: drained.Drains = field(default_factory=dict)
     unrouted: Mapping[str, str] = field(default_factory=dict)  # route -> why the edge refuses it
     failure: str = ""  # that `release` failed and was not rolled back, and what serves instead
+    broken_hosts: failing_hosts.Failing = field(default_factory=dict)
 
 
 def explain(situation: Situation) -> Json:
@@ -66,10 +67,11 @@ def explain(situation: Situation) -> Json:
         problems = problems or [_unexplained(situation, len(serving))]
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
+    of_hosts = [*failing_hosts.in_use(app, situation.broken_hosts), *drained.waiting(app, situation.drains)]
     return {
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
-        "risks": [risk.document() for risk in (*drained.waiting(app, situation.drains), *risks.one_host(app))],
+        "risks": [risk.document() for risk in (*of_hosts, *risks.one_host(app))],
         "notes": [note.document() for note in (*notes, *routing.restricted(situation.settings))],
     }
 
@@ -228,7 +230,9 @@ def _waiting(situation: Situation) -> list[Problem]:
         return stopped
     if queue is None or not queue.get("count") or queue.get("delay", {}).get("timeLeftSeconds", 0) > 0:
         return []
-    problem = waiting.with_drains(situation.app, queue, situation.agents, situation.drains)
+    problem = failing_hosts.why_waiting(
+        situation.app, queue, situation.agents, situation.drains, situation.broken_hosts
+    )
     return [problem] if problem else []
 
 
