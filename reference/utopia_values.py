@@ -45,8 +45,8 @@ _COMMAND = typed(str, list, float, bool, pattern=r"\S", minItems=1, items=_SCALA
 _VARIABLE = values._VARIABLE.pattern
 _OWN_VARIABLE = f"(?!MARATHON_|MESOS_|UTOPIA_|(BAMBOO_TCP_PORT|{values._LOADING.pattern})$){_VARIABLE}"
 _USER = _text(reading_container.USER, int, bool)
-_ACCESS = {"owner": _USER, "mode": _text("(0o?)?[0-7]{3}", int)}
-_FILE = record({"source": _TEXT, **_ACCESS}, ["source"]) | _text(r"[^/].*", dict, float, bool)
+_ACCESS = {"owner": _USER, "mode": _text("(0o?)?[0-7]{3}", int) | {"exclusiveMaximum": 778}}
+_FILE = record({"source": _text("[^/].*", float, bool), **_ACCESS}, ["source"]) | _text(r"[^/].*", dict, float, bool)
 _SECRET = _named(_OWN_VARIABLE, nullable(record({"file": _FOLDER, **_ACCESS}, ["file"]))) | _text(
     _OWN_VARIABLE, dict, bool
 )
