@@ -22,12 +22,10 @@ def refresh(schema: Path, file: Path) -> str:
     """Create or update the copy, if `file` names it. Return a warning if that fails, else an empty text."""
     copy = file.parent / f".{schema.name}"
     try:
-        if file.is_file() and line(schema).encode() in reading_files.read(file):
+        if file.is_file() and line(schema).encode() in reading_files.start(file, reading_files.MOST_BYTES):
             wanted = schema.read_bytes()
-            if (
-                not copy.is_file()
-                or reading_files.start(copy, reading_files.MOST_BYTES).splitlines() != wanted.splitlines()
-            ):  # git may write CRLF
+            present = reading_files.start(copy, reading_files.MOST_BYTES) if copy.is_file() else b""
+            if present.splitlines() != wanted.splitlines():  # git may write CRLF
                 atomic.write(copy, wanted, mode=0o644, durable=False)
     except OSError as error:
         return f"cannot write {copy} ({error.strerror}), so your editor may not know all settings"

@@ -92,7 +92,7 @@ def _text(data: bytes, errors: str = "strict") -> str:
 
 
 def _line(content: str) -> str:
-    found = content.strip("\n")
-    if not found or "\n" in found:
+    found = [line for line in content.split("\n") if line.strip()]
+    if len(found) != 1:
         raise UnreadableError(f"it must have exactly one line, and {'has several' if found else 'is empty'}")
-    return found
+    return found[0]

@@ -144,9 +144,12 @@ def _syntax_fix(near: str, problem: str) -> str:
         return f"put quotes around the value that begins with {sign}"
     if "single document" in problem:
         return "keep one document per file: remove the second ---"
-    colon = "put quotes around a value that holds a colon, or correct the indentation"
-    general = "correct the YAML at or just above this line: indentation, quotes, brackets"
-    return colon if "mapping values are not allowed" in problem else general
+    fix = "correct the YAML at or just above this line: indentation, quotes, brackets"
+    if near.startswith("```"):
+        fix = "remove the lines with ```, which are Markdown"
+    elif "mapping values are not allowed" in problem:
+        fix = "put quotes around a value that holds a colon, or correct the indentation"
+    return fix
 
 
 def _refused(

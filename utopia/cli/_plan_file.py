@@ -25,6 +25,7 @@ def read(path: str) -> tuple[str, dict[str, Any]]:
         document = json.loads(reading_files.text(path))
         return str(document["app"]), {**document["request"], "do": document["request"]["do"]}
     except (OSError, ValueError, KeyError, TypeError, RecursionError) as error:
+        cause = f"it lacks the key {error}" if isinstance(error, KeyError) else str(error)
         raise UtopiaError(
-            f"{path} is not a plan", Exit.INVALID, cause=str(error), next_steps=[f"utopia plan --out {path}"]
+            f"{path} is not a plan", Exit.INVALID, cause=cause, next_steps=[f"utopia plan --out {path}"]
         ) from error

@@ -54,6 +54,8 @@ def parse(text: str, path: str, deepest: int = _DEEPEST) -> Item:
             reason = "one of its spaces is another character, such as a no-break space"
         elif "\t" in near[: len(near) - len(near.lstrip())]:
             reason = "the line is indented with a tab; YAML needs spaces"
+        elif near.startswith("```"):
+            reason = "the lines with ``` are Markdown; remove them"
         elif sign := unquoted_sign(near, str(reason)):
             reason = f"a value that begins with {sign} needs quotes"
         elif "mapping values" in str(reason) and near.count(": ") > 1:

@@ -150,3 +150,18 @@ def test_a_file_as_windows_saves_it(check, mark, encoding):
 def test_a_file_in_another_encoding(check):
     found, _ = check("domain:", "# Zürich\ndomain:", encoding="cp1252")
     assert found == ["error: 2: is not UTF-8 text; save the file as UTF-8"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "fix"),
+    [
+        ("network: ", "network: none # ", "write address/length, such as 10.20.0.0/16"),
+        ("[docker, mesos-agent]", "none", "[] has none"),
+        ("[docker, mesos-agent]", "docker mesos-agent", "[] has none"),
+        ("10.1.0.21", "[a]", "write one text, in quotes"),
+        ("os: debian", "os: @a", "the value that begins with @"),
+        ("network: ", "```\nnetwork: ", "which are Markdown"),
+    ],
+)
+def test_a_fix_does_not_give_the_value_another_meaning(check, old, new, fix):
+    assert any(each.endswith(fix) for each in check(old, new)[0])

@@ -64,7 +64,7 @@ def test_a_stream_is_not_read_past_the_limit(monkeypatch):
     assert sys.stdin.buffer.tell() == 1025
 
 
-@pytest.mark.parametrize("end", ["", "\n", "\r\n", "\n\n"])
+@pytest.mark.parametrize("end", ["", "\n", "\r\n", "\n \n"])
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be"])
 def test_a_password_as_editors_save_it(encoding, end, tmp_path, monkeypatch):
     data = f" größe {end}".encode(encoding)
