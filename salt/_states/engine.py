@@ -34,7 +34,10 @@ def connected(name):
     faults = "; ".join(checked["stdout"].splitlines())
     if not faults:
         return {**ret, "result": False, "comment": f"its network cannot be checked: {checked['stderr']}"}
-    return {**ret, "result": None, "comment": faults} if __opts__["test"] else _repaired(name, faults)
+    if __opts__["test"]:
+        restart = "; it would be restarted" if _network("lost")["stdout"] else ""
+        return {**ret, "result": None, "comment": faults + restart}
+    return _repaired(name, faults)
 
 
 def _repaired(name, faults):

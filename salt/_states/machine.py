@@ -1,5 +1,6 @@
 """Check a machine before anything is installed on it."""
 
+import shutil
 from pathlib import Path
 
 KERNEL = Path("/proc/sys")
@@ -42,7 +43,8 @@ def tuned(name, settings):
 
 def on_loopback(name):
     """Give the loopback interface the address `name`. A restart of the host's network removes it."""
-    found = __salt__["cmd.run_stdout"](["ip", "-oneline", "address", "show", "dev", "lo"], python_shell=False)
+    show = ["ip", "-oneline", "address", "show", "dev", "lo"]  # a dry run may come before its package
+    found = __salt__["cmd.run_stdout"](show, python_shell=False) if shutil.which("ip") else ""
     fault = "" if f" {name}/32 " in found else "the loopback interface lacks this address"
     return _repaired(name, fault, ["ip", "address", "replace", f"{name}/32", "dev", "lo"])
 

@@ -95,3 +95,14 @@ def test_swap_is_switched_off(load, areas, retcode, test, result, changed):
     answer = state.without_swap("x")
     assert (answer["result"], bool(answer["changes"])) == (result, changed)
     assert commands == ([["swapoff", "--all"]] if areas and not test else [])
+
+
+def test_kernel_settings_are_loaded_only_if_they_differ(load, tmp_path):
+    ran = []
+    state = load("_states/machine", salt={"cmd.run_all": lambda command, **_: ran.append(command) or {"retcode": 0}})
+    state.KERNEL = tmp_path
+    (tmp_path / "net").mkdir()
+    (tmp_path / "net/range").write_text("1\t9\n")
+    assert (state.tuned("file", {"net.range": "1 9"})["changes"], ran) == ({}, [])
+    assert state.tuned("file", {"net.range": "2 9"})["changes"]
+    assert ran == [["sysctl", "--quiet", "--load", "file"]]
