@@ -41,11 +41,12 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     screen.line(local.summary(app, saved.name))
     if stored := [name for name in values if name not in given]:
         screen.line(f"  {', '.join(stored)} from `utopia secret set --local` (only on this machine)")
-    if app.data:
-        screen.line(f"  {app.data} is kept between runs; to empty it: docker volume rm {local.volume(app)}")
+    original = local.original_data(app)
+    for path, volume in local.volumes(app, original).items():
+        screen.line(f"  {path} is kept between runs; to empty it: docker volume rm {volume}")
     if app.disk:
         screen.line("  `disk` is a limit only on the platform")
-    with container.started(image, local.options(app, values)) as running:
+    with container.started(image, local.options(app, values, original)) as running:
         health, shown = "", 0
         try:
             health = local.wait_until_healthy(running, app, saved.domains, screen.warn)

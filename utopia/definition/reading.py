@@ -86,6 +86,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         return Application("", ""), [Finding(document.line, "", str(document), needs, fix="utopia init")]
     top = Section(merged(document, environment), findings, lines)
     port = top.take("port", values.whole(1, 65535), None)
+    no_secrets: dict[str, str] = {}
     no_folders: tuple[str, ...] = ()
     application = Application(
         name=top.take_required("name", values.app_name, "cart"),
@@ -116,7 +117,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         uses=top.take("uses", values.listed(values.application), ()),
         config=top.take_map("config", values.variable),
         labels=top.take_map("labels", values.label),
-        secrets=(secrets := top.take("secrets", reading_secrets.secrets, {})),
+        secrets=(secrets := top.take("secrets", reading_secrets.secrets, no_secrets)),
         secret_access=top.take("secrets", reading_secrets.access, {}) if secrets else {},
         release=reading_runs.release(top),
         jobs=reading_runs.jobs(top),

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import base64
 import subprocess
 import time
 from collections.abc import Mapping, Sequence
 
-from utopia.definition import Application, Health, health_request, marathon
+from utopia.definition import Application, Health, container_setup, health_request, labels, marathon, references
 from utopia.definition.marathon import health_host
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import container, docker, probes
@@ -30,13 +31,40 @@ def volume(app: Application) -> str:
     return f"utopia-{app.team}-{app.name}"
 
 
-def options(app: Application, secrets: Mapping[str, bytes] | None = None) -> Options:
+def volumes(app: Application, original: str = "") -> dict[str, str]:
+    """Return the Docker volume for each folder of `data`. `original`: the result of `original_data`."""
+    return {path: _volume(app, path, original or app.data) for path in app.folders}
+
+
+def original_data(app: Application) -> str:
+    """Return the path that `data` had first on this machine. A label keeps it, so the order of a list may change."""
+    if not app.data:
+        return ""
+    if not _exists(volume(app)):
+        docker.run(["volume", "create", f"--label=path={app.data}", volume(app)], what="`data` cannot be created")
+    if not app.more_data and not _exists(_volume(app, app.data, "")):
+        return app.data
+    words = ["volume", "inspect", "--format={{if .Labels}}{{.Labels.path}}{{end}}", volume(app)]
+    return docker.run(words, what="`data` is gone").strip() or app.data
+
+
+def _volume(app: Application, path: str, original: str) -> str:
+    return volume(app) + ("" if path == original else path.replace("/", "_."))
+
+
+def _exists(name: str) -> bool:
+    return not docker.attempt(["volume", "inspect", name]).returncode
+
+
+def options(app: Application, secrets: Mapping[str, bytes] | None = None, original: str = "") -> Options:
     """Return how to start the container. `secrets`: the values of those that the file names."""
     secrets = secrets or {}
-    definition = marathon(app, "", edges=["host-gateway"])
+    definition = marathon(app, "", edges=["host-gateway"], lasting_name=True)
     more = [f"--{each['key']}={each['value']}" for each in definition["container"]["docker"]["parameters"]]
-    if app.data:
-        more.append(f"--volume={volume(app)}:{app.data}")
+    more += [f"--volume={name}:{path}" for path, name in volumes(app, original).items()]
+    definition["env"].pop(labels.SETUP, None)
+    texts = {name: value.decode(errors="replace") for name, value in secrets.items()}
+    definition["env"] |= {name: references.filled(value, texts) for name, value in app.config.items()}
     if app.tcp:  # other applications that run here find it at this address
         more.append(f"--publish={container.shared_address()}:{app.tcp}:{app.port}")
     ports = [port for port in (app.port, *app.ports.values()) if port]
@@ -44,7 +72,10 @@ def options(app: Application, secrets: Mapping[str, bytes] | None = None) -> Opt
         ports={port: port if port != app.tcp and container.is_free(port) else 0 for port in ports},
         variables={name: value for name, value in definition["env"].items() if isinstance(value, str)}
         | {name: value.decode() for name, value in secrets.items() if not app.secrets[name]},
-        files={app.secrets[name]: value for name, value in secrets.items() if app.secrets[name]},
+        files={app.secrets[name]: value for name, value in secrets.items() if app.secrets[name]}
+        | {path: base64.b64decode(file.content or "") for path, file in app.files.items()},
+        access=container_setup.access(app),
+        owned=app.folders if app.user else (),
         memory=app.memory,
         cpu=app.cpu if app.cpu_capped else 0.0,
         command=definition.get("args", ()),

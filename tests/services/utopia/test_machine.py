@@ -16,7 +16,7 @@ from free_ports import free_port
 from waiting import eventually
 
 from bootstrap.base import engine, paths
-from utopia import cli
+from utopia import cli, definition
 from utopia.definition import Application, Health
 from utopia.errors import UtopiaError
 from utopia.machine import container, detection, images, local
@@ -166,3 +166,22 @@ def test_secrets_arrive_unchanged():
     with container.started(BASE, local.options(app, values)) as running:
         eventually(lambda: running.exit_status is not None, 60, lambda: str(running.last_lines()))
         assert running.last_lines() == [f"{hashlib.md5(value).hexdigest()}  -" for value in values.values()]
+
+
+def test_user_private_files_and_folders_are_as_on_the_platform():
+    text = f"name: a{uuid.uuid4().hex}\nteam: shop\nuser: 70:71\nconfig: {{URL: 'a:${{KEY}}'}}\n"
+    text += "secrets: {KEY: {file: /new/.ssh/key, mode: 0600}}\nentrypoint: [sh, -c]\n"
+
+    def output(data, script):
+        app = definition.read(f"{text}data: {data}\ncommand: ['{script}']", "utopia.yaml", "")
+        volumes.update(local.volumes(app, original := local.original_data(app)).values())
+        with container.started(BASE, local.options(app, {"KEY": b"k"}, original)) as running:
+            eventually(lambda: running.exit_status is not None, 60, lambda: str(running.last_lines()))
+            return running.last_lines()
+
+    volumes = set()
+    try:
+        assert output("/a", "echo $URL >/a/f; stat -c %u:%a /new/.ssh /new/.ssh/key") == ["70:755", "70:600"]
+        assert output("[/b, /a]", "cat /a/f; ls /b") == ["a:k"]
+    finally:
+        subprocess.run(["docker", "volume", "rm", *volumes], capture_output=True, check=True)

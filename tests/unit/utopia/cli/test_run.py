@@ -53,7 +53,8 @@ def test_a_failing_command_is_not_blamed_on_the_port(code, advice, run):
 def test_no_advice_replaces_the_data_folder(data, run, monkeypatch):
     monkeypatch.setattr(container, "volumes", lambda _image: ["/bus/data", "/bus/log", "/files"])
     _, shown = run(data)
-    assert ("VOLUME /files" in shown, "/bus/log" in shown, "`data: " in shown) == (True, False, not data)
+    assert ("VOLUME /files" in shown, "/bus/log" in shown, "`data: /" in shown) == (True, False, not data)
+    assert ("`data: [/bus/data, /files]`" in shown) == bool(data)
 
 
 def test_a_missing_tag_has_a_next_step(run):
