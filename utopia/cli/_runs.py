@@ -6,12 +6,12 @@ import base64
 import secrets
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from utopia.cli import _run_input
-from utopia.cli._run_input import DATA, NOTHING, SILENT, TERMINAL, Input
-from utopia.console import exec_session
+from utopia.cli._input_kinds import DATA, NOTHING, SILENT, TERMINAL
+from utopia.console import exec_messages
 from utopia.console.client import Console, app_path
 from utopia.console.following import BACK, LOST, follow
 from utopia.errors import Exit, UsageError, UtopiaError
@@ -49,7 +49,7 @@ class Runs:
         # Input would cost a job its retries, so it gets only what is certainly meant for it.
         if needed or (offered and not detach and "command" in wanted):
             if sys.platform != "win32" and self._console.get("/v1/about").get("run_input"):
-                status = self._with_input(wanted, exec_session.term() if offered == TERMINAL else "", needed=needed)
+                status = self._with_input(wanted, exec_messages.term() if offered == TERMINAL else "", needed=needed)
                 if status is not None:
                     return status
             elif needed:
@@ -70,6 +70,8 @@ class Runs:
 
     def _with_input(self, wanted: Mapping[str, Any], term: str, *, needed: bool) -> int | None:
         """Return None if the command has certainly not started, and may run without input."""
+        from utopia.cli._run_streams import Input  # not on Windows
+
         run_id = _new_id()
         try:
             run = self._after_states(self._start(run_id, {**wanted, "input": True, "term": term}), ("waiting",))
@@ -78,7 +80,7 @@ class Runs:
             except UtopiaError as error:
                 return self._unconnected(run_id, error, needed=needed)
             if term:
-                return self._converse(run, connected)
+                return self._converse(run, connected.converse)
             connected.feed(lambda: self._insist("DELETE", self._path(run_id), None, run_id))
             status = self._status(self._follow(run_id, follows=True))
         except KeyboardInterrupt:
@@ -101,10 +103,10 @@ class Runs:
         self._say(f"{run_id} cannot get input: {error.what.partition(';')[0]}. Starting a run without it.")
         return None
 
-    def _converse(self, run: Json, connected: Input) -> int:
+    def _converse(self, run: Json, converse: Callable[[], None]) -> int:
         self._say(f"{run['id']} has this terminal. What it shows is kept in the logs.")
         try:
-            connected.converse()
+            converse()
         except UtopiaError as error:
             self._say(f"The terminal is lost: {error.cause or error.what}. {run['id']} continues; Ctrl-C stops it.")
             self._say("Its output from the start:")

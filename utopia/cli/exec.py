@@ -29,7 +29,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     import json
 
     from utopia.cli import _context
-    from utopia.console import exec_session, websocket
+    from utopia.console import exec_messages, exec_session, websocket
     from utopia.console.client import app_path
     from utopia.screen import streams
 
@@ -42,7 +42,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     command = _command(args.command)
     console, app = _context.console(args), _context.app(args)
     terminal = streams.is_terminal() and not (args.json or args.no_terminal)
-    term = exec_session.term() if terminal else ""
+    term = exec_messages.term() if terminal else ""
     request = {"command": command, "process": args.process, "instance": args.instance, "term": term}
     with closing(websocket.connect(console, app_path(app, "exec"))) as socket:
         session = exec_session.Session(socket, 0, streams.size if terminal else lambda: (0, 0))

@@ -87,7 +87,8 @@ def _start(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _offered(args: argparse.Namespace) -> str:
-    from utopia.cli._run_input import DATA, NOTHING, TERMINAL, WAIT_SECONDS, offered
+    from utopia.cli._input_kinds import DATA, NOTHING, TERMINAL
+    from utopia.cli._run_input import WAIT_SECONDS, offered
 
     found = (
         NOTHING

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+import re
 import shlex
 import struct
 
@@ -26,3 +28,9 @@ def command_problem(words: tuple[str, ...]) -> str:
     if (size := len(json.dumps(line, ensure_ascii=False).encode())) > MOST_COMMAND_BYTES:
         return f"it has {size} bytes with its quotes, and the limit is {MOST_COMMAND_BYTES}"
     return "its first word is empty" if words[:1] == ("",) else ""
+
+
+def term() -> str:
+    """Return TERM for a command that gets our terminal."""
+    name = os.environ.get("TERM", "")
+    return name if re.fullmatch(TERM, name) else "xterm"

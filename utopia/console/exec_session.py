@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import queue
-import re
 import select
 import threading
 import time
@@ -170,12 +169,6 @@ class Session:
     def _say(self, message: bytes) -> None:
         self._socket.send(message)
         self._spoke = time.monotonic()
-
-
-def term() -> str:
-    """Return TERM for a command that gets our terminal."""
-    name = os.environ.get("TERM", "")
-    return name if re.fullmatch(messages.TERM, name) else "xterm"
 
 
 def belongs_to_another_job(source: int) -> bool:

@@ -26,7 +26,8 @@ def completed(drafted: Draft, request: Request, facts: Facts, found: Sequence[Se
         return drafted
     standings = secret_state.standings(facts.record, facts.releases, secrets.values())
     live = {name: each.live for name, each in standings.items()}
-    revisions, lines = {name: each.revision for name, each in secrets.items()} | live, []
+    revisions = {name: each.revision for name, each in secrets.items()} | live
+    lines: list[Change] = []
     if request.do == "rollback":
         if not request.only:
             revisions, lines = _returning(from_release.target(request, facts), facts, secrets, revisions)

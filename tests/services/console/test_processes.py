@@ -145,7 +145,8 @@ def test_a_restart_with_a_wrong_secret_returns_all_processes_to_the_former_one(l
     client.ask("PATCH", f"/v1/apps/{app}/secrets", secret)
     done(client, app, client.deploy(app, file(app, secrets="[PASSWORD]", update="{watch: 0, patience: 10s}")))
     assert client.ask("PATCH", f"/v1/apps/{app}/secrets", secret)["secrets"][0]["older"] == 2
-    lab.mesos.behaviour = only_for("mail", never_healthy, "2")
+    wrong = only_for("mail", never_healthy, "1")
+    lab.mesos.behaviour = lambda mesos, task: (wrong if "PASSWORD=2" in str(task.info) else HEALTHY)(mesos, task)
     _, end = done(client, app, client.act(app, "restart"), 21)
     assert end["text"].endswith("instances keep the former value of PASSWORD")
     for name in (app, f"{app}.mail"):

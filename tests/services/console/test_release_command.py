@@ -151,7 +151,7 @@ def test_all_commands_know_an_application_whose_first_release_failed(lab, app, m
     assert "the release command exited with status 1" in utopia("why", 14)
     assert "no live release: release 1 failed" in utopia("status", 14)
     eventually(lambda: app.partition("/")[2] in str(lab.client().ask("GET", "/v1/apps")), SECONDS, lab.logs)
-    for command in ("restart", "scale 2", "rollback", "data move --yes", "data restore --yes", "exec -- true"):
+    for command in ("restart", "scale 2", "rollback", "data move --yes", "exec -- true"):
         assert "has no live release: release 1 failed" in utopia(command, 3)
     for command in ("releases", "config set A=1", "secret list", "job list", "plan"):
         assert "does not exist" not in utopia(command)

@@ -20,10 +20,10 @@ from utopia.screen.output import Screen
 EVERYWHERE = {
     "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|urandom",
     "signal": r"SIGINT|SIGTERM|signal",
-    "socket": r"IPPROTO_TCP|SOCK_STREAM|TCP_NODELAY|create_connection|getaddrinfo|socket",
+    "socket": r"IPPROTO_TCP|SOCK_STREAM|TCP_NODELAY|create_connection|gaierror|getaddrinfo|socket",
     "time": r"gmtime|localtime|monotonic|sleep|strftime|time",
 }
-OF_EXEC = {"streams.py", "exec_session.py"}  # only `utopia exec` imports them, which refuses Windows
+OF_EXEC = {"streams.py", "exec_session.py", "_run_streams.py"}  # `exec` and `job run` import them only on Unix
 UNIX = {"curses", "fcntl", "grp", "pty", "pwd", "readline", "resource", "select", "syslog", "termios", "tty"}
 
 
@@ -59,7 +59,7 @@ def test_the_package_is_portable():
 def test_exec_refuses_windows_and_no_other_command_imports_its_modules(monkeypatch, capsys):
     files = Path(utopia.__file__).parent.rglob("*.py")
     imports = re.compile(r"^ *(from|import) .*\b(streams|exec_session)\b", re.MULTILINE)
-    assert [file.name for file in files if imports.search(file.read_text())] == ["exec.py"]
+    assert {file.name for file in files if imports.search(file.read_text())} - OF_EXEC == {"exec.py"}
     monkeypatch.setattr(sys, "platform", "win32")
     assert main(["exec"]) == Exit.USAGE
     assert "run it in WSL" in capsys.readouterr().err

@@ -1,13 +1,14 @@
 """What `utopia job run` does with standard input that it cannot send. tests/e2e/test_jobs.py sends it."""
 
 import os
+import sys
 from contextlib import contextmanager
 
 import pytest
 from unit.utopia.cli.test_job import ID, OUTPUT, RUNS, folder, run  # noqa: F401 - a fixture
 
 from utopia import cli
-from utopia.cli import _run_input, _runs
+from utopia.cli import _run_input, _run_streams, _runs
 from utopia.errors import Exit, UtopiaError
 
 ME, OFF, ON = {"GET /v1/me": {}}, {"GET /v1/about": {}}, {"GET /v1/about": {"run_input": True}}
@@ -80,7 +81,16 @@ def test_without_a_session_the_command_runs_once(console, job, monkeypatch, *, s
     def refuse(*_):
         raise UtopiaError("too many sessions", Exit.NO_CAPACITY)
 
-    monkeypatch.setattr(_runs, "Input", refuse)
+    monkeypatch.setattr(_run_streams, "Input", refuse)
     active, stopped = {f"GET {RUNS}/{ID}": run()}, {f"GET {RUNS}/{ID}": {**run("stopped", None), "started": started}}
     console.script = [ME, ON, PLAIN[0], active, active, {f"DELETE {RUNS}/{ID}": run()}, stopped, *more]
     assert job("--", "true") == status
+
+
+def test_windows_refuses_input_without_the_modules_of_unix(console, job, monkeypatch, capsys):
+    console.script = [ME]
+    monkeypatch.setattr(sys, "platform", "win32")
+    monkeypatch.delattr(cli, "_run_streams")
+    monkeypatch.setitem(sys.modules, _run_streams.__name__, None)
+    assert job("--input", "--", "psql") == Exit.USAGE
+    assert "run it in WSL" in capsys.readouterr().err
