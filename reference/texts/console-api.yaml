@@ -128,7 +128,8 @@ GET /v1/webhooks/{team}: >-
 PUT /v1/webhooks/{team}: The answer of `GET`. 422 for a wrong address, 409 while notifications are off.
 DELETE /v1/webhooks/{team}: The answer of `GET`.
 POST /v1/webhooks/{team}/test: The answer of `GET`, or 424 with the cause.
-POST /v1/apps/{team}/{name}/plan: The plan, which also shows whether the release fits on the hosts. Nothing is changed. Only the team may send a file.
+POST /v1/apps/{team}/{name}/plan: >-
+  The plan, which also shows whether the release fits on the hosts. Nothing is changed. Only the team may send a file.
 POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment is in progress, with its person, release and time.
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
   A stream of events, also after the deployment's end. The release `current` is the one in progress.
@@ -140,7 +141,8 @@ GET /v1/apps: "`apps`, each with its number of healthy instances, release and `p
 GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings.
 GET /v1/apps/{team}/{name}/why: What is wrong, and what to do next. `notes` names the last release if it was rolled back.
 GET /v1/apps/{team}/{name}/releases: >-
-  The last 100 `releases`. `current` marks the one that runs. `no_rollback` is why a rollback would be refused, or an empty
+  The last 100 `releases`. `current` marks the one that should run, and `serving` those with a healthy instance.
+  `no_rollback` is why a rollback would be refused, or an empty
   text. With `diff`: `{"changes"}`.
 GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
   A stream that ends with the verdict. Request it if the `end` of the deployment has `watch`.

@@ -108,12 +108,12 @@ async def set_routes(router: Service, app_id: str, hosts: Sequence[str]) -> None
         raise _away(router, answer)
 
 
-async def objections(router: Service, definition: Mapping[str, Any], hosts: Sequence[str]) -> list[str]:
+async def objections(router: Service, app_id: str, definition: Mapping[str, Any], hosts: Sequence[str]) -> list[str]:
     """Return what the router would refuse of a definition with these routes. Raise AwayError.
 
     Bamboo and the router of 0.3.0 cannot be asked.
     """
-    rule = _rule(definition["id"], hosts) if hosts else ""
+    rule = _rule(app_id, hosts) if hosts else ""
     answer = await router.request("POST", "/api/checks", {**definition, "acl": rule})
     if answer.status in (404, 405):
         return []

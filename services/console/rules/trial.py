@@ -16,12 +16,13 @@ from utopia.definition.marathon import edge_labels
 
 async def findings(console: Console, spec: Spec, definition: Json, before: Spec | None) -> list[Finding]:
     """Return their refusals. A service that does not answer is a warning: the deployment will ask it again."""
-    main = {**definition, "id": f"/{spec.application.id}"}
+    app_id = f"/{spec.application.id}"
+    main = {**definition, "id": app_id}
     definitions = [main, *(each.definition() for each in spec.workers().values())]
     asked = [_answer("definition", "the scheduler", marathon.objections(console.marathon, definitions))]
     # The labels of another tool may have problems that prevent nothing, and a rollback must start what ran.
     if spec.verbatim is None and (before is None or _at_edge(before) != _at_edge(spec)):
-        asked.append(_answer("routes", "the edge", router.objections(console.router, main, spec.routes)))
+        asked.append(_answer("routes", "the edge", router.objections(console.router, app_id, main, spec.routes)))
     return [finding for found in await asyncio.gather(*asked) for finding in found]
 
 

@@ -126,6 +126,7 @@ def test_a_deployment_fails_while_a_person_watches(site: Site, visit: Callable[.
     page.get_by_text("2 of 2 healthy").wait_for()
 
 
+@pytest.mark.release
 def test_a_failed_release_beside_the_one_that_serves(site: Site, visit: Callable[..., Page]) -> None:
     client, name = site.lab.client(), "shop/order-history"
     client.deploy(name, utopia_yaml(name, instances=1))
@@ -148,6 +149,9 @@ def test_a_failed_release_beside_the_one_that_serves(site: Site, visit: Callable
     assert "(still serves)" in reports.releases(client.ask("GET", f"/v1/apps/{name}/releases")["releases"])[2]
     page.get_by_role("link", name="Return to release 1").first.click()
     page.get_by_role("heading", name=f"Roll back {name} on local?").wait_for()
+    site.lab.mesos.behaviour = HEALTHY
+    page.get_by_role("button", name="Roll back").click()
+    page.get_by_role("status").get_by_text("is live after").wait_for()
 
 
 def test_why_and_the_log(site: Site, visit: Callable[..., Page]) -> None:
