@@ -32,6 +32,17 @@ _NEVER_EMPTY = {
     "data remove": ("app", "former"),
     "data restore": ("app",),
 }
+_NO_INPUT = {  # commands into which people pipe something by mistake -> what they use instead
+    "deploy": "it deploys the file of -f",
+    "config set": "`utopia config import -` reads variables there",
+    "config import": "write - as FILE to read it",
+    "secret import": "write - as FILE to read it",
+    "certificate add": "write - as FILE to read it",
+    "admin rules push": "it publishes FILE",
+    "admin people add": "people choose their passwords themselves",
+    "data restore": "it restores a backup of the platform",
+}
+_INPUT = ("-", "/dev/stdin", "/dev/fd/0")
 _WRITTEN = "written for "
 
 
@@ -71,6 +82,15 @@ def options(parser: argparse.ArgumentParser, args: argparse.Namespace) -> Iterat
             yield f"{_spelled(name)} is given {len(values)} times; only the last value has an effect"
         elif values[-1] == "":
             yield f"{_spelled(name)} has no effect, because its value is empty"
+    if (instead := _NO_INPUT.get(getattr(args, "command_name", ""))) and _ignores_input(args):
+        yield f"standard input has no effect on `utopia {args.command_name}`: {instead}"
+
+
+def _ignores_input(args: argparse.Namespace) -> bool:
+    from utopia.cli import _run_input
+
+    is_named = any(value in _INPUT for value in (*vars(args).values(), *getattr(args, "files", ())))
+    return not is_named and _run_input.offered(0) == _run_input.DATA
 
 
 def _is_given(parser: argparse.ArgumentParser, name: str, value: object) -> bool:

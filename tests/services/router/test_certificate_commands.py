@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import json
 import shlex
+import ssl
 import sys
 from pathlib import Path
 
@@ -84,7 +85,8 @@ def test_a_team_adds_lists_and_removes(lab, utopia):
     refusal = utopia("certificate add leaf --key other", 3)
     assert ("the key does not belong" in refusal, "the chain is incomplete" in refusal) == (True, True)
     assert "not a PEM file" in utopia("certificate add der", 2)
-    assert "openssl x509 -inform DER" in utopia(f"certificate add {Path('der').rename('team.cer')}", 2)
+    Path("team.cer").write_bytes(ssl.PEM_cert_to_DER_cert(issued.leaf))
+    assert "openssl x509 -inform DER" in utopia("certificate add team.cer", 2)
     assert "not a member of team bank" in utopia("certificate add leaf chain key --team bank", Exit.NO_PERMISSION)
     assert f"routes of team shop: {CART}" in utopia("certificate add leaf chain --key -", given=issued.key)
     shows([lab.edge], CART, issued.sha256)

@@ -3,7 +3,7 @@
 import pytest
 
 from utopia import cli
-from utopia.cli import _parser
+from utopia.cli import _parser, _run_input
 from utopia.screen.output import Screen
 
 
@@ -46,3 +46,21 @@ def test_validate_warns_of_another_application_and_passes(tmp_path, capsys):
 def test_an_empty_value_does_not_choose_something_else_to_replace_or_delete(command, prod, capsys):
     assert cli.main(command.split()) == 2
     assert "is empty; nothing was changed" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("command", "warns"),
+    [
+        ("deploy", True),
+        ("data restore", True),
+        ("config import a", True),
+        ("config import -", False),
+        ("certificate add a --key -", False),
+        ("secret set A", False),
+    ],
+)
+def test_input_that_is_not_read(command, warns, capsys, monkeypatch):
+    monkeypatch.setattr(_run_input, "offered", lambda _seconds: _run_input.DATA)
+    name, *words = command.split()
+    _parser.parse(cli.parser_of(name), words, Screen())
+    assert ("standard input has no effect" in capsys.readouterr().err) == warns
