@@ -57,6 +57,7 @@ class RunCommand(Command):
             end = time.monotonic() + _START_SECONDS
             while not ((state := self._state()).started or state.exit_code):
                 if time.monotonic() > end:
+                    call(self._docker, "DELETE", f"{self._path}?force=1")  # later, it would start without input
                     raise DockerError(f"Docker has not started the container within {_START_SECONDS:g} s")
                 time.sleep(POLL_SECONDS)
         finally:
@@ -74,7 +75,9 @@ def _created(docker_socket: str, request: Request) -> str:
     while True:
         try:
             return container_of(docker_socket, request)
-        except RefusedError as error:
-            if error.reason != "no container" or time.monotonic() > end:
+        except (RefusedError, DockerError) as error:  # Docker lists a new container before it can show it
+            if error.status != http.HTTPStatus.NOT_FOUND:
                 raise
+            if time.monotonic() > end:
+                raise RefusedError(404, "no container", str(error)) from error
         time.sleep(20 * POLL_SECONDS)
