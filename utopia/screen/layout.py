@@ -27,7 +27,7 @@ def plan(document: Json) -> list[str]:
     """Return the changes of a plan, and whether it fits."""
     lines = [heading(document["app"], document["environment"], document["title"])]
     lines += [fact(change["name"], change["text"], indent=2) for change in document["changes"]]
-    commands = table([(each["name"], each["text"]) for each in document.get("commands", ())])
+    commands = table([(each["name"], each["text"]) for each in document.get("commands", ()) if each["words"]])
     lines += [fact("" if index else "runs", line) for index, line in enumerate(commands)]
     if rules := document.get("rules"):
         lines.append(fact("rules", rules["text"]))

@@ -25,6 +25,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.stays_attached,
     data.follows_move,
     data.keeps_folders,
+    data.keeps_identity,
     neighbours.free_routes,
     neighbours.free_port,
     edge.has_router,

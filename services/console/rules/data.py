@@ -83,6 +83,18 @@ def keeps_folders(proposal: Proposal) -> Iterator[Finding]:
         yield Finding("backup.folder", what, next_steps=("remove `backup.folder`, so that all files are saved",))
 
 
+def keeps_identity(proposal: Proposal) -> Iterator[Finding]:
+    """Warn if the program may no longer find or write its files."""
+    new, old = proposal.spec.application, proposal.before.application if proposal.before else None
+    if old is None or not (old.data and new.data):
+        return
+    if (old.hostname or old.name) != (new.hostname or new.name):
+        text = "a program that names its files in `data` after the host finds them only under the same `hostname`"
+        yield Finding("hostname", text, refuses=False)
+    if old.user != new.user:
+        yield Finding("user", "the files in `data` keep their owner, so another `user` may lack access", refuses=False)
+
+
 def _paths(spec: Spec | None) -> dict[str, str]:
     """Return the path for each folder on the host. The one that `data` had first has an empty name."""
     if spec is None:

@@ -98,6 +98,22 @@ def test_each_path_keeps_its_folder_through_random_lists():
         run(platform.deploy(data=["/a/db", "/a/uploads"]))
 
 
+def test_another_identity_for_existing_data_warns():
+    platform = Planning()
+    run(platform.deploy(data="/a"))
+    found = run(platform.deploy(data="/a", hostname="b", user="c"))
+    assert [each["key"] for each in found["warnings"]] == ["hostname", "user"]
+
+
+def test_a_release_from_before_the_lasting_name_gets_it_on_request():
+    platform = Planning()
+    run(platform.deploy(data="/a"))
+    platform.live["container"]["docker"]["parameters"].pop()
+    found = run(platform.deploy(data="/a"))
+    assert (found["changed"], "the host name becomes cart" in str(lines(found))) == (False, True)
+    assert run(platform.do("deploy", file=file(data="/a"), overwrite=True))["changed"]
+
+
 def test_values_are_private_and_house_rules_see_them():
     def settings(value):
         part = {"command": "a", "config": {"A": value}}
