@@ -22,10 +22,10 @@ def shop() -> Console:
     return asyncio.run(console())
 
 
-def test_an_application_begins_with_its_graphs(shop: Console) -> None:
+def test_an_application_begins_with_its_problems_and_graphs(shop: Console) -> None:
     page = ask(shop, "/apps/shop/cart", token=login(shop))
     found = re.findall(r'id="(chart-\w+|why-part|instances-part)"', page.html)
-    assert found[:5] == [f"chart-{key}" for key in ("requests", "failed", "time", "memory", "cpu")]
+    assert found[:6] == ["why-part", *(f"chart-{key}" for key in ("requests", "failed", "time", "memory", "cpu"))]
     assert " style=" not in page.html
 
 
