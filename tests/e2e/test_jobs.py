@@ -82,8 +82,8 @@ def test_input_and_a_terminal_also_without_a_live_release(tmp_path: Path) -> Non
     assert utopia("job", "run", "--", "true", given=data).returncode == 0
     assert utopia("job", "run", "--", "no-such-program", "x", given=data).returncode == 127
     with Terminal(tmp_path) as terminal:
-        terminal.type("utopia job run -- bash")
-        terminal.wait_for(":/#", 120)
+        terminal.type("utopia job run -- sh")
+        terminal.wait_for("#", 120)
         terminal.type("echo $VERSION $(stty size); exit 7")
         terminal.wait_for("one 50 140")
         assert terminal.finished().status == 7
