@@ -221,7 +221,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         release = draft.next_release(facts) if release is None else release
     else:
         title = drafted.title
-        release = facts.running.job.release if plan.stops and facts.running else facts.release
+        release = facts.running.job.release if plan.stops and facts.running else facts.release or release
     # Warnings are also lines of the plan, so that every version of `utopia` shows them.
     lines = [*drafted.changes, *(Change("warning", finding.what) for finding in plan.warnings)]
     return {
