@@ -29,9 +29,9 @@ def platform(tmp_path, prerequisites):
 def start(platform, image):
     """Yield a function that defines an application, starts a container as the executor does, and returns its name."""
 
-    def one(app, more, kind="instance"):
+    def one(app, more, kind="instance", subfolder=""):
         name, task = f"mesos-test-{uuid.uuid4()}", f"{app.replace('/', '_')}.{kind}-{uuid.uuid4()}._app.1"
-        folder = platform.agents["one"].root / app
+        folder = platform.agents["one"].root / app / subfolder
         folder.mkdir(parents=True, exist_ok=True)
         variables = {"MARATHON_APP_ID": f"/{app}", "MESOS_TASK_ID": task, "KIND": kind}
         variables |= platform.define(app, more=more, task=task)["env"]
@@ -70,6 +70,19 @@ def test_the_result_of_the_command_is_restored_as_the_folder(platform, start):
     assert data.of_application(platform.settings, "shop/db", print).reason.endswith("exited with status 1")
     with pytest.raises(PartError, match="has run again for another backup, and failed"):
         backup_data.stored(waiting)
+
+
+def test_the_command_works_in_a_folder_that_was_one_of_several(platform, start):
+    start(
+        "shop/db",
+        "backup: {command: 'mkdir /data/copy; touch /data/copy/db', folder: /data/copy}",
+        subfolder="original",
+    )
+    (platform.agents["one"].root / "shop/db/.utopia-folders").touch()
+    stored = backup_data.stored(data.of_application(platform.settings, "shop/db", print))
+    stored.stream.facts["host"] = "two"
+    data.load(platform.settings, [stored], print)
+    assert [each.name for each in (platform.agents["two"].root / "shop/db").iterdir()] == ["db"]
 
 
 def test_failures_have_their_reason_and_the_end_of_the_output(platform, start):
