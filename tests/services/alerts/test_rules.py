@@ -33,6 +33,7 @@ def gauge(name: str) -> tuple[Series, Series]:
 CASES: dict[str, tuple[Series, Series]] = {
     "NodeDown": ({f'up{{job="utopia",{NODE}}}': "0x120"}, {f'up{{job="utopia",{NODE}}}': "1x120"}),
     "PartDown": ({'utopia_part_up{part="docker"}': "0x120"}, {'utopia_part_up{part="docker"}': "1x120"}),
+    "NodeProofFails": ({'utopia_proof_step_failed{step="pull"}': "1x120"}, {"utopia_proof_problems": "0x120"}),
     "DiskFilling": (
         {'node_filesystem_avail_bytes{device="d"}': "14x120", 'node_filesystem_size_bytes{device="d"}': "100x120"},
         {'node_filesystem_avail_bytes{device="d"}': "16x120", 'node_filesystem_size_bytes{device="d"}': "100x120"},
@@ -42,7 +43,6 @@ CASES: dict[str, tuple[Series, Series]] = {
         {"node_memory_MemAvailable_bytes": "6x120", "node_memory_MemTotal_bytes": "100x120"},
     ),
     "ClockOff": ({"node_time_seconds": "10+60x120"}, {"node_time_seconds": "1+60x120"}),
-    "NodeProofFails": ({'utopia_proof_step_failed{step="pull"}': "1x120"}, {"utopia_proof_problems": "0x120"}),
     "OwnNameWrong": ({"utopia_own_name_right": "0x120"}, {"utopia_own_name_right": "1x120"}),
     "UnitFailed": ({'utopia_unit_failed{unit="u"}': "1x120"}, {}),
     "RestartDue": ({'utopia_restart_due_seconds{service="s"}': growing(60)}, {}),
