@@ -149,7 +149,8 @@ def test_rewritten_hosts_file(agent):
     assert "/etc/hosts has lost" in found
     assert agent.repair("base")
     assert OWN_LINE in on_node(NODE, "cat /etc/hosts").splitlines()
-    assert (agent.prove(), agent.repair("base")) == ({}, 0)
+    assert agent.repair("base") == 0
+    wait_for("the engine has read the file again", lambda: not agent.prove(), within=30)
     on_node(NODE, "cat /etc/utopia/hosts >/etc/hosts")
 
 
@@ -164,8 +165,8 @@ def test_rewritten_hosts_file(agent):
         ),
         pytest.param("hostname other", f"hostname {NODE}", f"set-hostname {NODE}", id="machine renamed"),
         pytest.param(
-            "iptables -I DOCKER-USER -i eth0 -j DROP",
-            "iptables -D DOCKER-USER -i eth0 -j DROP",
+            "iptables -I FORWARD -i eth0 -j DROP",
+            "iptables -D FORWARD -i eth0 -j DROP",
             "nft list ruleset",
             id="another firewall",
         ),
