@@ -34,6 +34,22 @@ def shared_data(app: App) -> list[Problem]:
     ]
 
 
+def random_name(app: App) -> list[Problem]:
+    """Explain that an application with `data` has no lasting host name yet."""
+    if not migration.has_random_name(app.id.strip("/"), app.definition):
+        return []
+    return [
+        Problem(
+            "Each restart changes the host name. A program that names its files after it, such as RabbitMQ, "
+            "then starts without its data.",
+            next=[
+                "for such a program, set `hostname` in utopia.yaml to the output of `utopia exec -- hostname`",
+                "utopia deploy --overwrite    makes the name last",
+            ],
+        )
+    ]
+
+
 def one_host(app: App) -> list[Problem]:
     """Explain that all of several instances depend on one host."""
     hosts = {each.host for each in app.instances}

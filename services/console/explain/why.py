@@ -71,7 +71,7 @@ def explain(situation: Situation) -> Json:
     return {
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
-        "risks": [risk.document() for risk in (*of_hosts, *risks.one_host(app))],
+        "risks": [risk.document() for risk in (*of_hosts, *risks.random_name(app), *risks.one_host(app))],
         "notes": [note.document() for note in (*notes, *routing.restricted(situation.settings))],
     }
 

@@ -95,6 +95,12 @@ def writes_data(app: str, definition: Mapping[str, Any]) -> bool:
     return any(each.get("hostPath") == data_folder(app) and each.get("mode") != "RO" for each in volumes)
 
 
+def has_random_name(app: str, definition: Mapping[str, Any]) -> bool:
+    """Return whether each start on the data folder has another host name, as before 0.4.0."""
+    parameters = ((definition.get("container") or {}).get("docker") or {}).get("parameters") or ()
+    return writes_data(app, definition) and all(each["key"] != "hostname" for each in parameters)
+
+
 def _merged(own: Any, old: Any, new: Any) -> Any:
     """Return `own` with what differs between `old` and `new`."""
     if old == new:

@@ -22,7 +22,6 @@ from utopia import definition as utopia
 from utopia.definition import Application, DefinitionError, files, labels, references
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
-_PARAMETERS = ("container", "docker", "parameters")
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
 _NEW_DEFAULTS = "0.2.0 deployed this release. Today's defaults apply with the next change, or with `--overwrite`"
 
@@ -72,10 +71,10 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
 
 def _since_upgrade(live: Json, spec: Spec, *, at_once: bool) -> list[Change]:
     """Return what an older platform did not do for the same settings. The upgrade alone replaces no instance."""
-    app, old, new = spec.application, compare.flat(live), compare.flat(spec.definition())
+    app, old = spec.application, compare.flat(live)
     texts = {}
-    had, has = (any(each["key"] == "hostname" for each in one.get(_PARAMETERS, ())) for one in (old, new))
-    if has and not had and not app.hostname and migration.writes_data(app.id, live):
+    was_random, is_random = (migration.has_random_name(app.id, each) for each in (live, spec.definition()))
+    if was_random and not is_random and app.data and not app.hostname:
         texts["hostname"] = f"the host name becomes {app.name}, and stays; `hostname` can keep the present one"
     if ("env", labels.SETUP) not in old and any(references.named(each, app.secrets) for each in app.config.values()):
         texts["secrets"] = "secrets inside variables are replaced"

@@ -34,7 +34,7 @@ from services.console.releases import (
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, house, neighbours, surroundings, trial
+from services.console.rules import checks, data, house, neighbours, surroundings, trial
 from services.console.rules.finding import Finding, Proposal
 from services.console.rules.image import is_of_team
 
@@ -222,8 +222,10 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
     else:
         title = drafted.title
         release = facts.running.job.release if plan.stops and facts.running else facts.release or release
+    replaces = drafted.changed and not plan.stops  # also in a move or a restore
+    warnings = [*plan.warnings, *(data.loses_name(facts, drafted.spec) if replaces else ())]
     # Warnings are also lines of the plan, so that every version of `utopia` shows them.
-    lines = [*drafted.changes, *(Change("warning", finding.what) for finding in plan.warnings)]
+    lines = [*drafted.changes, *(Change("warning", finding.what) for finding in warnings)]
     return {
         "app": facts.app,
         "environment": settings.environment,
@@ -231,7 +233,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "release": release,
         "title": title,
         "changes": [change.document() for change in lines],
-        "warnings": [finding.document() for finding in plan.warnings],
+        "warnings": [finding.document() for finding in warnings],
         "image": drafted.spec.application.image if drafted.spec else "",
         "changed": drafted.changed,
         "rules": plan.ruling.document() if plan.ruling else None,

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import permutations
 
+from services.console.records import migration
+from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.rules.finding import Finding, Proposal
 
@@ -93,6 +95,24 @@ def keeps_identity(proposal: Proposal) -> Iterator[Finding]:
         yield Finding("hostname", text, refuses=False)
     if old.user != new.user:
         yield Finding("user", "the files in `data` keep their owner, so another `user` may lack access", refuses=False)
+
+
+def loses_name(facts: Facts, spec: Spec | None) -> Iterator[Finding]:
+    """Warn if a change ends a random host name, or starts one. `spec` is None for a removal.
+
+    A restart asks no question, so the text has the repair and not the prevention.
+    """
+    if facts.live is None or (spec and (spec.application.hostname or not spec.application.data)):
+        return
+    if any(
+        migration.has_random_name(facts.app, each)
+        for each in (facts.live.definition, spec.definition() if spec else {})
+    ):
+        text = (
+            "the next instance gets another host name, so a program that names its files after the host, "
+            "such as RabbitMQ, starts WITHOUT its data. The files stay: set `hostname` to the name in them, and deploy"
+        )
+        yield Finding("hostname", text, refuses=False)
 
 
 def _paths(spec: Spec | None) -> dict[str, str]:

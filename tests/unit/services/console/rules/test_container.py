@@ -9,7 +9,8 @@ import pytest
 from planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
-from services.console.platform import image_programs
+from services.console.explain import why
+from services.console.platform import image_programs, marathon
 from services.console.platform.image_programs import Program
 from services.console.records import changes, masking
 from utopia import definition
@@ -112,6 +113,29 @@ def test_a_release_from_before_the_lasting_name_gets_it_on_request():
     found = run(platform.deploy(data="/a"))
     assert (found["changed"], "the host name becomes cart" in str(lines(found))) == (False, True)
     assert run(platform.do("deploy", file=file(data="/a"), overwrite=True))["changed"]
+
+
+@pytest.mark.parametrize(
+    ("do", "more", "lasts"),
+    [
+        ("restart", {}, False),
+        ("scale", {"instances": 0}, False),
+        ("deploy", {"file": file(data="/a", memory=99)}, True),
+        ("deploy", {"file": file(data="/a"), "overwrite": True}, True),
+    ],
+)
+def test_a_random_host_name_is_a_risk_and_its_loss_a_warning(do, more, lasts):
+    def risks():
+        return why.explain(why.Situation(app=marathon.parse(platform.live), now=0))["risks"]
+
+    platform = Planning()
+    run(platform.deploy(data="/a"))
+    assert not run(platform.plan(do, **more))["warnings"]
+    platform.live["container"]["docker"]["parameters"].pop()
+    assert "changes the host name" in risks()[0]["text"]
+    assert "WITHOUT" not in str(run(platform.plan("deploy", file=file(data="/a", hostname="0a1b"))))
+    assert "WITHOUT its data" in lines(run(platform.do(do, **more)))[-1]
+    assert bool(risks()) != lasts
 
 
 def test_values_are_private_and_house_rules_see_them():
