@@ -28,7 +28,6 @@ from bootstrap.state.certificates import Authority
 from services.common import daemon, http_server
 from services.console import audit
 from services.console.api import limits
-from services.console.data import agents
 from services.console.server import application
 from services.console.settings import Agents
 from utopia.console import client, environments
@@ -115,8 +114,7 @@ def running(folder: Path, docker_socket: str) -> Iterator[Platform]:
         patch.setenv("XDG_CONFIG_HOME", str(folder))
         patch.setenv("PYTHONPATH", str(Path(__file__).parents[1]), prepend=os.pathsep)
         patch.delenv("UTOPIA_TOKEN", raising=False)
-        for limit in ((agents, "CONNECT_SECONDS"), (limits, "SECONDS")):
-            patch.setattr(*limit, 120.0)
+        patch.setattr(limits, "SECONDS", 120.0)
         for name in ("AWAY_SECONDS", "CONNECT_SECONDS", "QUIET_SECONDS"):
             patch.setattr(client, name, 60.0)
         made = Platform(folder, docker_socket, stack.enter_context(_loop()))

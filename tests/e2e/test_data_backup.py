@@ -42,18 +42,15 @@ class Database:
 
     def utopia(self, *words: str, status: int = Exit.OK) -> str:
         """Run a command, check its exit status, and return its output."""
-        for _ in range(5):  # on a busy machine, an agent can miss the 8 s of a list or a plan
-            done = subprocess.run(
-                self.command(*words),
-                cwd=self.folder,
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                text=True,
-                timeout=SECONDS,
-                check=False,
-            )
-            if done.returncode in (status, Exit.ROLLED_BACK) or "no answer in time" not in done.stdout + done.stderr:
-                break
+        done = subprocess.run(
+            self.command(*words),
+            cwd=self.folder,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=SECONDS,
+            check=False,
+        )
         assert done.returncode == status, done.stdout[-3000:] + done.stderr[-3000:]
         return done.stdout + (done.stderr if status else "")
 

@@ -40,10 +40,7 @@ def utopia(local: Cluster, tmp_path: Path) -> Iterator[Utopia]:
 
     def run(*words: str, status: int | None = 0) -> str:
         command = [UTOPIA, *words, "-e", NAME]
-        for _ in range(5):  # on a busy machine, an agent can miss the 8 s of a list or a plan
-            done = subprocess.run(command, capture_output=True, text=True, cwd=tmp_path, timeout=900, check=False)
-            if done.returncode not in (7, 14, 20) or "no answer in time" not in done.stdout + done.stderr:
-                break
+        done = subprocess.run(command, capture_output=True, text=True, cwd=tmp_path, timeout=900, check=False)
         assert status in (None, done.returncode), done.stdout + done.stderr
         return done.stdout + done.stderr
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import socket
 import ssl
 import time
@@ -22,6 +23,7 @@ AWAY_SECONDS = 2.6  # then people learn that no console responds; 3 with the sta
 CONNECT_SECONDS = 1.5
 QUIET_SECONDS = 1.0  # without an answer; then the console must prove that it is alive
 ANSWER_SECONDS = 12.0  # the console itself gives up after 10 s
+_DATA_SECONDS = 50  # for requests about `data`, which wait for hosts that may be busy
 SILENCE_SECONDS = 12.0  # in a stream, which has a heartbeat every 5 s
 
 
@@ -161,13 +163,17 @@ class Console:
         data = None if body is None else json.dumps(body).encode()
         if data is not None:
             headers["Content-Type"] = "application/json"
+        seconds = ANSWER_SECONDS
+        if _is_about_data(path, body):
+            headers["Prefer"] = f"wait={_DATA_SECONDS}"
+            seconds += _DATA_SECONDS
         connection.request(method, path, data, headers)
         _limit(connection, QUIET_SECONDS)
         try:
             return connection.getresponse()
         except TimeoutError:
             self._check_alive(connection.began + AWAY_SECONDS - time.monotonic())
-            _limit(connection, ANSWER_SECONDS)
+            _limit(connection, seconds)
             return connection.getresponse()
 
     def _check_alive(self, seconds: float) -> None:
@@ -211,6 +217,11 @@ def error_of(document: Json, reason: str = "") -> UtopiaError:
 def app_path(app: str, *parts: object) -> str:
     """Return the path of an application in the API, or of something below it."""
     return "/v1/apps/" + "/".join(quote(str(part), safe="/") for part in (app, *parts))
+
+
+def _is_about_data(path: str, body: Json) -> bool:
+    copies = isinstance(body, dict) and body.get("do") in ("move", "restore")
+    return copies or re.match(r"/v1/(apps/[^/]+/[^/]+/)?(data|backups)\b", path) is not None
 
 
 def _with(path: str, query: Mapping[str, object] | None) -> str:

@@ -7,27 +7,36 @@ import asyncio
 from aiohttp import web
 from aiohttp.typedefs import Handler
 
+from services.common.numbers import whole
+from services.console.data import agents
 from services.console.errors import ConsoleError, Exit
 
 SECONDS = 10.0
+_MOST_SECONDS = 50  # the edge waits for 60
+_FOR_AGENTS = 0.8  # of the extra time; the console has other work, too
 _LIMIT = web.RequestKey("limit", asyncio.Timeout)
 
 
 @web.middleware
 async def limited(request: web.Request, handler: Handler) -> web.StreamResponse:
-    """Stop a request after SECONDS. Raise ConsoleError."""
+    """Stop a request after SECONDS, or after the longer time in `Prefer: wait=N`. Raise ConsoleError."""
+    asked = whole(request.headers.get("Prefer", "").removeprefix("wait=")) or 0
+    seconds = max(SECONDS, min(asked, _MOST_SECONDS))
+    before = agents.EXTRA_SECONDS.set(_FOR_AGENTS * (seconds - SECONDS))
     try:
-        async with asyncio.timeout(SECONDS) as request[_LIMIT]:
+        async with asyncio.timeout(seconds) as request[_LIMIT]:
             return await handler(request)
     except TimeoutError as error:
         if not request[_LIMIT].expired():
             raise
         raise ConsoleError(
-            f"the console did not finish within {SECONDS:g} s",
+            f"the console did not finish within {seconds:g} s",
             status=Exit.UNREACHABLE,
             http=504,
             next_steps=("utopia status    show whether anything has changed",),
         ) from error
+    finally:
+        agents.EXTRA_SECONDS.reset(before)
 
 
 def lift(request: web.Request) -> None:

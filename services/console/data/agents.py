@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import socket
 import ssl
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -18,6 +20,10 @@ from services.console.settings import Settings
 SECONDS = 8.0  # for an agent, with the wait for its turn; the whole request to the console has 10
 CONNECT_SECONDS = 6.0  # an agent starts a program before its TLS handshake
 AT_ONCE = 200
+EXTRA_SECONDS = ContextVar(
+    "extra_seconds", default=0.0
+)  # that the client of this request waits; a busy host needs them
+_SYN_RETRIES = 2  # about 7 s
 
 
 class AgentError(Exception):
@@ -45,6 +51,18 @@ class Agents:
         return answer
 
 
+def patience() -> float:
+    """Return the seconds that the present request can wait for an agent."""
+    return SECONDS + EXTRA_SECONDS.get()
+
+
+def _socket(address: aiohttp.AddrInfoType) -> socket.socket:
+    """Return a socket that soon gives up on a dead host. The kernel of a busy one still accepts at once."""
+    made = socket.socket(*address[:3])
+    made.setsockopt(socket.IPPROTO_TCP, socket.TCP_SYNCNT, _SYN_RETRIES)
+    return made
+
+
 def reason(error: Exception) -> str:
     """Return why a request to an agent has failed."""
     if isinstance(error, TimeoutError):
@@ -58,8 +76,9 @@ def reason(error: Exception) -> str:
 async def connected(settings: Settings) -> AsyncIterator[Agents]:
     """Yield the agents. Raise ConsoleError if this console has no access to them."""
     urls, tls = access(settings, "the data folders")
-    timeout = aiohttp.ClientTimeout(total=SECONDS, sock_connect=CONNECT_SECONDS, ceil_threshold=SECONDS + 1)
-    connector = aiohttp.TCPConnector(ssl=tls, limit=AT_ONCE, force_close=True)
+    total, connect = patience(), CONNECT_SECONDS + EXTRA_SECONDS.get()
+    timeout = aiohttp.ClientTimeout(total=total, sock_connect=connect, ceil_threshold=total + 1)
+    connector = aiohttp.TCPConnector(ssl=tls, limit=AT_ONCE, force_close=True, socket_factory=_socket)
     async with aiohttp.ClientSession(connector=connector, timeout=timeout) as session:
         yield Agents(urls, session)
 

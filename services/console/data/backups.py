@@ -41,7 +41,7 @@ def service(settings: Settings) -> Endpoints:
 async def listed(settings: Settings, app: str) -> list[Json]:
     """Return the backups of TEAM/NAME, the newest first. One with a `problem` has no data. Raise ConsoleError."""
     try:
-        async with _request(settings, "GET", app, seconds=agents.SECONDS) as response:
+        async with _request(settings, "GET", app, seconds=agents.patience()) as response:
             return list(orjson.loads(await response.read())["backups"])
     except (aiohttp.ClientError, OSError, ValueError) as error:
         raise ConsoleError(

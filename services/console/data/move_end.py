@@ -20,7 +20,7 @@ from services.console.releases.recorder import Recorder
 from services.console.runs import scheduler
 from services.console.runs.run import Run
 
-ASK_SECONDS = 10.0  # the application waits for this. A deletion continues without the console
+ASK_SECONDS = 30.0  # the application waits for this, but much longer for a hold that a busy host has not lifted
 
 
 async def active_runs(console: Console, app: str) -> list[Run]:

@@ -98,7 +98,7 @@ async def _size(console: Console, app: str, source: str) -> int | None:
     empty = "or start WITHOUT the data: set `place: {only: {host: ANOTHER}}` in utopia.yaml, run `utopia deploy`"
     ways = (restore, empty) if console.settings.backup else (f"{empty}, and restore your backup",)
     try:
-        found = await Hosts(console.settings, app).ask("GET", source, "room", agents.SECONDS)
+        found = await Hosts(console.settings, app).ask("GET", source, "room", agents.patience())
     except AgentError as error:
         raise ConsoleError(
             f"cannot read the data of {app} on {source}; nothing was changed",

@@ -72,7 +72,7 @@ def _misfit(spec: Spec, agent: Agent) -> str:
 async def offer(hosts: Hosts, host: str, *, replaces: bool = False) -> Offer:
     """Ask a host for its free disk space."""
     try:
-        found = await hosts.ask("GET", host, "room", agents.SECONDS)
+        found = await hosts.ask("GET", host, "room", agents.patience())
     except AgentError as error:
         return Offer(host, obstacle=str(error))
     if found["exists"] and not replaces:

@@ -20,7 +20,7 @@ from services.console.platform.marathon import Instance, short_id
 from services.console.settings import Settings
 from utopia.console import exec_messages as messages
 
-START_SECONDS = 30.0  # less than a client waits
+START_SECONDS = 40.0  # for the connection and the start together; less than a client waits
 HEAD = struct.Struct(">cI")  # of a message: kind and size
 _BROKEN = (OSError, EOFError, ValueError, asyncio.LimitOverrunError)
 
@@ -65,22 +65,23 @@ async def opened(settings: Settings, app_id: str, instance: Instance, wanted: Wa
     url = urlsplit(urls[instance.host])
     asked = {"command": wanted.command, "term": wanted.term, "rows": wanted.rows, "columns": wanted.columns}
     asked |= {"attach": True} if wanted.run else {}
+    deadline = asyncio.get_running_loop().time() + START_SECONDS
     try:
-        async with asyncio.timeout(agents.CONNECT_SECONDS):
+        async with asyncio.timeout_at(deadline):
             link = Link(instance, *await asyncio.open_connection(url.hostname, url.port, ssl=tls))
     except OSError as error:
         raise _reported({"error": _reason(error)}, instance) from error
     try:
-        await _start(link, url.netloc, orjson.dumps({"app": app_id, "task": instance.id, **asked}))
+        await _start(link, url.netloc, orjson.dumps({"app": app_id, "task": instance.id, **asked}), deadline)
         yield link
     finally:
         link.writer.transport.abort()
 
 
-async def _start(link: Link, host: str, body: bytes) -> None:
+async def _start(link: Link, host: str, body: bytes, deadline: float) -> None:
     head = f"POST /v1/exec HTTP/1.1\r\nHost: {host}\r\nConnection: Upgrade\r\nUpgrade: utopia-exec\r\n"
     try:
-        async with asyncio.timeout(START_SECONDS):
+        async with asyncio.timeout_at(deadline):
             link.writer.write(f"{head}Content-Length: {len(body)}\r\n\r\n".encode() + body)
             answer = await link.reader.readuntil(b"\r\n\r\n")
             status = answer.partition(b" ")[2][:3]

@@ -4,6 +4,7 @@ import socket
 import time
 from contextlib import contextmanager
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 from free_ports import free_port
@@ -93,3 +94,23 @@ def test_a_refused_token_of_ci_is_not_cured_by_a_login(console, prod, monkeypatc
         Console(replace(prod, token=token)).get("/v1/me")
     assert (error.value.status, error.value.cause) == (24, cause)
     assert ("utopia login" in error.value.next_steps[0]) == (cause == "of the console")
+
+
+@pytest.mark.parametrize(
+    ("path", "body", "waits"),
+    [
+        ("/v1/data?host=a", None, True),
+        ("/v1/apps/a/b/data/host", None, True),
+        ("/v1/apps/a/b/backups", None, True),
+        ("/v1/apps/a/b/plan", {"do": "move"}, True),
+        ("/v1/apps/a/b/deployments", {"do": "restore"}, True),
+        ("/v1/apps/data/data/plan", {"do": "deploy"}, False),
+    ],
+)
+def test_requests_about_data_wait_for_a_busy_host(path, body, waits, prod, monkeypatch):
+    connection, answer = Mock(began=0), Mock(status=200, read=bytes)
+    connection.getresponse.side_effect = [TimeoutError, answer, answer]
+    monkeypatch.setattr(client, "Connection", lambda *_: connection)
+    Console(prod).request("POST", path, body)
+    assert connection.request.call_args_list[0].args[3].get("Prefer") == ("wait=50" if waits else None)
+    assert (connection.sock.settimeout.call_args.args[0] > client.ANSWER_SECONDS) == waits

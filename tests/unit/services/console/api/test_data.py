@@ -121,6 +121,20 @@ def test_a_host_that_does_not_answer_is_named_and_not_forgotten(platform):
     assert (platform.send("DELETE", f"{DB}/two")[0], platform.remembered()) == (503, "two")
 
 
+@pytest.mark.parametrize(("prefer", "unanswered"), [("wait=50", 0), ("wait=999", 0), ("", 2), ("wait=x", 2)])
+def test_slow_hosts_get_the_time_that_the_client_waits(prefer, unanswered, platform, monkeypatch):
+    monkeypatch.setattr(limits, "SECONDS", 10.0)
+    for name in ("SECONDS", "CONNECT_SECONDS"):
+        monkeypatch.setattr(agents, name, 1e-6)
+
+    async def listed():
+        headers = {"Authorization": f"Bearer {await token_of(platform.console)}", "Prefer": prefer}
+        async with serving(platform.console) as client, client.get(DB, headers=headers) as response:
+            return await response.json()
+
+    assert len(asyncio.run(listed())["unanswered"]) == unanswered
+
+
 def test_each_folder_is_deleted_forgotten_and_audited_alone(platform):
     old, new = platform.one.store("shop/db"), platform.two.store("shop/db")
     platform.released_on("one", "two")
