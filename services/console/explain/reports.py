@@ -119,9 +119,9 @@ async def _state(console: Console, name: str) -> Json:
     numbers = {each.version: await attribution.release(each.version) for each in found.instances}
     live = situation.live_release(found, releases)
     settings = (await specs.live(console, found, live)).application
-    now = time.time()
+    now, start = time.time(), settings.health.start if settings.health else 0
     row = status.one(
-        found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name)
+        found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name), start=start
     )
     answering = await serving.releases(attribution, found)
     failure = "" if row["deploying"] else serving.failure(found, live, answering)
@@ -139,7 +139,7 @@ async def _state(console: Console, name: str) -> Json:
         "memory": settings.memory,
         "cpu": settings.cpu,
         "cpu_capped": settings.cpu_capped,
-        "instances_list": status.instances(found, numbers, now, failing=name in failing),
+        "instances_list": status.instances(found, numbers, now, failing=name in failing, start=start),
         "definition": found.definition,
         "process": workers.process_of(found),
     }

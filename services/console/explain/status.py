@@ -12,7 +12,7 @@ from services.console.phrases import age, short_duration
 from services.console.platform import marathon
 from services.console.platform.marathon import App, Instance, short_id
 from services.console.records.facts import RELEASE
-from services.console.records.progress import serves
+from services.console.records.progress import serves, still_starting
 
 Json = dict[str, Any]
 
@@ -48,10 +48,22 @@ def rows(
     return found
 
 
-def one(app: App, deploying: bool, now: float, *, failed: bool = False, failing: Requests | None = None) -> Json:
-    """Return the row of an application whose instances are known."""
+def one(
+    app: App, deploying: bool, now: float, *, failed: bool = False, failing: Requests | None = None, start: float = 0
+) -> Json:
+    """Return the row of an application whose instances are known. `start`: the seconds of `health.start`."""
     serving = sum(serves(app, instance) for instance in app.instances)
-    return _row(app, serving, deploying or (bool(app.deployments) and not failed), now, failing)
+    row = _row(app, serving, deploying or (bool(app.deployments) and not failed), now, failing)
+    young = sum(is_starting(each, now, start) for each in app.instances)
+    if serving + young >= app.wanted and restarts.recent(app, now) is None:  # in a crash loop, all are young
+        row["problem"] = row["problem"].replace("not healthy", "still starting")
+    return row
+
+
+def is_starting(instance: Instance, now: float, start: float) -> bool:
+    """Return whether an instance has never been healthy, and has run for less than `start` seconds."""
+    since = age(instance.started_at, now)
+    return instance.running and not (instance.healthy or instance.was_healthy) and since is not None and since < start
 
 
 def _row(app: App, serving: int, deploying: bool, now: float, failing: Requests | None) -> Json:
@@ -85,10 +97,12 @@ def _problem(app: App, serving: int, now: float, failures: str) -> str:
     return "" if ended is None else f"restarted {short_duration(ended)} ago"
 
 
-def instances(app: App, releases: Mapping[str, int | None], now: float, *, failing: bool = False) -> list[Json]:
+def instances(
+    app: App, releases: Mapping[str, int | None], now: float, *, failing: bool = False, start: float = 0
+) -> list[Json]:
     """Return a row for each instance, the newest first. `releases`: version -> its release.
 
-    `failing`: many requests fail, so no instance is called healthy.
+    `failing`: many requests fail, so no instance is called healthy. `start`: the seconds of `health.start`.
     """
     ordered = sorted(app.instances, key=lambda each: each.staged_at, reverse=True)
     return [
@@ -96,14 +110,14 @@ def instances(app: App, releases: Mapping[str, int | None], now: float, *, faili
             "id": short_id(each.id),
             "host": each.host,
             "age": "" if (since := age(each.started_at or each.staged_at, now)) is None else short_duration(since),
-            "state": "running" if failing and serves(app, each) else state(app, each),
+            "state": "running" if failing and serves(app, each) else state(app, each, now, start),
             "release": releases.get(each.version),
         }
         for each in ordered
     ]
 
 
-def state(app: App, instance: Instance) -> str:
+def state(app: App, instance: Instance, now: float = 0, start: float = 0) -> str:
     """Return the state of an instance in words."""
     if instance.state == "TASK_UNREACHABLE":
         return "no contact with its host"
@@ -114,4 +128,6 @@ def state(app: App, instance: Instance) -> str:
     if instance.unreached:
         return f"not healthy: {instance.unreached}"
     cause = instance.cause.partition("\n")[0]
+    if start and is_starting(instance, now, start):
+        return still_starting(start) + (cause and f": {cause}")
     return f"not healthy: {cause}" if cause else "not healthy yet"

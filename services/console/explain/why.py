@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from services.console.explain import drained, failing_hosts, restarts, risks, routing
+from services.console.explain import drained, failing_hosts, restarts, risks, routing, status
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.phrases import age, count, duration, either, joined
@@ -148,27 +148,29 @@ def _unhealthy(situation: Situation) -> list[Problem]:
 def _failing(situation: Situation, cause: str, instances: Sequence[Instance]) -> Problem:
     number = len(instances)
     names = joined(short_id(each.id) for each in instances) if number < 4 else f"{number} instances"
-    if failures.is_closed(cause) and (allowed := _starting_for(situation, instances)):
-        text = f"{names} {either(number, 'is', 'are')} {still_starting(allowed)}: {cause}"
+    allowed = _starting_for(situation, instances)
+    if allowed and (not cause or failures.is_closed(cause)):
+        text = f"{names} {either(number, 'is', 'are')} {still_starting(allowed)}" + (f": {cause}" if cause else ".")
         return Problem(text, next=["utopia status -w    watch it"])
     if cause:
         text = f"{names} {either(number, 'runs, but its', 'run, but their')} health check fails: {cause}"
     else:
         text = f"{names} {either(number, 'runs', 'run')}, but no health check has passed yet."
     example = instances[0]
+    early = [("state", still_starting(allowed))] if allowed else []
     return Problem(
         text,
-        facts=[*_where(situation.app, instances), *_changed(situation)],
+        facts=[*early, *_where(situation.app, instances), *_changed(situation)],
         lines=example.cause.splitlines()[1:],
         next=[f"utopia logs --instance {short_id(example.id)}    show what it logs", *_back(situation)],
     )
 
 
 def _starting_for(situation: Situation, instances: Sequence[Instance]) -> float:
-    """Return the seconds of `health.start` if all these instances are younger than that, or 0."""
+    """Return the seconds of `health.start` if all these instances are still starting, or 0."""
     health = (situation.settings or specs.unrecorded(situation.app).application).health
-    ages = [age(each.started_at, situation.now) for each in instances]
-    return health.start if health and all(each is not None and each < health.start for each in ages) else 0.0
+    start = health.start if health else 0.0
+    return start if all(status.is_starting(each, situation.now, start) for each in instances) else 0.0
 
 
 def _where(app: App, sick: Sequence[Instance]) -> list[tuple[str, str]]:

@@ -59,6 +59,7 @@ class Instance:
     staged_at: str = ""
     failing_since: str = ""  # time of the last failed health check that Marathon knows
     unreached: str = ""  # which address an edge cannot connect to, and why
+    was_healthy: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -217,6 +218,7 @@ def _instance(task: Mapping[str, Any]) -> Instance:
         started_at=task.get("startedAt") or "",
         state=task.get("state") or "",
         unreached=task.get("unreached") or "",
+        was_healthy=bool(results) and all(each.get("lastSuccess") for each in results),
         staged_at=task.get("stagedAt") or "",
         failing_since=next((str(each["lastFailure"]) for each in results if each.get("lastFailure")), ""),
     )

@@ -46,7 +46,7 @@ def test_the_answer_of_a_failed_health_check_reaches_the_developer(lab: ConsoleL
     explained(client, app, text, ['{"database": "password authentication failed"}'])
     document = client.ask("GET", f"/v1/apps/{app}")
     (instance,) = document["instances_list"]
-    assert instance["state"] == "not healthy: GET /health returned 500"
+    assert instance["state"].endswith(": GET /health returned 500")
     assert (document["healthy"], document["instances"], document["deploying"]) == (0, 1, True)
     lab.heal(app)
     client.follow(app)

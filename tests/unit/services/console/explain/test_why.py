@@ -9,11 +9,13 @@ from typing import Any
 import pytest
 import yaml
 
+from services.console.explain import status
 from services.console.explain.why import Situation, explain
 from services.console.platform import marathon
 from services.console.platform.mesos import Agent
 from services.console.records.changes import Change
 from services.console.records.documents import Release
+from utopia import definition
 
 CASES: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("why.yaml").read_text())
 NOW = datetime.fromisoformat("2026-12-18T12:00:00Z").timestamp()
@@ -73,3 +75,21 @@ def test_why(case: dict[str, Any]) -> None:
     assert [problem["text"] for problem in found] == [problem["text"] for problem in case["problems"]]
     for problem, expected in zip(found, case["problems"], strict=True):
         assert {key: problem[key] for key in expected} == expected
+
+
+@pytest.mark.parametrize("cause", ["", "nothing listens for connections from outside the container", "exit status 1"])
+@pytest.mark.parametrize(
+    ("started", "passed", "starting"),
+    [("11:58:31", None, True), ("11:58:30", None, False), ("11:59:00", VERSION, False)],
+)
+def test_status_and_why_agree_on_the_time_for_a_start(cause, started, passed, starting):
+    one = task(0, {"host": "a", "healthy": False, "cause": cause}) | {"startedAt": f"2026-12-18T{started}.000Z"}
+    one["healthCheckResults"][0]["lastSuccess"] = passed
+    app = marathon.parse({"id": "/a/b", "version": VERSION, "instances": 1, "healthChecks": [{}], "tasks": [one]})
+    settings = definition.read("{name: b, team: a, health: {command: c, start: 90s}}", "utopia.yaml", "")
+    (problem,) = explain(Situation(app=app, now=NOW, settings=settings))["problems"]
+    assert ("still starting" in str(problem), cause in problem["text"]) == (starting, True)
+    word = "still starting" if starting else "not healthy"
+    assert status.one(app, False, NOW, start=90)["problem"] == f"1 of 1 {word}"
+    state = status.instances(app, {}, NOW, start=90)[0]["state"]
+    assert (state.startswith(word), state.endswith(cause)) == (True, True)
