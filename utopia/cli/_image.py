@@ -51,11 +51,6 @@ def check_volumes(screen: Screen, app: Application, image: str) -> None:
     from utopia.machine import container, detection
 
     for volume in container.volumes(image):
-        if volume in app.folders or not detection.is_lasting(volume):
-            continue
-        advice = f"`data: {volume}` keeps them"
-        if near := [each for each in app.folders if volume.startswith(f"{each}/") or each.startswith(f"{volume}/")]:
-            advice = f"if you need them, store them in {near[0]}, outside this VOLUME"
-        elif app.data:
-            advice = f"`data: [{', '.join(app.folders)}, {volume}]` keeps them"
-        screen.warn(f"the files in the image's VOLUME {volume} are lost at a restart; {advice}")
+        hides_data = any(volume.startswith(f"{each}/") for each in app.folders)
+        if volume not in app.folders and (hides_data or not detection.is_temporary(volume)):
+            screen.warn(detection.loss(volume, app.folders))

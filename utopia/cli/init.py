@@ -166,7 +166,8 @@ def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
     screen.lines(layout.fact(key, text, indent=2, width=12) for key, text in facts)
     for note in found.notes:
         screen.warn(note)
-    settings = {"port": found.port, "tcp": found.tcp, "health": found.path, "data": found.data, "memory": found.memory}
+    data = [found.data, *found.more_data] if found.more_data else found.data
+    settings = {"port": found.port, "tcp": found.tcp, "health": found.path, "data": data, "memory": found.memory}
     if found.data and app.processes:
         screen.warn(
             f"`data: {found.data}` is left out, because several processes cannot share it: a restart empties it"
@@ -215,7 +216,8 @@ def _facts(found: Detected, internal_name: str) -> list[tuple[str, str]]:
     if found.path:
         facts.append(("health", f"{found.path} (returned {found.status})"))
     if found.data:
-        facts.append(("data", f"{found.data} (the image's VOLUME; one instance, which stays on its host)"))
+        folders = ", ".join([found.data, *found.more_data])
+        facts.append(("data", f"{folders} (the image's VOLUME; one instance, which stays on its host)"))
     return [*facts, ("memory", f"{found.memory} MiB (used {found.used} MiB after {found.seconds:.0f} s)")]
 
 

@@ -35,6 +35,7 @@ class Detected:
     tcp: int | None = None
     data: str = ""
     notes: tuple[str, ...] = ()
+    more_data: tuple[str, ...] = ()  # further folders
 
     @property
     def memory(self) -> int:
@@ -61,20 +62,37 @@ def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None
     if found.port in exposed and (others := [str(each) for each in exposed if each != found.port]):
         notes.append(f"the image also exposes {', '.join(others)}; to open one, add `ports: {{NAME: {others[0]}}}`")
     data = _data(volumes)
-    notes += [f"`data` is one folder, so the files in VOLUME {each} are not kept" for each in volumes if each != data]
-    if found.tcp and not data:
+    notes += [loss(each, data) for each in volumes if each not in data]
+    if found.tcp and not volumes:
         notes.append("the image has no VOLUME; if the application stores files, add `data: FOLDER`")
-    return replace(found, data=data, notes=tuple(notes))
+    return replace(found, data=data[0] if data else "", more_data=tuple(data[1:]), notes=tuple(notes))
 
 
-def _data(volumes: Sequence[str]) -> str:
-    """Return the volume that most likely has the data, or none if all are for logs, settings and temporary files."""
-    return min(filter(is_lasting, volumes), key=len, default="")
+def _data(volumes: Sequence[str]) -> list[str]:
+    """Return the volumes that likely have data. Folders in `data` cannot contain each other."""
+    lasting = sorted(filter(is_lasting, volumes), key=len)
+    return [each for each in lasting if not any(each.startswith(f"{other}/") for other in lasting)]
+
+
+def loss(volume: str, folders: Sequence[str]) -> str:
+    """Return the warning for a volume that is none of the folders in `data`."""
+    advice = f"`data: {volume}` keeps them"
+    if near := [each for each in folders if volume.startswith(f"{each}/") or each.startswith(f"{volume}/")]:
+        advice = f"if you need them, store them in {near[0]}, outside this VOLUME"
+    elif folders:
+        advice = f"`data: [{', '.join(folders)}, {volume}]` keeps them"
+    files = "the files" if is_lasting(volume) else "files that the program writes"
+    return f"{files} in the image's VOLUME {volume} are lost at a restart; {advice}"
+
+
+def is_temporary(volume: str) -> bool:
+    """Return whether the path suggests logs or temporary files."""
+    return bool({"log", "logs", "run", "tmp", "cache"} & set(volume.split("/")))
 
 
 def is_lasting(volume: str) -> bool:
     """Return whether the path suggests data, and not logs, settings or temporary files."""
-    return not {"etc", "log", "logs", "run", "tmp", "cache"} & set(volume.split("/"))
+    return not is_temporary(volume) and "etc" not in volume.split("/")
 
 
 def _try(image: str, published: Sequence[int], host: str, config: Mapping[str, str], command: str) -> Detected | int:

@@ -70,3 +70,15 @@ def test_a_file_only_starts_the_container_and_a_written_secret_causes_a_warning(
     shown, text = "".join(capsys.readouterr()), Path("utopia.yaml").read_text()
     assert ("--env=SECRET_KEY" in calls.read_text(), "SECRET_KEY" in text, "hunter2" in shown) == (True, False, False)
     assert ("API_TOKEN looks like a secret" in shown, "utopia config import .env" in shown) == (True, True)
+
+
+def test_each_volume_is_kept_or_named(engine, monkeypatch, capsys):
+    engine()
+    Path("Dockerfile").touch()
+    monkeypatch.setattr(container, "exposed", lambda _image: [])
+    monkeypatch.setattr(container, "volumes", lambda _image: ["/uploads", "/db", "/db/wal", "/etc/db"])
+    monkeypatch.setattr(detection, "_observe", lambda *_: detection.Detected(8080, "/", 200, 1, 1.0))
+    assert cli.main(["init", "-a", "shop/cart"]) == 0
+    assert list(definition.read(Path("utopia.yaml").read_text(), "u", "").folders) == ["/db", "/uploads"]
+    shown = capsys.readouterr().err
+    assert ("VOLUME /db/wal" in shown, "`data: [/db, /uploads, /etc/db]`" in shown) == (True, True)

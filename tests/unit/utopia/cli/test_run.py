@@ -66,3 +66,9 @@ def test_a_kill_after_the_time_to_stop_is_no_shutdown(run, monkeypatch):
     monkeypatch.setattr(container.Container, "exit_status", 137)
     status, shown = run("update: {stop: 1s}", '[ "$1" != stop ] || /bin/sleep 1')
     assert (status, "still ran 1 s after its stop signal" in shown, "a shutdown" in shown) == (0, True, False)
+
+
+@pytest.mark.parametrize("volume", ["/etc/ldap/slapd.d", "/db/log"])
+def test_a_volume_with_settings_or_inside_the_data_causes_a_warning(volume, run, monkeypatch):
+    monkeypatch.setattr(container, "volumes", lambda _image: [volume])
+    assert f"VOLUME {volume} are lost" in run("data: /db")[1]
