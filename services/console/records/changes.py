@@ -130,6 +130,8 @@ def change(path: Path, old: Any, new: Any) -> Change:
         return Change(name, f"{words[old]} -> {words[new]}", key, old, new)
     if key == "image":
         text = images(old, new)
+    elif key in ("hostname", "user"):
+        text = " -> ".join(_text(each) if each else "the default" for each in (old, new))
     elif key in ("routes", "uses", "edge.allow"):
         nothing = "all networks" if key == "edge.allow" else "none"
         text = " -> ".join(", ".join(each or [nothing]) for each in (old, new))

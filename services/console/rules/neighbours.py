@@ -45,7 +45,7 @@ def free_port(proposal: Proposal) -> Iterator[Finding]:
 def used_exist(proposal: Proposal) -> Iterator[Finding]:
     """Refuse to use an application that does not exist. Warn if one in use has gone."""
     for app in proposal.spec.uses:
-        if app in proposal.around.absent:
+        if app in proposal.around.absent and app != proposal.spec.application.id:  # its jobs may call it
             yield Finding(
                 "uses",
                 f"{app} does not exist on {proposal.around.environment}",

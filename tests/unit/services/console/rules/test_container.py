@@ -104,6 +104,7 @@ def test_another_identity_for_existing_data_warns():
     run(platform.deploy(data="/a"))
     found = run(platform.deploy(data="/a", hostname="b", user="c"))
     assert [each["key"] for each in found["warnings"]] == ["hostname", "user"]
+    assert "hostname: b -> the default" in lines(run(platform.deploy(data="/a")))
 
 
 def test_a_release_from_before_the_lasting_name_gets_it_on_request():
@@ -158,3 +159,9 @@ def test_values_are_private_and_house_rules_see_them():
     keys = [each.key for each in of_safety.no_secret_in_config(Subject(app=app), {})]
     assert keys == ["processes.p.config.A", "release.config.A", "jobs.j.config.A", "files./f"]
     assert (own.settings(app)["user"], own.settings(app)["files"]) == ("0", {"/f": {"source": "f", "mode": "0444"}})
+
+
+def test_a_first_release_can_use_itself():
+    platform = Planning(edges=("192.0.2.1",))
+    assert not run(platform.deploy(uses=["cart"], **job()))["warnings"]
+    assert "cart.shop:192.0.2.1" in str(platform.live["container"])
