@@ -109,5 +109,5 @@ def _tidy(work: Callable[[], list[str]], say: Say) -> tuple[list[str], str]:
     try:
         return work(), ""
     except BackupError as error:
-        say(problem := f"old snapshots stay for now: {error}; {error.next_step}")
-        return [], problem
+        say(f"old snapshots stay for now, and a later backup removes them: {error}")
+        return [], f"old snapshots stay for now: {error}; {error.next_step}"

@@ -109,7 +109,14 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
         rest = "" if answer["finished"] else " The host is still freeing its disk space."
         what = f"the former folder {args.former}" if args.former else "the data"
         screen.line(f"Deleted {what} of {app} on {folder['host']}.{rest}")
+    if left := [each for each in found.get("former", ()) if each != folder]:
+        screen.line("Folders that a restore has set aside stay until you remove them.")
+        screen.lines(layout.steps("next: ", _removals(app, left)))
     return Exit.OK
+
+
+def _removals(app: str, former: list[Json]) -> list[str]:
+    return [f"utopia data remove -a {app} --host {each['host']} --former {each['name']}" for each in former]
 
 
 def _only_folder(app: str, found: Json, host: str) -> Json:
@@ -122,6 +129,8 @@ def _only_folder(app: str, found: Json, host: str) -> Json:
             lines=_unanswered(found),
             next_steps=choices or ["try again when the host answers"],
         )
+    if not choices and found.get("former"):
+        raise UsageError(f"{app} has only former folders; nothing was deleted", *_removals(app, found["former"]))
     if not choices:
         raise UsageError(f"{app} has no data on {host or 'any host'}", "utopia data list --all")
     if len(choices) > 1:

@@ -41,6 +41,28 @@ transcripts:
       Delete this data on prod for good? Type shop/db to go on: shop/db
       Deleted the data of shop/db on agent-2.
 
+  - title: a removal names the former folders that stay
+    command: data remove -a shop/db --yes
+    console:
+      - GET /v1/apps/shop/db/data: {folders: [*left], former: &aside [{host: agent-2, name: before-1}], unanswered: []}
+      - DELETE /v1/apps/shop/db/data/agent-2: {finished: true}
+    status: 0
+    screen: |
+      application   host      size    state
+      shop/db       agent-2   8 KiB   left behind
+
+      Deleted the data of shop/db on agent-2.
+      Folders that a restore has set aside stay until you remove them.
+      next: utopia data remove -a shop/db --host agent-2 --former before-1
+
+  - title: a removal finds only former folders
+    command: data remove -a shop/db --yes
+    console: [{GET /v1/apps/shop/db/data: {folders: [], former: *aside, unanswered: []}}]
+    status: 2
+    screen: |
+      error: shop/db has only former folders; nothing was deleted
+        next:  utopia data remove -a shop/db --host agent-2 --former before-1
+
   - title: another answer deletes no data
     command: data remove -a shop/db
     typed: ["y"]
