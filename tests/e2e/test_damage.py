@@ -1,6 +1,6 @@
 """Damage an agent as the tools of real hosts do. Applications keep working, or `status` names it and a run repairs it.
 
-Only the first test waits for the agent's own next proof. The others request one, which saves a minute each.
+Only the first test waits for the agent's own next proof. The others request one, which saves up to 90 s each.
 """
 
 from __future__ import annotations

@@ -27,9 +27,9 @@ import agent_steps
 import node_steps
 from node_steps import ERRORS, Findings, Settings
 
-ROUND_SECONDS = (50, 60)  # a range, so that agents do not call the registry together
+ROUND_SECONDS = (87, 93)  # a range, so that agents do not call the registry together
 CONFIRM_SECONDS = 1  # before a new problem is tried again
-STALE_SECONDS = 110
+STALE_SECONDS = 115  # so that a round that hangs is also reported within two minutes
 FRESH_SECONDS = 290  # that a request waits for its round: the first pull may be slow
 RETRY_SECONDS = (3, 30)  # while there is a problem: at first, and at last
 _HARMLESS = ("filter", "hosts")  # steps without which an application still works
