@@ -67,6 +67,11 @@ def after(entrypoint: Sequence[str] | None, command: str | Sequence[str], port: 
     return Start((*(entrypoint or ()), *found.arguments), found.variables)
 
 
+def without_trap(words: Sequence[str]) -> list[str]:
+    """Return the arguments for people: without the line that `start` adds for the stop signal."""
+    return [word.removeprefix(_OUTLAST) for word in words]
+
+
 def is_arguments(text: str) -> bool:
     """Return whether a text is only words, which could follow the name of a program."""
     tokens = [token for token in _TOKEN.finditer(text.strip()) if token.lastgroup != "blank"]

@@ -81,8 +81,7 @@ def loss(volume: str, folders: Sequence[str]) -> str:
         advice = f"if you need them, store them in {near[0]}, outside this VOLUME"
     elif folders:
         advice = f"`data: [{', '.join(folders)}, {volume}]` keeps them"
-    files = "the files" if is_lasting(volume) else "files that the program writes"
-    return f"{files} in the image's VOLUME {volume} are lost at a restart; {advice}"
+    return f"files that the program writes to the image's VOLUME {volume} are lost at a restart; {advice}"
 
 
 def is_temporary(volume: str) -> bool:

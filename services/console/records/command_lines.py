@@ -26,7 +26,7 @@ class Line(NamedTuple):
     def document(self) -> Json:
         """Return it for the API."""
         name = self.prefix.rstrip(".").replace("jobs.", "job ").removeprefix("processes.") or processes.MAIN
-        shown = text(self.words).replace("\n", "\\n")
+        shown = text(command.without_trap(self.words)).replace("\n", "\\n")
         if self.entrypoint is None:
             shown = f"[the image's ENTRYPOINT] {shown}" if shown else "[the image's ENTRYPOINT and CMD]"
         return {"name": name, "words": list(self.words), "complete": self.entrypoint is not None, "text": shown}

@@ -46,6 +46,7 @@ def plan(monkeypatch, program, settings):
         (JAVA, {"processes": {"p": "work"}}, "java -jar a.jar work", "processes.p.entrypoint: []"),
         (SERVER, job(), "./entrypoint.sh find /data", "jobs.j.entrypoint: []"),
         (SERVER, job(entrypoint=[]), "find /data", ""),
+        (SERVER, job(entrypoint=[], command="a | b"), "/bin/sh -c 'a | b'", ""),
         (WRAPPER, job(), "docker-entrypoint.sh find /data", ""),
         (Program(("/bin/sh", "-c", "serve")), {"command": "a"}, "/bin/sh -c serve a", "no effect"),
         (None, job(), "[the image's ENTRYPOINT] find /data", ""),
