@@ -25,7 +25,10 @@ SHARED = (  # used by all services
     *("utopia/pem_file.py", "utopia/reading_files.py", "utopia/screen/__init__.py", "utopia/screen/harmless.py"),
 )
 DEFINITION = ("utopia/definition/", "utopia/yaml_file.py")
-SCHEDULERS_STORE = ("services/scheduler/__init__.py", "services/scheduler/storage/", "services/scheduler/instances/")
+SCHEDULERS_STORE = tuple(
+    f"services/scheduler/{part}"
+    for part in ("__init__.py", "clock.py", "definitions/", "instances/", "runs/", "secrets/", "storage/")
+)
 # Used by one service, besides its own folder.
 MORE = {
     "backup": ("utopia/atomic.py", "utopia/image_name.py", "utopia/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
