@@ -89,11 +89,12 @@ def _row(app: App, serving: int, deploying: bool, now: float, failing: Requests 
 def _problem(app: App, serving: int, now: float, failures: str) -> str:
     if writers := risks.writers(app):
         return f"{writers} instances write to one data folder"
-    if serving < app.wanted:
-        return f"{app.wanted - serving} of {app.wanted} not {'healthy' if app.checked else 'running'}"
+    wanted = app.wanted
+    if serving < wanted:
+        return f"{wanted - serving} of {wanted} not {'healthy' if app.checked else 'running'}"
     if failures:
         return failures
-    ended = restarts.recent(app, now) if app.wanted else None
+    ended = restarts.recent(app, now) if wanted else None
     return "" if ended is None else f"restarted {short_duration(ended)} ago"
 
 
