@@ -4,10 +4,14 @@ team: The team that owns the application.
 owner: A contact for problems with the application.
 image: "The image, such as `registry.example.com/shop/cart:1.5.0`. Not with `build`. Default: built from the Dockerfile"
 command: "A text or a list of words. It replaces the image's `CMD`. See docs/develop/containers.md. Default: that of the image"
-entrypoint: "The program that gets `command` as arguments. It replaces the image's `ENTRYPOINT` and `CMD`; `[]` runs `command` itself. Default: that of the image"
+entrypoint: >-
+  The program that gets `command` as arguments. It replaces the image's `ENTRYPOINT` and `CMD`; `[]` runs `command`
+  itself. Default: that of the image
 user: "`USER` or `USER:GROUP`, as names in the image or as numbers. Default: that of the image"
 hostname: "The container's name for itself; it is no route. Default: `name` with `data`, otherwise a random one"
-files: "Read-only files by their path in the container, 128 KiB in all. `/etc/app.conf: app.conf` is short for `source`. See docs/develop/containers.md."
+files: >-
+  Read-only files by their path in the container, 128 KiB in all. `/etc/app.conf: app.conf` is short for `source`. See
+  docs/develop/containers.md.
 files.NAME.source: A file in the folder of `utopia.yaml`, or below it.
 files.NAME.owner: "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user"
 files.NAME.mode: "Octal permissions. Default: `0444`"
@@ -17,7 +21,9 @@ cpu: Cores for each instance, and never more. Without this line, the default is 
 memory: MiB for each instance. One that uses more is killed.
 disk: MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB.
 instances: How many run. `utopia scale` overrides this until you change this line.
-data: A folder of the container that stays on one host, or a list of them. It allows one instance, and no `processes`. See docs/develop/data.md.
+data: >-
+  A folder of the container that stays on one host, or a list of them. It allows one instance, and no `processes`. See
+  docs/develop/data.md.
 routes: "A list of host names, also with a path or `*.`. See docs/develop/routes.md. Default: `NAME.DOMAIN`"
 tcp: A port of the edges, for an application that does not speak HTTP. Not with `routes`.
 uses: The applications that this one calls, such as `[db, pay/invoices]`.
