@@ -56,7 +56,8 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     found = _context.console(args).get(f"{app_path(app) if app else '/v1'}/data", {"host": args.host})
     screen.json(found)
     folders = sorted([*found["folders"], *found.get("former", ())], key=lambda each: (each["app"], each["host"]))
-    screen.lines(_table(folders) or [f"Found no data of {app or 'your teams'}."])
+    where = " on the hosts that answered" if found["unanswered"] else ""
+    screen.lines(_table(folders) or [f"Found no data of {app or 'your teams'}{where}."])
     if not found["unanswered"]:
         return Exit.OK
     screen.lines(["", "The folders of these hosts are missing in the list:", *layout.indented(_unanswered(found))])

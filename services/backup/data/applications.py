@@ -27,13 +27,17 @@ _BINDING = ("IS", "CLUSTER")  # operators of a constraint that names one host
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """`id`: TEAM/NAME. `host`: empty if it is bound to none. `serving`: the ids of running, healthy tasks."""
+    """`id`: TEAM/NAME. `host`: empty if it is bound to none. `serving`: the ids of running, healthy tasks.
+
+    `paths`: of its folders in the container. The first one is stored without its path.
+    """
 
     id: str
     host: str
     instances: int
     has_command: bool
     serving: frozenset[str]
+    paths: tuple[str, ...] = ()
 
 
 def every(settings: Settings) -> list[Application]:
@@ -65,7 +69,17 @@ def _parse(document: dict[str, Any]) -> Application | None:
         instances=document["instances"],
         has_command=labels.BACKUP in (document.get("labels") or {}),
         serving=frozenset(each["id"] for each in healthy),
+        paths=_paths(document, next(each for each in volumes if each.get("hostPath") == data_folder(app))),
     )
+
+
+def _paths(document: dict[str, Any], volume: dict[str, Any]) -> tuple[str, ...]:
+    """Return none if another tool has written an unreadable setup: that must not prevent a backup."""
+    try:
+        setup = json.loads((document.get("env") or {}).get(labels.SETUP, "{}"))
+        return tuple(dict.fromkeys([setup.get("original") or volume["containerPath"], *setup.get("folders", ())]))
+    except (ValueError, TypeError, AttributeError, KeyError):
+        return ()
 
 
 def _get(settings: Settings, path: str) -> Any:

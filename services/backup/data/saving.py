@@ -25,6 +25,7 @@ def source(agents: Agents, outcome: Outcome) -> Source | Missing:
         lines = [harmless.plain(each) for each in output.splitlines()[-OUTPUT_LINES:]]
         return Missing(PART, app.id, str(outcome.error), {"host": app.host, "output": lines})
     facts = {"host": app.host, "command": outcome.prepared, "folder": outcome.folder}
+    facts |= {"paths": list(app.paths)} if app.paths else {}
     return Source(app.id, _blocks(agents, outcome, facts), facts, Contents(folders={app.id}))
 
 

@@ -23,6 +23,7 @@ class Origin:
     host: str = ""
     sha256: str = ""
     warnings: tuple[str, ...] = ()
+    paths: tuple[str, ...] = ()  # of `data` at that time, the original one first; 0.3.0 stored none
 
 
 def is_former(name: str) -> bool:
@@ -55,7 +56,12 @@ def _backup(app: str, name: str, found: list[Json]) -> Origin:
         warnings.append(f"{files} changed during this backup, and no `backup` command ran: a database may be damaged")
     text = f"backup {chosen['name']}, {duration(max(0.0, time.time() - chosen['at']))} old"
     return Origin(
-        name=chosen["name"], bytes=chosen["bytes"], text=text, sha256=chosen["sha256"], warnings=tuple(warnings)
+        name=chosen["name"],
+        bytes=chosen["bytes"],
+        text=text,
+        sha256=chosen["sha256"],
+        warnings=tuple(warnings),
+        paths=tuple(chosen.get("paths", ())),
     )
 
 

@@ -21,7 +21,8 @@ from services.console.releases import draft, from_config, from_processes, plan, 
 from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
-from services.console.rules.finding import Finding
+from services.console.rules import data
+from services.console.rules.finding import Finding, refuse
 from utopia.sizes import byte_size
 
 # An older console takes an unknown step for the end of a rollback. It then reports this, and restores nothing.
@@ -65,6 +66,8 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     target = _target(facts, offers, origin.bytes or 0, request.to)
     spec = replace(before, host=target)
     findings = move_plan.findings(before, spec, request.do, images)
+    findings += data.fits_backup(spec, origin.paths, origin.name)
+    refuse(findings)
     findings += [Finding("data", text, refuses=False) for text in origin.warnings]
     lines = _lines(facts, spec, origin, next(each for each in offers if each.host == target))
     drafted = move_plan.repeated(facts, spec, lines, f"data from {origin.name}")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import permutations
 
 from services.console.records import migration
@@ -83,6 +83,29 @@ def keeps_folders(proposal: Proposal) -> Iterator[Finding]:
     if new and "" not in new and backup and backup.folder:
         what = f"`backup.folder` works only in {proposal.spec.original_data}, the folder that `data` had first"
         yield Finding("backup.folder", what, next_steps=("remove `backup.folder`, so that all files are saved",))
+
+
+def fits_backup(spec: Spec, saved: Sequence[str], name: str) -> Iterator[Finding]:
+    """Refuse a restore that would mix up the folders. `saved`: the backup's paths if known, the original one first."""
+    folders, original = spec.application.folders, spec.original_data or spec.application.data
+    if not saved:
+        if folders != (original,):
+            yield Finding("data", f"if {name} has only one folder, its files go to {original}", refuses=False)
+        return
+    if saved[0] != original and (saved[0] in folders or original in saved):
+        yield Finding(
+            "data",
+            f"the files of {saved[0]} in {name} would go to {original}",
+            "`data` has started anew with another first folder since this backup",
+            (
+                "copy what you need of the present data, then run `utopia remove` and `utopia data remove`",
+                f"deploy with `data: {saved[0]}`, deploy again with all folders, then restore",
+            ),
+        )
+    elif saved[0] != original:
+        yield Finding("data", f"the files of {saved[0]} go to {original}", refuses=False)
+    if new := ", ".join(each for each in folders if each not in (original, *saved)):
+        yield Finding("data", f"`data` lacked {new} at that time, so expect no files of yours there", refuses=False)
 
 
 def keeps_identity(proposal: Proposal) -> Iterator[Finding]:

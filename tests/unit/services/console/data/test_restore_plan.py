@@ -13,13 +13,14 @@ from free_ports import free_port
 from planning_console import APP, Planning, lines
 from small_console import serving, token_of
 
+from services.backup.data import applications
 from services.common.accounts.people import ACTIONS, ON_REQUEST
 from services.common.accounts.robots import Owner, Robots
 from services.console import audit
 from services.console.api import limits
 from services.console.data import restore_plan, room
 from services.console.errors import ConsoleError, Exit
-from services.console.records import history, running
+from services.console.records import data_hosts, history, running
 from services.console.releases import plan as planning_module
 from services.console.releases.request import Request
 from services.console.settings import Endpoints
@@ -180,3 +181,32 @@ def test_the_release_and_the_audit_name_the_backup(planning):
     release = asyncio.run(history.latest(planning.console.store, APP))[0]
     assert (release.do, release.why, release.copy_of) == ("restore", f"restore of {NEWER}", 1)
     assert planning.audit == [("dev1", "restore", "started", NEWER)]
+
+
+def start_anew(planning, data):
+    asyncio.run(planning.do("remove"))
+    asyncio.run(data_hosts.forget(planning.console.store, APP, "agent-1"))
+    asyncio.run(planning.deploy(data=data))
+
+
+def test_a_backup_fits_the_same_file_after_the_data_was_removed(planning, backups, monkeypatch):
+    asyncio.run(planning.deploy(data=["/conf", "/data"]))
+    saved = applications._parse(planning.live).paths
+    monkeypatch.setitem(backups.entries[1], "paths", saved)
+    asyncio.run(planning.do("rollback"))
+    start_anew(planning, ["/conf", "/data"])
+    assert applications._parse(planning.live).paths == saved == ("/data", "/conf")
+    assert not plan(planning, backup=NEWER)["warnings"]
+    asyncio.run(planning.deploy(data="/conf"))
+    start_anew(planning, "/conf")
+    assert applications._parse(planning.live).paths == saved
+
+
+def test_a_restore_that_would_mix_up_folders_is_refused_and_the_advice_works(planning, backups, monkeypatch):
+    monkeypatch.setitem(backups.entries[1], "paths", ["/db"])
+    assert "warning: the files of /db go to /data" in lines(plan(planning))
+    asyncio.run(planning.deploy(data=["/data", "/db"]))
+    assert "deploy with `data: /db`" in refusal(planning).next_steps[1]
+    start_anew(planning, "/db")
+    asyncio.run(planning.deploy(data=["/data", "/db"]))
+    assert "`data` lacked /data" in lines(plan(planning, backup=NEWER))[-1]
