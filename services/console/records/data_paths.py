@@ -1,8 +1,8 @@
 """Keep each folder of `data` at its path, however the list in utopia.yaml changes. Pure.
 
 A host finds the folders by their paths, except for the one that the application had first. Each release hands the path
-of that one on to the next. Backups and former folders depend on it even after `data remove`, so then only another single
-folder starts anew, or one with `backup.folder`.
+of that one on to the next. Backups and former folders depend on it even after `data remove`, so then only another
+single folder starts anew, or one with `backup.folder`.
 """
 
 from __future__ import annotations
