@@ -15,7 +15,6 @@ from services.console.runs import output
 from services.console.runs.run import STARTING, WAITING
 
 _PAUSE = 0.2  # s
-_ATTEMPTS = 4  # to reach a host, which is busiest while it starts the task. It starts the command only once
 
 
 async def link(
@@ -28,7 +27,6 @@ async def link(
     waiting: Callable[[], Awaitable[None]],
 ) -> agent.Link:
     """Wait for the run's container, and return the connection, which `stack` closes. Raise ConsoleError."""
-    missed = 0
     while True:
         run = await output.existing(console, app, wanted.run)
         if run.by != by:
@@ -41,9 +39,5 @@ async def link(
                 return await stack.enter_async_context(agent.opened(console.settings, f"/{app}", task, wanted))
             except failures.NoContainerError:
                 pass  # its host still pulls the image
-            except ConsoleError as error:
-                missed += 1
-                if error.status != Exit.UNREACHABLE or missed == _ATTEMPTS:
-                    raise
         await waiting()
         await asyncio.sleep(_PAUSE)
