@@ -219,6 +219,20 @@ def test_several_folders_and_private_files_through_a_move_and_a_restore(database
     assert shell("cat /srv/*/file") == ["1", "2"]
     app.utopia("remove", "--yes")
 
+    # The application starts anew with the other folder first.
+    for host in (FIRST, OTHER):
+        app.utopia("data", "remove", "--host", host, "--yes")
+    both = file.read_text()
+    for text in (both.replace("[/srv/two, /srv/one]", "/srv/two"), both):
+        file.write_text(text)
+        app.utopia("deploy")
+    shell("echo 3 >/srv/one/file; echo 4 >/srv/two/file")
+    app.utopia("data", "restore", "--yes")
+    assert shell("cat /srv/*/file") == ["1", "2"]
+    app.utopia("data", "restore", max(name for _, name in app.folders() if name.startswith("before-")), "--yes")
+    assert shell("cat /srv/*/file") == ["3", "4"]
+    app.utopia("remove", "--yes")
+
 
 def test_the_data_of_a_dead_host_returns_on_another(database: Database) -> None:
     saved = database.add()

@@ -13,6 +13,7 @@ from services.console.data.transfer import Hosts
 from services.console.errors import ConsoleError, Exit
 from services.console.platform import registries
 from services.console.platform.context import Console
+from services.console.records import data_paths
 from services.console.records.changes import Change
 from services.console.records.documents import Journal
 from services.console.records.facts import Facts, gather
@@ -64,7 +65,7 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
         registries.look_up(console.settings, {before.application.image}),
     )
     target = _target(facts, offers, origin.bytes or 0, request.to)
-    spec = replace(before, host=target)
+    spec = data_paths.restored(replace(before, host=target), origin.paths)
     findings = move_plan.findings(before, spec, request.do, images)
     findings += data.fits_backup(spec, origin.paths, origin.name)
     refuse(findings)

@@ -7,9 +7,12 @@ single folder starts anew, or one with `backup.folder`.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
+
 from services.console.records.documents import FAILED, LIVE
 from services.console.records.facts import Facts
-from services.console.records.spec import load
+from services.console.records.spec import Spec, load
 from utopia.definition import Application
 
 
@@ -35,3 +38,10 @@ def original(app: Application, facts: Facts) -> str:
     }
     is_renamed = earlier[0].application.folders == (paths[0],) and not app.more_data and app.data not in others
     return "" if is_renamed or paths[0] == app.data else paths[0]
+
+
+def restored(spec: Spec, saved: Sequence[str]) -> Spec:
+    """Return the value for a backup with these paths, the original one first. A single folder has no own record."""
+    if not saved or saved[0] not in spec.application.folders or spec.verbatim is not None:
+        return spec
+    return replace(spec, original_data="" if saved[0] == spec.application.data else saved[0])

@@ -92,17 +92,10 @@ def fits_backup(spec: Spec, saved: Sequence[str], name: str) -> Iterator[Finding
         if folders != (original,):
             yield Finding("data", f"if {name} has only one folder, its files go to {original}", refuses=False)
         return
-    if saved[0] != original and (saved[0] in folders or original in saved):
-        yield Finding(
-            "data",
-            f"the files of {saved[0]} in {name} would go to {original}",
-            "`data` has started anew with another first folder since this backup",
-            (
-                "copy what you need of the present data, then run `utopia remove` and `utopia data remove`",
-                f"deploy with `data: {saved[0]}`, deploy again with all folders, then restore",
-            ),
-        )
-    elif saved[0] != original:
+    if saved[0] != original and saved[0] in folders:
+        what, cause = f"the files of {saved[0]} in {name} would go to {original}", "another tool wrote this release"
+        yield Finding("data", what, cause, ("utopia deploy --overwrite", "then run this command again"))
+    elif original not in saved:
         yield Finding("data", f"the files of {saved[0]} go to {original}", refuses=False)
     if new := ", ".join(each for each in folders if each not in (original, *saved)):
         yield Finding("data", f"`data` lacked {new} at that time, so expect no files of yours there", refuses=False)

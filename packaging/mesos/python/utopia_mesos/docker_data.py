@@ -73,6 +73,8 @@ def _volumes(folder: Folder, volume: Json, container: Json, docker: DockerClient
     else:
         data_layout.divide(folder)
         _lock(folder).write_text(str(folder.path.stat().st_ino))
+    if original.startswith("/"):  # not a path in the sandbox
+        data_layout.align(folder, paths, original)
     parts = {path: data_layout.part(folder, path, original, partial(_copy, docker, container, path)) for path in paths}
     return [{**volume, "container_path": path, "host_path": str(host)} for path, host in parts.items()]
 

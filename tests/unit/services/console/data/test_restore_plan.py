@@ -202,11 +202,10 @@ def test_a_backup_fits_the_same_file_after_the_data_was_removed(planning, backup
     assert applications._parse(planning.live).paths == saved
 
 
-def test_a_restore_that_would_mix_up_folders_is_refused_and_the_advice_works(planning, backups, monkeypatch):
+def test_the_backup_of_a_single_folder_returns_to_its_path(planning, backups, monkeypatch):
     monkeypatch.setitem(backups.entries[1], "paths", ["/db"])
     assert "warning: the files of /db go to /data" in lines(plan(planning))
     asyncio.run(planning.deploy(data=["/data", "/db"]))
-    assert "deploy with `data: /db`" in refusal(planning).next_steps[1]
-    start_anew(planning, "/db")
-    asyncio.run(planning.deploy(data=["/data", "/db"]))
+    made = asyncio.run(restore_plan.make(planning.console, APP, Request(do="restore")))
+    assert applications._parse(made.draft.definition).paths == ("/db", "/data")
     assert "`data` lacked /data" in lines(plan(planning, backup=NEWER))[-1]
