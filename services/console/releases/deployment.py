@@ -30,6 +30,7 @@ from services.console.records.watches import PLATFORM
 from services.console.releases import ends, release_command, waits, watching
 from services.console.releases.crew import Crew
 from services.console.releases.recorder import BACK, ENDED, REVERTING, SENDING, WATCHING, Recorder
+from services.console.runs import scheduler
 from utopia.definition import Application
 from utopia.definition.processes import MAIN
 
@@ -245,6 +246,8 @@ class Deployment:
         if await marathon.deployments(self._console.marathon, self.job.app_id):
             await self._wait_for_marathon(app, "the removal")
         elif app is None:
+            if not self.job.base:  # the scheduler only stops the runs of an application that it has had
+                await scheduler.stop_all(self._console, self.job.app)
             if await self._crew.dropped(await self._stop_seconds(app)):
                 await self._route([])
                 await unreleased.dismiss(self._console.store, self.job.app)

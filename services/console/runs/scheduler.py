@@ -53,6 +53,13 @@ async def stop(console: Console, app: str, run_id: str) -> Run | None:
     return None if answer.status == 404 else parse(_good(console, answer))
 
 
+async def stop_all(console: Console, app: str) -> None:
+    """Begin to stop each active run of TEAM/NAME. Raise AwayError."""
+    for run in (await overview(console, app)).runs:
+        if not run.over:
+            await stop(console, app, run.id)
+
+
 async def overview(console: Console, app: str) -> Overview:
     """Return the runs and schedules of TEAM/NAME. Raise AwayError."""
     found = await _listed(console, f"/v2/runs/{app}")

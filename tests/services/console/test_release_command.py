@@ -157,6 +157,6 @@ def test_all_commands_know_an_application_whose_first_release_failed(lab, app, m
         assert "does not exist" not in utopia(command)
     assert "this run has its image and settings" in utopia("job run --detach -- ./migrate --dry")
     eventually(lambda: len(migrations.launched) == 2, SECONDS, lab.logs)
-    migrations.end()
     utopia("remove --yes")
+    eventually(lambda: migrations.launched[-1].state == "TASK_KILLED", SECONDS, lab.logs)
     assert "does not exist" in utopia("restart", 3)
