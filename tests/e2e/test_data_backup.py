@@ -223,7 +223,7 @@ def test_several_folders_and_private_files_through_a_move_and_a_restore(database
     for host in (FIRST, OTHER):
         app.utopia("data", "remove", "--host", host, "--yes")
     both = file.read_text()
-    for text in (both.replace("[/srv/two, /srv/one]", "/srv/two"), both):
+    for text in (both.replace("[/srv/two, /srv/one]", "/srv/two").replace("/srv/one", "/srv/two"), both):
         file.write_text(text)
         app.utopia("deploy")
     shell("echo 3 >/srv/one/file; echo 4 >/srv/two/file")
