@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from bootstrap.base import paths
+from bootstrap.base.events import amount
 from bootstrap.health import Health, View
 from bootstrap.health.net import Answer, UnansweredError, gather, get
 
@@ -35,7 +36,7 @@ def check(view: View) -> list[Health]:
     except UnansweredError as error:
         text = f"its alerts are unknown: prometheus {error}"
         return [Health(ROLE, node.name, "degraded", text, view.journal(node.name, "prometheus"))]
-    return [Health(ROLE, node.name, "ok", f"collects metrics; {len(firing)} alerts fire"), *firing]
+    return [Health(ROLE, node.name, "ok", f"collects metrics; {amount(len(firing), 'firing alert')}"), *firing]
 
 
 def present(view: View) -> bool:

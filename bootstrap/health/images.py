@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from concurrent.futures import ThreadPoolExecutor, as_completed
 from http import HTTPStatus
 from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.health import Health, View, marathon, sites, status
-from bootstrap.health.mesos import read
 from bootstrap.health.net import Login, UnansweredError, send
-from bootstrap.health.tls import ca_of
 from bootstrap.state.secrets import Secrets
 from bootstrap.state.shared_files import some
 from bootstrap.topology import backup, registry
@@ -40,7 +37,7 @@ def lost(cluster: Cluster) -> list[str]:
 def problems(view: View) -> list[Health]:
     """Return the findings about images. Without a scheduler there are none: its own check reports that."""
     node = view.cluster.with_role(ROLE)[0].name
-    wanted = live(_applications(view), registry.of(view.cluster)["pull"])
+    wanted = live(marathon.applications(view), registry.of(view.cluster)["pull"])
     try:
         lacking = _lacking(view, sorted(set(wanted.values())))
     except UnansweredError as error:
@@ -71,19 +68,6 @@ def judged(view: View, node: str, wanted: Mapping[str, str], lacking: Collection
         text = f"is {own}, but its former name {former} is in the live release of {some(renamed)}"
         rows.append(Health(ROLE, node, "degraded", text, "utopia deploy"))
     return rows
-
-
-def _applications(view: View) -> list[dict[str, Any]]:
-    """Return the first answer of any scheduler, so that a dead one costs no time."""
-    cluster, login = view.cluster, view.logins.get(marathon.SECRET)
-    if login is None or not (nodes := cluster.with_role(marathon.ROLE)):
-        return []
-    port, ca = cluster.port(marathon.ROLE, "http"), ca_of(cluster, marathon.ROLE, "http")
-    pool, path = ThreadPoolExecutor(len(nodes)), "/v2/apps?embed=apps.counts"
-    asked = [pool.submit(read, str(node.address), port, path, login, ca=ca, seconds=view.seconds) for node in nodes]
-    pool.shutdown(wait=False)
-    answered = (each for each in as_completed(asked) if not isinstance(each.exception(), UnansweredError))
-    return next((each.result()["apps"] for each in answered), [])
 
 
 def _lacking(view: View, images: list[str]) -> set[str] | None:

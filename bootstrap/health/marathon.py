@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -78,6 +79,19 @@ def work(
         deployments=len(deployments),
         oldest=max(((now - each).total_seconds() for each in began), default=0.0),
     )
+
+
+def applications(view: View) -> list[dict[str, Any]]:
+    """Return the first answer of any scheduler, so that a dead one costs no time."""
+    cluster, login = view.cluster, view.logins.get(SECRET)
+    if login is None or not (nodes := cluster.with_role(ROLE)):
+        return []
+    port, ca = cluster.port(ROLE, "http"), ca_of(cluster, ROLE, "http")
+    pool, path = ThreadPoolExecutor(len(nodes)), "/v2/apps?embed=apps.counts"
+    asked = [pool.submit(read, str(node.address), port, path, login, ca=ca, seconds=view.seconds) for node in nodes]
+    pool.shutdown(wait=False)
+    answered = (each for each in as_completed(asked) if not isinstance(each.exception(), UnansweredError))
+    return next((each.result()["apps"] for each in answered), [])
 
 
 def check(view: View) -> list[Health]:

@@ -1,4 +1,4 @@
-"""Find what operators have started and not yet ended. It is no problem, but the next operator must know it."""
+"""Find what an operator must know, although it is no problem of the platform, such as unfinished operations."""
 
 from __future__ import annotations
 
@@ -15,12 +15,13 @@ from bootstrap.health.net import UnansweredError, gather, get
 from bootstrap.health.tls import ca_of
 from bootstrap.ssh.lock import Holder, Places
 from bootstrap.state import rotation as rotation_record
+from bootstrap.state.shared_files import some
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
 
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """`kind`: drain, lock, rotation, or backup (there is none). `node` is "" if it concerns the whole environment."""
+    """`kind`: drain, lock, rotation, unhealthy, or backup (there is none). `node` is "" if it concerns no node."""
 
     kind: str
     node: str
@@ -84,4 +85,15 @@ def lock(view: View) -> list[Notice]:
     return [Notice("lock", "", f"held by {Holder.parse(line)}") for line in lines if line]
 
 
-SOURCES = (drains, rotation, lock)
+def _unhealthy(view: View) -> list[Notice]:
+    """Return the applications without a healthy instance. The fault may be their team's, so it is only a notice."""
+    down = sorted(
+        app["id"][1:]
+        for app in marathon.applications(view)
+        if app.get("instances") and not app.get("tasksHealthy" if app.get("healthChecks") else "tasksRunning")
+    )
+    steps = (f"utopia why -a {name.partition('.')[0]}" for name in down if name.count("/") == 1)
+    return [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""))] if down else []
+
+
+SOURCES = (drains, rotation, lock, _unhealthy)

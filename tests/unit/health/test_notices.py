@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from bootstrap.health import View, exits, notices
+from bootstrap.health import View, exits, marathon, notices, overview, status
 from bootstrap.health.net import Answer, Login, UnansweredError
 from bootstrap.ssh.lock import Holder
 from bootstrap.state import rotation
@@ -56,3 +56,21 @@ def test_the_holder_of_the_lock(view, monkeypatch):
     holder = Holder("ops", "laptop", "bootstrap upgrade", 7, 0, "token")
     monkeypatch.setattr(exits, "over_ssh", lambda *_more: holder.line())
     assert [notice.text for notice in notices.lock(view)] == [f"held by {holder}"]
+
+
+def test_applications_without_a_healthy_instance_are_named_but_no_problem(view, monkeypatch):
+    checked = {"instances": 2, "healthChecks": [{}], "tasksRunning": 2}
+    apps = [
+        {"id": "/shop/sick", **checked, "tasksHealthy": 0},
+        {"id": "/shop/half", **checked, "tasksHealthy": 1},
+        {"id": "/shop/stopped", "instances": 0},
+        {"id": "/shop/unchecked", "instances": 1, "tasksRunning": 1},
+        {"id": "/shop/cart.mail", "instances": 1, "tasksRunning": 0},
+    ]
+    monkeypatch.setattr(marathon, "read", lambda *_more, **_options: {"apps": apps})
+    (notice,) = notices._unhealthy(view)
+    found = status.Status("local", (), 0, notices=(notice,))
+    assert (notice.next_step, found.exit_status) == ("utopia why -a shop/cart", 0)
+    assert "unhealthy no healthy instance of shop/cart.mail, shop/sick" in overview.Overview(found, 80, 24).lines(
+        [], []
+    )
