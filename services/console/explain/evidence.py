@@ -10,7 +10,7 @@ from dataclasses import replace
 from services.console.errors import AwayError
 from services.console.explain import error_rates, traffic
 from services.console.explain.error_rates import Requests
-from services.console.platform import router
+from services.console.platform import registries, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import recent
@@ -48,6 +48,15 @@ async def unrouted(console: Console, app: App, settings: Application) -> dict[st
             )
     except (AwayError, TimeoutError):
         return {}
+
+
+async def lost_image(console: Console, image: str) -> bool:
+    """Return whether the platform's registry is known to lack the image."""
+    try:
+        async with asyncio.timeout(SECONDS):
+            return await console.shared.get(("lost", image), lambda: registries.is_lost(console.settings, image))
+    except TimeoutError:
+        return False
 
 
 async def failing(console: Console) -> dict[str, Requests]:

@@ -6,11 +6,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from services.common import no_contact
 from services.console.explain import drained, waiting
 from services.console.explain.problem import Problem
 from services.console.platform import drains
-from services.console.platform.marathon import App
+from services.console.platform.marathon import App, Instance, short_id
 from services.console.platform.mesos import Agent
+from services.console.records.progress import serves
 
 Failing = Mapping[str, str]
 _SHOWN = 3  # hosts
@@ -31,7 +33,26 @@ def lines(failing: Failing) -> list[str]:
 def in_use(app: App, failing: Failing) -> list[Problem]:
     """Name the failing hosts that have instances of an application, or its data."""
     hosts = sorted(failing.keys() & {drains.pinned_to(app.definition), *(each.host for each in app.instances)})
-    return [Problem(f"Its host {host} fails its proof.", lines=[failing[host]], next=[NEXT]) for host in hosts[:_SHOWN]]
+    return [_of_host(app, host, failing) for host in hosts[:_SHOWN]]
+
+
+def _of_host(app: App, host: str, failing: Failing) -> Problem:
+    silent = [each for each in app.instances if each.host == host and cuts_off(failing, each)]
+    facts = [(short_id(each.id), each.unreached or each.cause.partition("\n")[0]) for each in silent[:_SHOWN]]
+    return Problem(f"Its host {host} fails its proof.", facts=facts, lines=[failing[host]], next=[NEXT])
+
+
+def cuts_off(failing: Failing, instance: Instance) -> bool:
+    """Return whether the instance cannot be reached on a failing host. An error that it returns is its own."""
+    is_silent = instance.healthy is not True and no_contact.is_cause(instance.cause)
+    return instance.host in failing and (bool(instance.unreached) or is_silent)
+
+
+def harmful(app: App, failing: Failing) -> Failing:
+    """Return the failing hosts on which an instance does not serve, or must start."""
+    hosts = {each.host for each in app.instances if not serves(app, each)}
+    needed = drains.pinned_to(app.definition) if len(app.instances) < app.wanted else ""
+    return {host: why for host, why in failing.items() if app.wanted and (host in hosts or host == needed)}
 
 
 def why_waiting(

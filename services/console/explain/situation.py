@@ -93,6 +93,7 @@ async def gather(console: Console, name: str) -> Situation:
         unrouted=await evidence.unrouted(console, app, spec.application),
         drains=await drains.known(console),
         broken_hosts=await drains.failing(console),
+        lost_image=live is not None and await evidence.lost_image(console, spec.application.image),
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from services.common import no_contact
 from services.console.explain import drained, failing_hosts, restarts, risks, routing, status
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
@@ -22,6 +23,11 @@ from utopia.definition import Application
 
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
+_SILENT = "The connection was neither accepted nor refused."
+_LOST_IMAGE = Problem(
+    "The registry lacks the image of the live release, so a host that must pull it cannot start an instance.",
+    next=["ask an operator to run `bootstrap restore --part images`, or build and deploy it again"],
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -51,6 +57,7 @@ class Situation:
     unrouted: Mapping[str, str] = field(default_factory=dict)  # route -> why the edge refuses it
     failure: str = ""  # that `release` failed and was not rolled back, and what serves instead
     broken_hosts: failing_hosts.Failing = field(default_factory=dict)
+    lost_image: bool = False  # the registry lacks that of `release`
 
 
 def explain(situation: Situation) -> Json:
@@ -60,18 +67,25 @@ def explain(situation: Situation) -> Json:
     problems: list[Problem] = []
     if app.wanted:
         problems = _ended(situation)
+    harmful: failing_hosts.Failing = {}
+    image = [_LOST_IMAGE] if situation.lost_image else []
     if len(serving) < app.wanted or situation.failure:
+        harmful = failing_hosts.harmful(app, situation.broken_hosts)
+        if sum(each.running for each in app.instances) < app.wanted:  # otherwise no instance needs a pull now
+            problems, image = [*image, *problems], []
+        problems = [*failing_hosts.in_use(app, harmful), *problems]
         problems += [*_unreached(situation), *_unhealthy(situation), *_lost(situation), *_waiting(situation)]
         if situation.failure and not problems:
             problems = [Problem(f"{situation.failure.capitalize()}.", facts=_changed(situation), next=_back(situation))]
         problems = problems or [_unexplained(situation, len(serving))]
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
-    of_hosts = [*failing_hosts.in_use(app, situation.broken_hosts), *drained.waiting(app, situation.drains)]
+    others = {host: why for host, why in situation.broken_hosts.items() if host not in harmful}
+    of_hosts = [*failing_hosts.in_use(app, others), *drained.waiting(app, situation.drains)]
     return {
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
-        "risks": [risk.document() for risk in (*of_hosts, *risks.random_name(app), *risks.one_host(app))],
+        "risks": [risk.document() for risk in (*image, *of_hosts, *risks.random_name(app), *risks.one_host(app))],
         "notes": [note.document() for note in (*notes, *routing.restricted(situation.settings))],
     }
 
@@ -122,15 +136,21 @@ def _requests(situation: Situation) -> list[Problem]:
     return [Problem(text, facts=_changed(situation), next=["utopia logs    show what it logs", *_back(situation)])]
 
 
+def _not_cut_off(situation: Situation) -> list[Instance]:
+    """Return the instances whose state a failing host does not explain."""
+    return [each for each in situation.app.instances if not failing_hosts.cuts_off(situation.broken_hosts, each)]
+
+
 def _unreached(situation: Situation) -> list[Problem]:
     """Explain running instances that an edge cannot connect to."""
     app = situation.app
-    found = [each for each in app.instances if each.running and each.unreached]
+    found = [each for each in _not_cut_off(situation) if each.running and each.unreached]
     if not found:
         return []
     hosts = joined(sorted({each.host for each in found}))
     steps = [f"ask an operator about {hosts}"]
-    if len(found) == len(app.instances):  # else the same release is reached elsewhere
+    has_served = any(each.was_healthy for each in found) and not (situation.deploying or situation.failure)
+    if len(found) == len(app.instances) and not has_served:  # else the same release is reached elsewhere
         steps = [LISTEN, f"if it does, {steps[0]}", *_back(situation)]
     facts = [(short_id(each.id), each.unreached) for each in found[:5]]
     return [Problem(f"The edge cannot reach {count(len(found), 'instance')} on {hosts}.", facts=facts, next=steps)]
@@ -139,7 +159,7 @@ def _unreached(situation: Situation) -> list[Problem]:
 def _unhealthy(situation: Situation) -> list[Problem]:
     """Explain running instances whose health check fails, one problem per cause."""
     by_cause: dict[str, list[Instance]] = defaultdict(list)
-    for instance in situation.app.instances:
+    for instance in _not_cut_off(situation):
         if instance.running and instance.healthy is not True and situation.app.checked:
             by_cause[instance.cause.partition("\n")[0]].append(instance)
     return [_failing(situation, cause, instances) for cause, instances in by_cause.items()]
@@ -161,9 +181,14 @@ def _failing(situation: Situation, cause: str, instances: Sequence[Instance]) ->
     return Problem(
         text,
         facts=[*early, *_where(situation.app, instances), *_changed(situation)],
-        lines=example.cause.splitlines()[1:],
+        lines=_observed(example.cause.splitlines()[1:]),
         next=[f"utopia logs --instance {short_id(example.id)}    show what it logs", *_back(situation)],
     )
+
+
+def _observed(lines: Sequence[str]) -> list[str]:
+    """Replace the scheduler's mark with what the check saw: a firewall looks the same as a lost host."""
+    return [line.replace(no_contact.MARK.strip(), _SILENT) for line in lines]
 
 
 def _starting_for(situation: Situation, instances: Sequence[Instance]) -> float:
@@ -205,7 +230,7 @@ def _ended(situation: Situation) -> list[Problem]:
         Problem(
             f"An instance {'ended and was replaced' if replaced else 'does not stay up'}: {cause.cause}.",
             facts=[*facts, *_changed(situation)],
-            lines=cause.lines,
+            lines=_observed(cause.lines),
             next=[*steps, *_back(situation)],
         )
     ]

@@ -144,6 +144,22 @@ async def look_up(settings: Settings, images: Iterable[str]) -> dict[str, Lookup
     return found
 
 
+async def is_lost(settings: Settings, image: str) -> bool:
+    """Return whether the platform's registry reports that it lacks the image or a layer. An older one does not."""
+    if not (is_own(settings, image) and is_queried(settings, image)):
+        return False
+    base, headers, tls, _ = _way(settings, ImageName.of(image))
+    url = URL(base).with_path("/lacking")
+    try:
+        async with (
+            aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=SECONDS)) as session,
+            session.post(url, json=[image], headers=headers, ssl=tls, allow_redirects=False) as answer,
+        ):
+            return answer.status == 200 and await answer.json() == [image]
+    except (aiohttp.ClientError, TimeoutError, ValueError):
+        return False  # `bootstrap status` reports a registry that does not answer
+
+
 def _socket(target: aiohttp.AddrInfoType) -> socket.socket:
     """Return a socket for another registry or its token service, after the name lookup. Raise OSError."""
     family, kind, protocol, _, address = target

@@ -31,8 +31,8 @@ def test_data_stays_deployable_and_why_names_its_host():
     fail(planning)
     asyncio.run(planning.deploy(data="/data", memory=100))
     planning.answers["/v2/queue"] = {"queue": []}
-    risks = asyncio.run(reports.explanation(planning.console, APP))["risks"]
-    assert risks[0]["text"] == "Its host agent-1 fails its proof."
+    problems = asyncio.run(reports.explanation(planning.console, APP))["problems"]
+    assert problems[0]["text"] == "Its host agent-1 fails its proof."
 
 
 def test_why_an_instance_waits():

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
+from services.common import no_contact
 from services.console.explain import status
 from services.console.explain.why import Situation, explain
 from services.console.platform import marathon
@@ -93,3 +94,33 @@ def test_status_and_why_agree_on_the_time_for_a_start(cause, started, passed, st
     assert status.one(app, False, NOW, start=90)["problem"] == f"1 of 1 {word}"
     state = status.instances(app, {}, NOW, start=90)[0]["state"]
     assert (state.startswith(word), state.endswith(cause)) == (True, True)
+
+
+def once_healthy(cause, unreached="", instances=1, **known):
+    one = task(0, {"host": "a", "healthy": not cause, "cause": cause}) | {"unreached": unreached}
+    one["healthCheckResults"][0]["lastSuccess"] = VERSION
+    app = {"id": "/a/b", "version": VERSION, "instances": instances, "healthChecks": [{}], "tasks": [one]}
+    return explain(Situation(app=marathon.parse(app), now=NOW, **known))
+
+
+def test_a_failed_proof_comes_first_and_replaces_only_its_symptoms():
+    answer = once_healthy(f"no answer{no_contact.MARK}", "timeout", broken_hosts={"a": "no rules"})
+    assert [each["text"] for each in answer["problems"]] == ["Its host a fails its proof."]
+    assert "proof" not in str(answer["risks"])
+    host, own = once_healthy("GET / returned 500", broken_hosts={"a": "cannot pull"})["problems"]
+    assert (host["lines"], "500" in own["text"]) == (["cannot pull"], True)
+    assert once_healthy("", broken_hosts={"a": "cannot pull"})["problems"] == []
+
+
+def test_no_guess_about_an_instance_that_has_served():
+    answer = str(once_healthy(f"no answer{no_contact.MARK}", "timeout"))
+    assert "no contact" not in answer
+    assert "`port`" not in answer
+    assert "`port`" in str(once_healthy("", "refused", deploying=2))
+
+
+@pytest.mark.parametrize(("instances", "kind"), [(1, "risks"), (2, "problems")])
+def test_a_lost_image_is_a_problem_when_an_instance_must_start(instances, kind):
+    answer = once_healthy("", instances=instances, lost_image=True)
+    assert "registry lacks" in answer[kind][0]["text"]
+    assert str(answer).count("registry lacks") == 1
