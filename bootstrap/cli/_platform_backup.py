@@ -22,7 +22,7 @@ from bootstrap.state.shared_files import some
 from bootstrap.topology import backup, plan
 from bootstrap.topology.model import Cluster
 from services.backup.repository import manifest
-from services.backup.repository.manifest import Manifest
+from services.backup.repository.manifest import Manifest, Missing
 from utopia.sizes import byte_size
 
 Call = Callable[..., dict[str, Any]]
@@ -139,5 +139,16 @@ def _gaps(found: Manifest, report: Report) -> None:
         earlier = found.stand_ins(gap)
         instead = f"; a restore uses that of {', '.join(earlier)}" if earlier else ""
         report.warning("".join(c if c.isprintable() else " " for c in f"{found.name} lacks {gap}{instead}"))
+    for step in list(dict.fromkeys(_remedy(found, gap) for gap in found.missing))[:3]:
+        report.line(f"next: {step}; then bootstrap backup")
     if found.elsewhere:
         report.line(f"not saved, because other registries have them: {some([repr(each) for each in found.elsewhere])}")
+
+
+def _remedy(found: Manifest, gap: Missing) -> str:
+    if gap.part == "data" and gap.key:
+        return f"check `utopia data list -a {gap.key}` and `utopia data backups -a {gap.key}`"
+    if gap.part == "images" and gap.key:
+        again = "deploy the application again"
+        return f"run `bootstrap restore --part images`, or {again}" if found.stand_ins(gap) else again
+    return "repair what the warning and `bootstrap status` name"

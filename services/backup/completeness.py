@@ -46,6 +46,13 @@ def gaps(saved: Contents, registry: str, known: Sequence[Missing] = ()) -> list[
     return list(new.values())
 
 
+def folders(nodes: Nodes) -> dict[str, str]:
+    """Return the host of each application that needs its folder."""
+    releases = live.releases(nodes)
+    found = (gap for app, each in live.definitions(nodes) for gap in _data(app, each, releases.get(app, {})))
+    return {gap.key: gap.facts["host"] for gap in found}
+
+
 def elsewhere(saved: Contents, registry: str) -> tuple[str, ...]:
     """Return the images of live releases that a restore must pull from other registries."""
     releases, own = live.releases(saved.nodes), {registry, *saved.registries, *needed.registries(saved.nodes)} - {""}

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
 from functools import partial
 
 from services.backup import parts, retention, status, store
+from services.backup.data import late
 from services.backup.parts import Part, Say, Source
 from services.backup.repository.catalogue import DRAFT
 from services.backup.repository.errors import BackupError, FullError, InvalidError, PartError
@@ -68,11 +69,14 @@ def _all_parts(settings: Settings, say: Say, by: str, named: Callable[[str], Par
         for name in parts.configured(settings):
             if name == DATA:  # from here on, the platform can be restored, however long a team's command takes
                 writer.commit([*missing, _NOT_YET], by, DRAFT)
-            missing += _one_part(settings, writer, name, named(name), say)
+            missing += _one_part(writer, name, named(name).save(settings, say), say)
+            if name == DATA:
+                missing += _one_part(writer, name, late.save(settings, writer.contents, missing), say)
+                writer.contents.folders |= late.given_up(settings, writer.contents, missing, named("zookeeper"), say)
         return writer.commit(missing, by)
 
 
-def _one_part(settings: Settings, writer: Writer, name: str, part: Part, say: Say) -> list[Missing]:
+def _one_part(writer: Writer, name: str, found: Iterator[Source | Missing], say: Say) -> list[Missing]:
     """Store the streams of a part, and return its gaps. Raise PartError if an essential part has one."""
     missing: list[Missing] = []
 
@@ -82,7 +86,6 @@ def _one_part(settings: Settings, writer: Writer, name: str, part: Part, say: Sa
         missing.append(Missing(name, key, str(error), facts))
         say(f"missing: {missing[-1]}")
 
-    found = part.save(settings, say)
     try:
         while True:
             try:

@@ -33,7 +33,7 @@ class Writer:
         kind = APPLICATION if application else PLATFORM
         self._entry = Entry("", STREAM, self.name, kind, settings.environment, settings.lineage, application, spares)
         self._streams: list[Stream] = []
-        self._contents = Contents()
+        self.contents = Contents()
 
     def add(self, part: str, source: Source) -> None:
         """Store a stream. Raise PartError if its producer fails, and another BackupError if the destination does."""
@@ -62,7 +62,7 @@ class Writer:
         finally:
             if isinstance(source.blocks, Generator):
                 source.blocks.close()
-        self._contents.add(source.contents)
+        self.contents.add(source.contents)
         facts = dict(source.facts)
         self._streams.append(Stream(part, source.key, snapshot, size, digest.hexdigest(), self.name, added, facts))
 
@@ -70,7 +70,7 @@ class Writer:
         """Store the manifest, which makes the streams a backup. It also names what live releases need and lack."""
         store.refuse_if_held(self._settings)
         registry = self._settings.registry.name if self._settings.registry else ""
-        missing = (*missing, *completeness.gaps(self._contents, registry, missing))
+        missing = (*missing, *completeness.gaps(self.contents, registry, missing))
         self._catalogue = self._catalogue.again()
         entry = replace(self._entry, role=role)
         streams = (*map(self._with_whole_id, self._streams), *self._stand_ins(missing))
@@ -87,7 +87,7 @@ class Writer:
             application=entry.application,
             by=by,
             compared=True,
-            elsewhere=completeness.elsewhere(self._contents, registry),
+            elsewhere=completeness.elsewhere(self.contents, registry),
         )
         self._catalogue.restic.store_whole(json.dumps(backup.as_json()).encode(), entry.tags(), self._taken)
         return backup

@@ -54,6 +54,13 @@ def one(settings: Settings, app: str) -> Application | None:
     return None if found is None else _parse(found["app"])
 
 
+def removed(app: str, host: str, stored: dict[str, Any]) -> Application:
+    """Return an application that the scheduler no longer has as a stopped one. `stored`: its form in ZooKeeper."""
+    volumes = (each for each in stored["container"]["volumes"] if each.get("host_path") == data_folder(app))
+    paths = next((_paths(stored, {"containerPath": each["container_path"]}) for each in volumes), ())
+    return Application(app, host, 0, labels.BACKUP in (stored.get("labels") or {}), frozenset(), paths)
+
+
 def _parse(document: dict[str, Any]) -> Application | None:
     app, volumes = document["id"].strip("/"), (document.get("container") or {}).get("volumes") or ()
     if app.count("/") != 1 or all(each.get("hostPath") != data_folder(app) for each in volumes):

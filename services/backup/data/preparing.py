@@ -9,7 +9,7 @@ import threading
 import time
 from collections.abc import Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from services.backup.data import applications
 from services.backup.data.agents import AgentError, Agents
@@ -62,19 +62,26 @@ class _Work:
 
     def outcome(self, app: Application) -> Outcome:
         try:
-            if not (exists := self._exists(app)) or not app.has_command:
+            if not (exists := self._exists(app)) and app.serving:  # it may have moved or gone since it was listed
+                app = self._current(app)
+                exists = self._exists(app)
+            if not exists or not app.has_command:
                 return Outcome(app, exists)
             app = self._settled(app)
             try:
                 return self._prepared(app)
             except AgentError:
-                now = applications.one(self._settings, app.id)
-                if now is None or now.serving == app.serving:
+                now = self._current(app)
+                if now.serving == app.serving:
                     raise
             app = self._settled(now)  # the instance was replaced under the command, so it gets a second attempt
             return self._prepared(app)
         except PartError as error:
             return Outcome(app, error=error)
+
+    def _current(self, app: Application) -> Application:
+        """Return its present state. A removed application leaves its folder, as a stopped one does."""
+        return applications.one(self._settings, app.id) or replace(app, instances=0, serving=frozenset())
 
     def _exists(self, app: Application) -> bool:
         with self._checks[self._host(app)]:
@@ -91,9 +98,7 @@ class _Work:
         """Return the application when it is healthy or stopped. After the wait, the command is tried anyway."""
         end = min(time.monotonic() + INSTANCE_SECONDS, self._last_start)
         while True:
-            now = applications.one(self._settings, app.id)
-            if now is None:
-                raise PartError("it has lost its `data`, or was removed, during the backup")
+            now = self._current(app)
             if now.serving or not now.instances or time.monotonic() >= end or self._agents.stop.wait(POLL_SECONDS):
                 return now
 

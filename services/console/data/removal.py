@@ -36,9 +36,10 @@ async def remove(console: Console, app: str, host: str) -> bool:
             http=409,
             next_steps=(f"utopia remove -a {app}", "then run this command again"),
         )
+    was_current = state == claims.STOPPED or await data_hosts.read(console.store, app) == host
     if state == claims.LEFT:  # a stopped application starts on the same host again
         await data_hosts.forget(console.store, app, host)
-    elif state == claims.STOPPED:  # otherwise backups would report the folder as lost, and a restore would return it
+    if was_current:  # otherwise backups would report the folder as lost, and a restore would return it
         for newest in (await history.numbers(console.store, app))[:1]:
             await history.change(console.store, app, newest, data_removed=time.time())
     return bool(answer.document.get("finished", True))

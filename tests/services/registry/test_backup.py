@@ -175,7 +175,7 @@ def test_later_backups_keep_the_last_copy_of_what_the_registry_has_lost(empty, s
     def take():
         with backup_store.writing(settings, quiet) as catalogue:
             writer = Writer(settings, catalogue, quiet)
-            return writer.commit(backup_take._one_part(settings, writer, "images", images, quiet), "")
+            return writer.commit(backup_take._one_part(writer, "images", images.save(settings, quiet), quiet), "")
 
     def release(number):
         store(f"/utopia/apps/kept:web/releases/{number}", image=f"{OWN}/kept/web:{number}", result="live")

@@ -133,3 +133,8 @@ def test_a_gap_decides_the_status_of_a_list_and_a_verification(backup: Backups) 
     status, _, err = backup("--list", says=lines.result({"backups": [WHOLE, INCOMPLETE], "damaged": []}))
     assert (status, "the last whole backup is" in err) == (ExitStatus.BACKUP, True)
     assert backup("--list", says=lines.result({"backups": [INCOMPLETE, WHOLE], "damaged": []}))[0] == ExitStatus.OK
+
+
+def test_a_gap_has_a_next_step(backup: Backups) -> None:
+    assert "next: check `utopia data list -a shop/db`" in backup(says=lines.result(INCOMPLETE | KEPT))[1]
+    assert "next:" not in backup(says=lines.result(WHOLE | KEPT))[1]
