@@ -42,13 +42,15 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.cli import _chosen_nodes, _fresh
     from bootstrap.phases import Context
     from bootstrap.phases.diff import changes, survey
-    from bootstrap.state import state_folder
+    from bootstrap.state import pinned_values, state_folder
     from bootstrap.topology import config, plan
 
     cluster = config.load(args.env)
     left_out = _chosen_nodes.left_out(cluster, args.node)
     state_folder.check(cluster)
     _fresh.ensure(cluster, report)
+    for warning in pinned_values.warnings(cluster):
+        report.warning(warning)
     with closing(Context(plan.make(cluster), report.progress)) as context:
         drifts = survey.run(context, [node.name for node in cluster.nodes if node.name not in left_out])
     status, groups = status_of(drifts), changes.groups(drifts)

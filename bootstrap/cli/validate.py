@@ -61,6 +61,9 @@ def _with_pinned(checked: Checked) -> Checked:
         )
         for change in changes.find(given, cluster)
     ]
+    fix = "keep them and their password until a new backup is whole"
+    for warning in pinned_values.warnings(cluster):
+        found.append(FileFinding(str(cluster.path), (), None, warning, fix, severity="warning"))
     failed = any(each.severity == "error" for each in found)
     return replace(checked, cluster=None if failed else cluster, findings=(*checked.findings, *found))
 

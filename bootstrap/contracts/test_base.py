@@ -104,7 +104,7 @@ def test_packet_filter(facts: Facts, node: Node, cluster: Cluster) -> None:
 
 
 def test_proof(begun: UnderWay, node: Node) -> None:
-    """It passes its proof. An agent pulls, starts a container, resolves names in it, and is reached from an edge"""
+    """The node's proof"""
     assert begun.proofs
     if why := begun.proofs.result().get(node.name):
         pytest.fail(why, pytrace=False)

@@ -63,7 +63,8 @@ class Verdict:
             lines=_lines(self.failed) + list(self.broken),
             cause="the nodes differ from what the files say" if self.failed else "see the lines above",
             next_step=f"bootstrap status --env {self.argument}"
-            + (f"; bootstrap verify --env {self.argument} --node {nodes[0]}" if nodes else ""),
+            + (f"; bootstrap verify --env {self.argument} --node {nodes[0]}" if nodes else "")
+            + (f"; to repair: bootstrap cluster --env {self.argument}" if self.failed else ""),
         )
 
     def raise_if_failed(self) -> None:

@@ -7,6 +7,7 @@ from bootstrap.drivers import Created
 from bootstrap.drivers.ssh import SshDriver
 from bootstrap.phases import Context, PhaseResult, pinned, presence, state_copy, upgrade
 from bootstrap.phases.node import known
+from bootstrap.state import pinned_values
 from bootstrap.topology import config, parts
 from bootstrap.topology.plan import Phase
 
@@ -20,7 +21,9 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     upgrade.compare(context)
     pinned.check(context)
     config.remember_ids(context.cluster)
-    return PhaseResult(changes=created.changes, warnings=known.remember(context))
+    return PhaseResult(
+        changes=created.changes, warnings=(*known.remember(context), *pinned_values.warnings(context.cluster))
+    )
 
 
 def enter(context: Context) -> None:

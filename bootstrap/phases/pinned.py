@@ -100,7 +100,7 @@ def _refuse(context: Context, given: Given | None) -> None:
         f"{amount(len(found), 'change')} would leave stored data behind; no node was changed",
         where=str(context.cluster.path),
         lines=lines + ([f"and {len(found) - _LISTED} more"] if len(found) > _LISTED else []),
-        next_step=f"write the old values again, or take the way that the lines name ({paths.doc(PAGE)})",
+        next_step=f"undo the change in the file, or follow the steps above ({paths.doc(PAGE)})",
     )
 
 

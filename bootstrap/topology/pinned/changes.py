@@ -132,7 +132,8 @@ def _moving(pin: Pin, old: str, new: str) -> str:
     )
     drained = " while it is drained" if pin.role in (AGENT, "docker") else ""
     script = " && ".join(map(shlex.join, steps))
-    return f"on one node after another, run as root{drained}: `{script}`. Then repeat this command"
+    wait = "Wait for a healthy `bootstrap status` in between"
+    return f"on one node after another, run as root{drained}: `{script}`. {wait}. Then repeat this command"
 
 
 def _of_versions(given: Given, cluster: Cluster) -> Iterator[Change]:

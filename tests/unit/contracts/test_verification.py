@@ -116,6 +116,7 @@ def test_one_fails(small: Cluster, contracts: Any) -> None:
     assert caught.value.status == ExitStatus.VERIFY
     assert caught.value.what == f"1 of {2 * len(small.nodes)} checks failed"
     assert "bootstrap verify --env small --node agent-1" in caught.value.next_step
+    assert "to repair: bootstrap cluster --env small" in caught.value.next_step
 
 
 @pytest.mark.parametrize(

@@ -194,3 +194,16 @@ def test_validate_uses_the_copy(site, capsys):
     assert "old.example -> prod.example.com" in "".join(capsys.readouterr())
     node_records.update(PROD.env, node_records.AGENTS, {"agent-01": {}})
     assert cli.main(["validate", "--env", "prod"]) == config.InvalidFilesError.status
+
+
+def test_another_destination_of_backups_is_only_a_warning(site):
+    old, new = (setting("utopia-backup.destination", each) for each in ("/mnt/old", "/mnt/new"))
+    assert pinned_values.warnings(old) == []
+    record(old)
+    assert (pinned_values.warnings(old), site.refusal(new)) == ([], "")
+    assert "existing backups stay at /mnt/old" in pinned_values.warnings(new)[0]
+
+
+def test_the_way_for_a_folder_keeps_the_majority(site):
+    site.write("control-1", "/var/lib/zookeeper/snapshot")
+    assert "healthy `bootstrap status` in between" in site.refusal(setting("zookeeper.data_dir", "/disk/zookeeper"))

@@ -171,7 +171,7 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} Mesos agents are unreachable"
+      summary: "unreachable Mesos agents: {{ printf \"%.3g\" $value }}"
       runbook: "a network partition: do not restart masters, tasks keep running and return with their agents; bootstrap status --env prod"
     expr: >-
       max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 24
@@ -179,7 +179,7 @@ groups:
     for: 0s
     labels: {severity: warning}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} tasks were lost in ten minutes"
+      summary: "tasks lost in ten minutes: {{ printf \"%.3g\" $value }}"
       runbook: "bootstrap status --env prod; if agents returned too late, raise agent_ping_timeout"
     expr: >-
       sum(increase(mesos_master_tasks_lost[10m])) + sum(increase(mesos_master_tasks_gone[10m])) > 5
@@ -187,7 +187,7 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} containers on {{ $labels.node }} belong to no task"
+      summary: "containers on {{ $labels.node }} that belong to no task: {{ printf \"%.3g\" $value }}"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- docker ps; drain a node before you upgrade Docker"
     expr: >-
       utopia_orphan_containers > 0
@@ -221,7 +221,7 @@ groups:
     for: 30m
     labels: {severity: warning}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} deployments have run for over half an hour"
+      summary: "deployments that have run for over half an hour: {{ printf \"%.3g\" $value }}"
       runbook: "GET /v2/deployments and /v2/queue show the reason; DELETE /v2/deployments/<id> rolls back"
     expr: >-
       max(marathon_deployments_active_gauge) > 0
@@ -282,7 +282,7 @@ groups:
     for: 0s
     labels: {severity: warning}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} reloads of HAProxy failed on {{ $labels.node }}"
+      summary: "failed reloads of HAProxy on {{ $labels.node }}: {{ printf \"%.3g\" $value }}"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last valid configuration"
     expr: >-
       increase(utopia_router_failed_reloads_total[10m]) > 0
@@ -349,7 +349,7 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} indices are read-only because a disk is full"
+      summary: "indices that are read-only because a disk is full: {{ printf \"%.3g\" $value }}"
       runbook: "bootstrap status --env prod names the disk; free space (docs/operate/monitoring.md, \"The disk is full now\"), then they are opened automatically"
     expr: >-
       max(elasticsearch_indices_readonly) > 0

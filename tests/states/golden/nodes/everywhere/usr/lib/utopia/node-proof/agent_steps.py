@@ -77,7 +77,8 @@ def _try_container(settings: Settings, found: Findings) -> None:
         why = answers[0].get("error", "another program answers")
         found.problems["reach"] = (
             f"{answers[0]['edge']} cannot reach a container at port {settings.container_port}: {why}. "
-            "If a run does not repair that, check other firewalls: `nft list ruleset` there, and those of the network"
+            "If `bootstrap cluster` does not repair that, check other firewalls: "
+            f"`nft list ruleset` on {settings.name}, and those of the network"
         )
 
 
