@@ -103,8 +103,11 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     utopia("admin", "people", "add", "dev1", "--team", "shop")
     token = json.loads(utopia("admin", "tokens", "add", "ci", "--team", "shop", "--json"))["token"]
     utopia("init", "-a", "shop/notes")
+    secrets = {} if lab.old.number == "0.2.0" else {"secrets": ["WORD"]}
+    if secrets:
+        lab.old.run("utopia", "secret", "set", "WORD", cwd=folder, typed="first").expect()
     file = folder / "utopia.yaml"
-    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"data": "/data"}))
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"data": "/data"} | secrets))
     deploy("It works!", "First text")
     deploy("First text", "Second text")
     lab.on("agent-1", f"echo committed >{row}")
@@ -119,7 +122,21 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.await_page(host, "First text")
     deploy("Second text", "Third text", UTOPIA_TOKEN=token)
     assert lab.on("agent-1", "docker exec $(docker ps -q --filter volume=/data) cat /data/row") == "committed"
+    if secrets:
+        the_old_program_changes_a_secret(lab, folder)
     a_newer_environment_is_refused(lab)
+
+
+def the_old_program_changes_a_secret(lab, folder):
+    """The value from before the upgrade is the way back."""
+
+    def value_after(*words, typed=""):
+        lab.old.run("utopia", *words, cwd=folder, typed=typed).expect()
+        return lab.on("agent-1", "docker exec $(docker ps -q --filter volume=/data) printenv WORD")
+
+    assert value_after("secret", "set", "WORD", typed="second") == "first"
+    assert value_after("restart") == "second"
+    assert value_after("rollback") == "first"
 
 
 def has_healthy_tasks(lab, host):
