@@ -10,7 +10,7 @@ from bootstrap.base.errors import UsageError
 # An unset variable in a script gives an empty value. For all other options, that would choose everything or a default.
 MAY_BE_EMPTY = frozenset({"--skip", "--restart-anyway", "--accept-switch", "--login-file", "--host-key", "--ca"})
 # These choose what is changed. Of any other option, the last value counts, with a warning.
-_TARGETS = frozenset({"--env", "--node", "--remove", "--verify", "--part", "--from", "--to", "--yes"})
+_TARGETS = frozenset({"--env", "--node", "--remove", "--verify", "--part", "--to", "--yes"})
 _LISTS = "--list restores nothing"
 
 # Command, option, when it has no effect, and why.

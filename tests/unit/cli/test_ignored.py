@@ -108,6 +108,7 @@ def test_refusals(ran, capsys, line, text):
         ("recovery --end-newer --plan", False),
         ("node resume a --accept-downtime b", True),
         ("upgrade --at-once 1 --at-once 2", True),
+        ("restore --from /backups --from /copy", True),
     ],
 )
 def test_harmless_lines_keep_working(capsys, line, warns):
