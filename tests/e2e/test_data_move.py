@@ -15,6 +15,7 @@ from lab import NAME, on_node, say, wait_for
 from marathon_api import IMAGE, MarathonApi
 
 from bootstrap.contracts.test_registry import PULL
+from bootstrap.health import proof
 from bootstrap.topology.model import Cluster
 from utopia.names import data_folder
 
@@ -103,8 +104,21 @@ def test_data_leaves_a_drained_host(utopia: Utopia, marathon: MarathonApi) -> No
     assert on_node(old, f"wc -l < {FOLDER}/count") == stale
 
 
-def test_unused_images_go_and_loaded_ones_stay(local: Cluster, utopia: Utopia) -> None:
-    (host,) = folders(utopia)
+@pytest.fixture
+def host(local: Cluster, utopia: Utopia) -> Iterator[str]:
+    """Yield the application's agent without its proof, for which the base image is kept and pulled again."""
+    (name,) = folders(utopia)
+    file = "/etc/docker/images.json"
+    on_node(name, f"sed -i.real 's|/base/debian:latest|/none|' {file}")
+    try:
+        on_node(name, "systemctl stop node-proof")
+        yield name
+    finally:
+        on_node(name, f"mv {file}.real {file} && systemctl start node-proof")
+    assert proof.problems_now(local, [node for node in local.nodes if node.name == name]) == {}
+
+
+def test_unused_images_go_and_loaded_ones_stay(host: str) -> None:
     pulled = f"{on_node(host, 'ls /etc/docker/certs.d').split()[0]}/base/debian:latest"
     on_node(host, PULL.format(image=pulled), timeout=600)
 
