@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
+import shutil
 import socket
 import socketserver
 import sys
@@ -17,7 +18,7 @@ from tempfile import TemporaryDirectory
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "packaging/mesos/python"))
 
-from utopia_mesos import data_server
+from utopia_mesos import data_folders, data_loss, data_server
 
 CONSOLE = "192.0.2.11"  # in the certificate of a console
 BACKUP = "192.0.2.10"  # in that of the backup service
@@ -37,6 +38,13 @@ class Agent:
         (self.root / app).mkdir(parents=True)
         (self.root / app / "file").write_bytes(b"x" * size)
         return self.root / app
+
+    def start_anew(self, app: str) -> None:
+        """Delete the folder by hand, if there is one, and create it as a start does."""
+        if (self.root / app).exists():
+            shutil.rmtree(self.root / app)
+        with data_loss.watched(data_folders.Folder(self.root, app)):
+            self.store(app)
 
 
 @contextmanager

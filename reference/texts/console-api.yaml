@@ -151,6 +151,8 @@ GET /v1/data: >-
   `{"folders": [{"app", "host", "bytes", "state"}], "unanswered": [{"host", "reason"}]}`. `former` lists the folders that
   restores have set aside, with a `name`.
 GET /v1/apps/{team}/{name}/data: The answer of `GET /v1/data`, for one application.
+POST /v1/apps/{team}/{name}/data/accept: >-
+  `{"app", "host", "accepted"}`. `accepted` is false if the host reports no lost folder.
 DELETE /v1/apps/{team}/{name}/data/{host}: >-
   `{"app", "host", "finished"}`. `finished` is false while the host still frees the disk space. 409 while the folder is in
   use.

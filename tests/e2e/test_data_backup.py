@@ -20,6 +20,7 @@ import yaml
 from backup_lab import BackupLab
 
 from utopia.errors import Exit
+from utopia.names import data_folder
 
 pytestmark = [pytest.mark.e2e, pytest.mark.release]
 
@@ -232,6 +233,26 @@ def test_several_folders_and_private_files_through_a_move_and_a_restore(database
     app.utopia("data", "restore", max(name for _, name in app.folders() if name.startswith("before-")), "--yes")
     assert shell("cat /srv/*/file") == ["3", "4"]
     app.utopia("remove", "--yes")
+
+
+def test_a_lost_folder_is_reported_until_it_is_restored(database: Database) -> None:
+    saved = database.add()
+    database.utopia("data", "backup")
+    app = database.document("data", "list")["folders"][0]["app"]
+    database.utopia("scale", "0")
+    database.env.on(FIRST, f"mv {data_folder(app)} /var/lib/utopia-data/.taken")
+    database.utopia("scale", "1")
+
+    assert "folder was lost" in database.utopia("data", "backup", status=Exit.PROBLEM)
+
+    def shown(command: str) -> bytes:  # a busy host can answer too late for one call
+        return subprocess.run(database.command(command), cwd=database.folder, capture_output=True, check=False).stdout
+
+    lab.wait_for("the loss in status", lambda: b"folder was lost" in shown("status"), within=60, every=1)
+    lab.wait_for("the loss in why", lambda: b"utopia data accept" in shown("why"), within=60, every=1)
+    database.utopia("data", "restore", "--yes")
+    assert database.rows() == saved
+    assert database.document("data", "accept")["accepted"] is False
 
 
 def test_the_data_of_a_dead_host_returns_on_another(database: Database) -> None:

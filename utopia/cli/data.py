@@ -19,8 +19,8 @@ Json = dict[str, Any]
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add the actions: `list`, `move`, `backup`, `backups`, `restore` and `remove`."""
-    actions = parser.add_subparsers(required=True, metavar="list|move|backup|backups|restore|remove")
+    """Add the actions: `list`, `move`, `backup`, `backups`, `restore`, `accept` and `remove`."""
+    actions = parser.add_subparsers(required=True, metavar="list|move|backup|backups|restore|accept|remove")
     listing = actions.add_parser("list", help="show the folders with host, size and state")
     listing.add_argument("--all", action="store_true", help="those of all applications of your teams")
     listing.add_argument("--host", default="", help="only on this host")
@@ -31,11 +31,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     moving.add_argument("--yes", action="store_true", help="do not ask")
     wait_option(moving)
     _backups.add_actions(actions)
+    accepting = actions.add_parser("accept", help="keep the new folder that replaces a lost one")
     removal = actions.add_parser("remove", help="delete a folder for good")
     removal.add_argument("--host", default="", help="default: the only host with a folder of the application")
     removal.add_argument("--former", default="", metavar="NAME", help="instead, a folder that a restore has set aside")
     removal.add_argument("--yes", action="store_true", help="do not ask")
-    for each, action in ((listing, _list), (moving, _move), (removal, _remove)):
+    for each, action in ((listing, _list), (moving, _move), (accepting, _accept), (removal, _remove)):
         common(each, below=True)
         each.set_defaults(action=action)
 
@@ -83,6 +84,20 @@ def _move(args: argparse.Namespace, screen: Screen) -> int:
         return Exit.OK
     question = f"Stop {deployment.app} and move its data?"
     return deployment.run(request, agree=lambda _: args.yes or screen.confirm(question))
+
+
+def _accept(args: argparse.Namespace, screen: Screen) -> int:
+    from utopia.cli import _context
+    from utopia.console.client import app_path
+
+    app = _context.app(args)
+    answer = _context.console(args).post(f"{app_path(app)}/data/accept", {})
+    screen.json(answer)
+    if answer["accepted"]:
+        screen.line(f"{app} keeps its new folder on {answer['host']}. Backups save it from now on.")
+    else:
+        screen.line(f"{answer['host']} reports no lost folder of {app}. Nothing was changed.")
+    return Exit.OK
 
 
 def _remove(args: argparse.Namespace, screen: Screen) -> int:

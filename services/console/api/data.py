@@ -6,8 +6,11 @@ from aiohttp import web
 
 from services.console import audit
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
-from services.console.data import listing, removal
-from services.console.errors import ConsoleError
+from services.console.data import agents, listing, removal
+from services.console.errors import ConsoleError, Exit
+from services.console.explain import situation
+from services.console.platform import data_service
+from services.console.records import specs
 
 ACTION = "remove data"  # no CI token has it
 
@@ -43,9 +46,35 @@ async def remove(request: web.Request) -> web.Response:
     return web.json_response({"app": app, "host": host, "finished": finished})
 
 
+async def _accept(request: web.Request) -> web.Response:
+    """Keep the folder that replaces a lost one. Backups of the lost data then expire, so this is like a removal."""
+    console, app = request.app[CONSOLE], app_of(request)
+    result, host = "interrupted", ""
+    try:
+        permit(request, ACTION, request.match_info["team"])
+        host = await _host(request)
+        accepted = await data_service.lost(console.settings, "DELETE", host, app, agents.patience())
+        result = "ok"
+    except ConsoleError as error:
+        result = error.what
+        raise
+    finally:
+        audit.record(request[PERSON].name, "accept data", result, source=source(request), app=app, host=host)
+    return web.json_response({"app": app, "host": host, "accepted": accepted})
+
+
+async def _host(request: web.Request) -> str:
+    live = await situation.existing(request.app[CONSOLE], app := app_of(request))
+    if host := specs.unrecorded(live).host or next((each.host for each in live.instances), ""):
+        return host
+    steps = (f"utopia data list -a {app}",)
+    raise ConsoleError(f"{app} uses no data folder", status=Exit.INVALID, http=409, next_steps=steps)
+
+
 ROUTES = (
     web.get("/v1/data", listed),
     web.get("/v1/apps/{team}/{name}/data", listed),
+    web.post("/v1/apps/{team}/{name}/data/accept", _accept),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}", remove),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}/{former}", remove),
 )

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import socket
-import ssl
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
-from pathlib import Path
 
 import aiohttp
-import orjson
 
-from services.console.errors import ConsoleError, Exit
+from services.console.platform import data_service
 from services.console.platform.service import Answer
 from services.console.settings import Settings
 
@@ -24,6 +21,9 @@ EXTRA_SECONDS = ContextVar(
     "extra_seconds", default=0.0
 )  # that the client of this request waits; a busy host needs them
 _SYN_RETRIES = 2  # about 7 s
+
+access = data_service.access
+reason = data_service.reason
 
 
 class AgentError(Exception):
@@ -63,15 +63,6 @@ def _socket(address: aiohttp.AddrInfoType) -> socket.socket:
     return made
 
 
-def reason(error: Exception) -> str:
-    """Return why a request to an agent has failed."""
-    if isinstance(error, TimeoutError):
-        return "no answer in time"
-    if isinstance(error, aiohttp.ClientConnectorError):
-        return f"TLS failed: {error}" if isinstance(error, aiohttp.ClientSSLError) else "no connection"
-    return str(error) or "the connection broke"
-
-
 @asynccontextmanager
 async def connected(settings: Settings) -> AsyncIterator[Agents]:
     """Yield the agents. Raise ConsoleError if this console has no access to them."""
@@ -81,26 +72,3 @@ async def connected(settings: Settings) -> AsyncIterator[Agents]:
     connector = aiohttp.TCPConnector(ssl=tls, limit=AT_ONCE, force_close=True, socket_factory=_socket)
     async with aiohttp.ClientSession(connector=connector, timeout=timeout) as session:
         yield Agents(urls, session)
-
-
-def access(settings: Settings, subject: str) -> tuple[Mapping[str, str], ssl.SSLContext]:
-    """Return the agents' URLs by name, and the console's login. Raise ConsoleError, which names the `subject`."""
-    if settings.agents is None:
-        raise _no_access(subject, "its settings have no `agents`")
-    try:
-        urls = orjson.loads(Path(settings.agents.file).read_bytes())
-        tls = ssl.create_default_context(cafile=settings.agents.ca)
-        tls.load_cert_chain(settings.certificate, settings.key)
-    except (OSError, ValueError) as error:
-        raise _no_access(subject, str(error)) from error
-    return urls, tls
-
-
-def _no_access(subject: str, cause: str) -> ConsoleError:
-    return ConsoleError(
-        f"this console has no access to {subject}; nothing was changed",
-        status=Exit.UNREACHABLE,
-        http=503,
-        cause=cause,
-        next_steps=("ask an operator to run `bootstrap cluster`",),
-    )

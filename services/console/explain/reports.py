@@ -15,6 +15,7 @@ from services.console.explain import (
     evidence,
     first_release,
     jobs,
+    lost_data,
     serving,
     situation,
     status,
@@ -127,7 +128,7 @@ async def _state(console: Console, name: str) -> Json:
     failure = "" if row["deploying"] else serving.failure(found, live, answering)
     return {
         **row,
-        "problem": row["problem"] or failure,
+        "problem": lost_data.SHORT if await lost_data.host(console, found) else row["problem"] or failure,
         "failure": failure,
         "serving": answering,
         "release_age": short_duration(max(0.0, now - live.at)) if live else "",  # a restart resets `age`

@@ -8,7 +8,7 @@ from collections.abc import Awaitable
 from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import evidence, serving, usage
+from services.console.explain import evidence, lost_data, serving, usage
 from services.console.explain.why import Situation
 from services.console.logs.attribution import Attribution
 from services.console.platform import drains, marathon_lists, mesos
@@ -93,6 +93,7 @@ async def gather(console: Console, name: str) -> Situation:
         unrouted=await evidence.unrouted(console, app, spec.application),
         drains=await drains.known(console),
         broken_hosts=await drains.failing(console),
+        lost_data_on=await lost_data.host(console, app),
         lost_image=live is not None and await evidence.lost_image(console, spec.application.image),
     )
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from services.common import no_contact
-from services.console.explain import drained, failing_hosts, restarts, risks, routing, status
+from services.console.explain import drained, failing_hosts, lost_data, restarts, risks, routing, status
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.phrases import age, count, duration, either, joined
@@ -58,6 +58,7 @@ class Situation:
     failure: str = ""  # that `release` failed and was not rolled back, and what serves instead
     broken_hosts: failing_hosts.Failing = field(default_factory=dict)
     lost_image: bool = False  # the registry lacks that of `release`
+    lost_data_on: str = ""  # the host whose folder replaces a lost one
 
 
 def explain(situation: Situation) -> Json:
@@ -79,6 +80,8 @@ def explain(situation: Situation) -> Json:
             problems = [Problem(f"{situation.failure.capitalize()}.", facts=_changed(situation), next=_back(situation))]
         problems = problems or [_unexplained(situation, len(serving))]
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
+    if situation.lost_data_on:
+        problems.insert(0, lost_data.problem(situation.lost_data_on))
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
     others = {host: why for host, why in situation.broken_hosts.items() if host not in harmful}
     of_hosts = [*failing_hosts.in_use(app, others), *drained.waiting(app, situation.drains)]
@@ -113,6 +116,8 @@ def _title(situation: Situation, serving: int) -> str:
         parts.append(f"restarted {duration(ended)} ago")
     if situation.failing:
         parts.append(str(situation.failing))
+    if situation.lost_data_on:
+        parts.append(lost_data.SHORT)
     if situation.queue and serving:
         parts.append(f"{situation.queue.get('count', 0)} waiting")
     if situation.deploying:

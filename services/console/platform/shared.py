@@ -17,8 +17,11 @@ class Shared:
         self._seconds = seconds
         self._kept: dict[Hashable, tuple[float, asyncio.Future[Any]]] = {}
 
-    async def get(self, key: Hashable, query: Callable[[], Awaitable[T]]) -> T:
-        """Return the answer to `query`, which runs only if there is no recent one under this key."""
+    async def get(self, key: Hashable, query: Callable[[], Awaitable[T]], seconds: float = 0) -> T:
+        """Return the answer to `query`, which runs only if there is no recent one under this key.
+
+        `seconds`: keep this answer that much longer.
+        """
         now = time.monotonic()
         self._kept = {
             name: (at, answer)
@@ -28,9 +31,13 @@ class Shared:
         if key not in self._kept:
             answer = asyncio.ensure_future(query())
             answer.add_done_callback(_seen)
-            self._kept[key] = (now, answer)
+            self._kept[key] = (now + seconds, answer)
         result: T = await asyncio.shield(self._kept[key][1])  # one viewer who leaves does not stop the others' request
         return result
+
+    def drop(self, key: Hashable) -> None:
+        """Forget an answer."""
+        self._kept.pop(key, None)
 
 
 def _seen(answer: asyncio.Future[Any]) -> None:

@@ -2,6 +2,7 @@
 
     GET    /room             {"exists", "bytes", "free"}; `bytes` is null if counting takes too long
     GET    /size             the same, with as much time as it needs
+    GET    /lost             {"lost"}: it replaces a lost one (data_loss.py); then also in /room. DELETE accepts it
     PUT    /hold/MOVE        {"renewed", "in_use"}: no container starts on the folder. DELETE ends this
     GET    /files/MOVE       the stream (data_stream.py), if this move holds the folder and no container uses it
     GET    /checksum/MOVE    {"entries", "checksum"}, under the same condition
@@ -31,7 +32,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
-from . import data_copies, data_folders, data_hold, data_stream, data_swap, data_tree
+from . import data_copies, data_folders, data_hold, data_loss, data_stream, data_swap, data_tree
 from .data_folders import Folder
 from .values import Json
 
@@ -65,6 +66,9 @@ class Moves:
                 self._work(lambda: _room(folder, self._seconds))
             case "GET", "size", False, False:
                 self._work(lambda: _room(folder, _COUNT_SECONDS))
+            case "GET" | "DELETE", "lost", False, False:
+                check = data_loss.is_marked if self._http.command == "GET" else data_loss.accept
+                self._work(lambda: {"lost": check(folder)})
             case "PUT", "hold", True, False:
                 self._work(lambda: {"renewed": data_hold.take(folder, name), "in_use": self._used(folder)})
             case "DELETE", "hold", True, False:
@@ -152,7 +156,8 @@ def _result(work: Callable[[], Json | None]) -> bytes:
 def _room(folder: Folder, seconds: float) -> Json:
     disk = folder.root if folder.root.exists() else folder.root.parent
     exists = os.path.lexists(folder.path)
-    return {"exists": exists, "bytes": folder.size(seconds) if exists else 0, "free": shutil.disk_usage(disk).free}
+    room = {"exists": exists, "bytes": folder.size(seconds) if exists else 0, "free": shutil.disk_usage(disk).free}
+    return {**room, "lost": True} if data_loss.is_marked(folder) else room
 
 
 class _Chunks(io.RawIOBase):

@@ -29,7 +29,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs
 
-from . import data_backups, data_folders, data_moves, exec_docker, exec_request
+from . import data_backups, data_folders, data_loss, data_moves, exec_docker, exec_request
 from .data_folders import Folder
 from .docker_client import Daemon
 from .exec_request import RefusedError
@@ -146,10 +146,12 @@ class _Handler(BaseHTTPRequestHandler):
         if folder is None:
             self._answer(400, {"error": f"expected {PATH}/TEAM/NAME"})
         elif not folder.parts():
+            data_loss.forget(folder)
             self._answer(404, {"error": "there is no such folder"})
         elif _used(folder, _mounted(self._settings.docker_socket)):
             self._answer(409, {"error": "a container uses the folder"})
         else:
+            data_loss.forget(folder)
             with ThreadPoolExecutor(1) as pool:
                 erasing = pool.submit(folder.erase, folder.withdraw())
                 try:

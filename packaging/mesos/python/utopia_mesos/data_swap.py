@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 
-from . import data_copies, data_tree
+from . import data_copies, data_loss, data_tree
 from .data_folders import Folder
 from .values import Json
 
@@ -34,6 +34,8 @@ def undo(folder: Folder, inode: int, time: str, check_quiet: Callable[[], object
         _set_aside(folder, failed)
         if before.path.exists():
             before.path.rename(folder.path)
+        else:
+            data_loss.forget(folder)
         with data_tree.opened(folder.path.parent, data_tree.FOLDER) as handle:
             os.fsync(handle)
     return _kept(failed)

@@ -16,7 +16,7 @@ from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
 
-from . import data_folders, data_hold, data_layout, docker_image
+from . import data_folders, data_hold, data_layout, data_loss, docker_image
 from .data_folders import Folder
 from .docker_client import DockerClient
 from .task import TaskError
@@ -62,9 +62,14 @@ def _folder(volume: Json, root: Path) -> Folder | None:
 def _volumes(folder: Folder, volume: Json, container: Json, docker: DockerClient, setup: Json) -> list[Json]:
     if data_hold.holder(folder):
         raise TaskError("The data folder is being moved to another host, so nothing may start on it")
+    data_layout.resume(folder)
+    with data_loss.watched(folder):
+        return _created(folder, volume, container, docker, setup)
+
+
+def _created(folder: Folder, volume: Json, container: Json, docker: DockerClient, setup: Json) -> list[Json]:
     inside = volume["container_path"]
     paths, original = (setup["folders"], setup.get("original", inside)) if setup.get("folders") else ([inside], inside)
-    data_layout.resume(folder)
     if data_layout.is_divided(folder):
         _check_closed(folder, docker)
     elif paths == [original]:

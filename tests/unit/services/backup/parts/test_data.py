@@ -181,3 +181,14 @@ def test_an_agent_refuses_what_a_caller_does_not_need(platform, tmp_path, caller
     with pytest.raises(AgentError, match="does not know the backup service"):
         Agents(platform.settings).ask(method, "one", path)
     assert folder.exists()
+
+
+def test_a_folder_that_replaces_a_lost_one_is_a_gap_until_the_backup_is_loaded(platform):
+    platform.define("shop/db")
+    (one := platform.agents["one"]).start_anew("shop/db")
+    good = saved(platform)["shop/db"]
+    one.start_anew("shop/db")
+    assert "utopia data accept -a shop/db" in saved(platform)["shop/db"].reason
+    shutil.rmtree(one.root)
+    data.load(platform.settings, [good], print)
+    assert not isinstance(saved(platform)["shop/db"], Missing)

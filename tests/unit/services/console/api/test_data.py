@@ -19,6 +19,8 @@ from services.common.accounts.robots import Owner, Robots
 from services.console import audit
 from services.console.api import limits
 from services.console.data import agents
+from services.console.explain import lost_data, why
+from services.console.platform import marathon
 from services.console.records import data_hosts, history, running, watches
 from services.console.records.documents import LIVE, Job, Release
 from services.console.settings import Agents
@@ -250,3 +252,25 @@ def test_agents_accept_only_consoles(platform, keys, client):
 def test_the_console_verifies_agents(platform, keys):
     platform.configure(agents=Agents(str(platform.file), str(keys / "stranger")))
     assert [each["reason"][:10] for each in platform.send("GET", DB)[1]["unanswered"]] == ["TLS failed"] * 2
+
+
+def test_a_lost_folder_is_a_problem_until_it_is_accepted(platform, monkeypatch):
+    monkeypatch.setattr(lost_data, "_SECONDS", 30)
+    platform.define("one")
+    document = platform.console.marathon.documents["/v2/apps/shop/db"]["app"]
+    app = marathon.parse({**document, "tasks": [{"id": "t", "host": "one", "state": "TASK_RUNNING", "version": "v1"}]})
+    for _ in range(2):
+        platform.one.start_anew("shop/db")
+    host = asyncio.run(lost_data.host(platform.console, app))
+    assert "a new one on one" in why.explain(why.Situation(app=app, now=0, lost_data_on=host))["problems"][0]["text"]
+    assert platform.send("POST", "/v1/apps/bank/db/data/accept")[0] == 403
+    assert platform.send("POST", f"{DB}/accept") == (200, {"app": "shop/db", "host": "one", "accepted": True})
+    assert asyncio.run(lost_data.host(platform.console, app)) == ""
+
+
+def test_a_removed_folder_is_not_lost(platform):
+    platform.define("one", instances=0)
+    platform.one.start_anew("shop/db")
+    assert platform.send("DELETE", f"{DB}/one")[0] == 200
+    platform.one.start_anew("shop/db")
+    assert platform.send("POST", f"{DB}/accept")[1]["accepted"] is False

@@ -248,3 +248,10 @@ transcripts:
     screen: |
       error: this console is too old to restore data; nothing was changed
         next:  ask an operator to upgrade the platform
+
+  - title: the folder that replaces a lost one is kept
+    command: data accept -a shop/db
+    console: [{POST /v1/apps/shop/db/data/accept: {app: shop/db, host: agent-1, accepted: true}}]
+    status: 0
+    screen: |
+      shop/db keeps its new folder on agent-1. Backups save it from now on.

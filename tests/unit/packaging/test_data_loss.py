@@ -1,0 +1,77 @@
+"""Only a folder that replaces one that has disappeared is marked."""
+
+import io
+import shutil
+from unittest.mock import Mock
+
+import pytest
+from utopia_mesos import data_copies, data_loss, data_stream, data_swap, docker_data
+from utopia_mesos.data_folders import Folder
+
+TIME = "20260101-000000"
+
+
+@pytest.fixture
+def folder(tmp_path, monkeypatch):
+    monkeypatch.setattr(docker_data, "STARTS", tmp_path / "locks")
+    monkeypatch.setattr(docker_data, "_copy", Mock())
+    return Folder(tmp_path / "data", "shop/db")
+
+
+def starts_marked(folder, paths=("/a",)):
+    container = {"volumes": [{"host_path": str(folder.path), "container_path": "/a"}]}
+    docker_data.prepare(container, Mock(fetch=lambda *_: "[]"), folder.root, {"folders": list(paths)})
+    assert folder.path.is_dir()
+    return data_loss.is_marked(folder)
+
+
+def restore(folder, source):
+    source.mkdir(exist_ok=True)
+    inode = data_copies.receive(folder, "c", io.BytesIO(b"".join(data_stream.pack(source))), replaces=True)
+    data_swap.swap(folder, "c", inode, TIME, Mock())
+    return inode
+
+
+@pytest.mark.parametrize("paths", [["/a"], ["/a", "/b"]])
+def test_a_loss_is_reported_until_it_is_accepted(folder, paths):
+    assert not starts_marked(folder, paths)
+    shutil.rmtree(folder.path)
+    assert starts_marked(folder, paths)
+    assert starts_marked(folder, ["/a", "/b"])
+    assert data_loss.accept(folder)
+    assert not starts_marked(folder, paths)
+
+
+def test_the_disk_with_a_folder_of_an_older_version_leaves_and_returns(folder, tmp_path):
+    folder.path.mkdir(parents=True)
+    assert not starts_marked(folder)
+    disk = folder.root.rename(tmp_path / "disk")
+    assert starts_marked(folder)
+    shutil.rmtree(folder.root)
+    disk.rename(folder.root)
+    assert not starts_marked(folder)
+
+
+def test_the_mark_stays_with_its_folder_through_copies(folder, tmp_path):
+    starts_marked(folder)
+    shutil.rmtree(folder.path)
+    starts_marked(folder)
+    restore(other := Folder(tmp_path / "other", folder.app), folder.path)
+    assert starts_marked(other)
+    inode = restore(folder, tmp_path / "backup")
+    assert not starts_marked(folder)
+    data_swap.undo(folder, inode, TIME, Mock())
+    assert starts_marked(folder)
+
+
+def test_an_undone_restore_onto_a_new_host_is_no_loss(folder, tmp_path):
+    inode = restore(folder, tmp_path / "backup")
+    assert not starts_marked(folder)
+    data_swap.undo(folder, inode, TIME, Mock())
+    assert not starts_marked(folder)
+
+
+def test_a_failed_record_prevents_no_start(folder, tmp_path, capsys):
+    (tmp_path / "data-seen").touch()
+    assert not starts_marked(folder)
+    assert "Failed to record" in capsys.readouterr().err
