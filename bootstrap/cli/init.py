@@ -39,10 +39,11 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the name, the hosts and the SSH access."""
     parser.epilog = (
         "Missing values are asked at a terminal. Addresses can be ranges: '10.0.1.[1:12]'. "
-        "One address can be in several groups, except admin and edge."
+        "One address can be in several groups."
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="name of the environment and of its folder")
+    add("--host", action="append", default=[], metavar="[USER@]IP", help="one host for the whole platform")
     for group, text in _GROUPS.items():
         add(f"--{group}", action="append", metavar="IP" if group == "admin" else "IP[,IP]", help=text)
     add("--domain", help=_REQUIRED["domain"])
@@ -52,6 +53,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     add("--key", metavar="FILE", help="private SSH key (the SSH agent and the keys in ~/.ssh)")
     add("--known-hosts", action="append", default=[], metavar="FILE", help="file with the host keys; repeatable")
     add("--host-key", action="append", default=[], metavar="IP=SHA256:...", help="a host's fingerprint; repeatable")
+    add("--ho", "--hos", dest="host_key", action="append", help=argparse.SUPPRESS)  # abbreviations in older scripts
     add("--jump", action="append", default=[], metavar="[USER@]HOST[:PORT]", help="jump host; repeatable")
     add("--ssh-config", metavar="FILE", help="OpenSSH configuration to read")
     add("--sudo-password-file", metavar="FILE", help="file of mode 0600 with the password for sudo")
@@ -78,6 +80,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     path = config.own_file(args.name)
     if os.path.lexists(path):
         raise _exists(path)
+    _take_host(args)
     _ask(args)
     answers = _answers(args, path.parent)
     text = first_topology.text(answers)
@@ -93,8 +96,37 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     for warning in warnings:
         report.line(f"warning: {warning}")
     report.line(f"created {os.path.relpath(path)}: {amount(len(names), 'node')} in {answers.network}")
+    if args.host:
+        report.line(f"applications will be at NAME.{answers.domain}; the domain cannot change after the first run")
     report.line(f"next: {next_step}")
     return ExitStatus.OK
+
+
+def _take_host(args: argparse.Namespace) -> None:
+    """Put the host of `--host` into every group. A value with `=` abbreviates `--host-key`, as it always did."""
+    args.host_key = [*args.host_key, *(value for value in args.host if "=" in value)]
+    args.host = [value for value in args.host if "=" not in value]
+    if not args.host:
+        return
+    problems: list[str] = []
+    found = _addresses("host", [value.rpartition("@")[2] for value in args.host], problems)
+    user = args.host[0].rpartition("@")[0]
+    if len(set(found)) > 1:
+        problems.append("--host: takes one address; name further hosts with --control, --agent and --edge")
+    if args.admin:
+        problems.append("--admin: cannot be combined with --host, which is the admin node")
+    if user and args.user and user != args.user:
+        problems.append(f"--user: {args.user!r} differs from {user!r} in --host")
+    if problems:
+        raise _invalid(problems)
+    for group in _GROUPS:
+        setattr(args, group, [str(found[0]), *(getattr(args, group) or ())])
+    args.user = args.user or user
+    for name, default in (("domain", f"{args.name}.internal"), ("user", "root")):
+        if getattr(args, name):
+            continue
+        answer = "" if args.json else terminal.typed(f"{_REQUIRED[name]} [{default}]: ")
+        setattr(args, name, answer or default)
 
 
 def _ask(args: argparse.Namespace) -> None:
@@ -115,7 +147,7 @@ def _ask(args: argparse.Namespace) -> None:
         raise UsageError(
             f"init needs {amount(len(missing), 'more value')}",
             lines=[f"--{name}: {_REQUIRED[name]}" for name in missing],
-            next_step="add these options, or answer the questions at a terminal",
+            next_step="add these options, or answer the questions at a terminal; for one host, --host IP is enough",
         )
     if asks and not any(pair.startswith("logs=") for pair in args.provider):
         _ask_shipper(args)

@@ -24,10 +24,10 @@ from bootstrap.salt import master as salt_master
 from bootstrap.salt import units
 from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
-from bootstrap.ssh import file_tree
+from bootstrap.ssh import file_tree, packet_filter
 from bootstrap.state import pinned_values, state_folder
 from bootstrap.topology import engines
-from bootstrap.topology.model import CA_FILE
+from bootstrap.topology.model import ADMIN_ROLE, CA_FILE
 from bootstrap.topology.plan import Phase, is_closed
 
 _API_SECONDS = 120.0  # from the master's start to its API answering; 30 on a busy machine
@@ -120,7 +120,8 @@ class _Bootstrap:
         )
         removal = "".join(f"rm -f -- '{path}'\n" for path in differing.remove)
         certificate = _RELOAD_NGINX if wanted.tls.keys() & differing.files.keys() else ""
-        result = self._put(wanted.admin, differing.files, removal + certificate + script)
+        port = packet_filter.opening(self.context.cluster.port(ADMIN_ROLE, "salt-api"))
+        result = self._put(wanted.admin, differing.files, removal + certificate + port + script)
         self.changes[wanted.admin] += len(differing.files) + len(differing.remove)
         self._note_restarts(wanted.admin, result, differing.files)
         self._artifacts(wanted.admin, found)

@@ -68,6 +68,16 @@ def let_in(cluster: Cluster, hosts: Hosts) -> None:
         atomic.write(paths.state_dir(cluster.env) / _ADMITTED, own + "\n")
 
 
+def opening(port: int) -> str:
+    """Return shell commands that open a port to operators until the next rules. Salt needs it to write those rules."""
+    rule = f"tcp dport {port} ip saddr @operator accept"
+    return (
+        "if rules=$(nft list chain inet utopia ports 2>/dev/null); then\n"
+        f"  case $rules in *'{rule}'*) ;; *) nft insert rule inet utopia ports {rule} ;; esac\n"
+        "fi\n"
+    )
+
+
 def is_new_address(cluster: Cluster) -> bool:
     """Return whether this computer has another address than the one that the nodes let in."""
     known = _known(cluster)

@@ -11,6 +11,7 @@ from typing import Any
 
 import yaml
 
+from bootstrap.topology import salt_port
 from utopia import editor_schema
 
 SCHEMA = Path(__file__).with_name("cluster.schema.json")
@@ -27,10 +28,11 @@ _COMMENTS = {
     "edge": "Users reach the applications through these nodes.",
 }
 _LAB_SETTINGS = """\
-settings:  # sized for hosts that share the memory and the limits of one kernel
-  mesos-agent: {exec: true}  # allows `utopia exec`
-  haproxy: {max_connections: 4000}
-  elasticsearch: {heap: 512m, lab_pretend_open_files: true, config: {node.store.allow_mmap: false}}"""
+  # for hosts that share the memory and the limits of one kernel
+  mesos-agent: {{exec: true}}  # allows `utopia exec`
+  haproxy: {{max_connections: 4000}}
+  elasticsearch: {{{heap}lab_pretend_open_files: true, config: {{node.store.allow_mmap: false}}}}"""
+_ALL_ROLES = "This host has all roles. To grow, add a line for each new machine."
 _TEXT = """\
 {schema}
 ---
@@ -94,7 +96,7 @@ def text(answers: Answers) -> str:
         production=_value(answers.production),
         providers=_value(dict(answers.providers)),
         nodes="\n".join(_nodes(answers.addresses)),
-        settings=_LAB_SETTINGS if driver.get("lab") else "settings: {}",
+        settings=_settings(answers),
     )
 
 
@@ -110,14 +112,23 @@ def node_names(addresses: Mapping[str, Sequence[IPv4Address]]) -> dict[IPv4Addre
 def network_of(addresses: Iterable[IPv4Address]) -> IPv4Network | None:
     """Return the smallest private network from /24 to /16 with all addresses as hosts, or None.
 
-    The firewall trusts this network, so a public or a wider one is never guessed.
+    The firewall trusts this network, so a public or a wider one is never guessed. One public host is its own.
     """
     ordered = sorted(addresses)
     for length in range(24, 15, -1):
         network = IPv4Network((ordered[0], length), strict=False)
         if network.is_private and network.network_address < ordered[0] and ordered[-1] < network.broadcast_address:
             return network
-    return None
+    return IPv4Network(ordered[0]) if len(ordered) == 1 else None
+
+
+def _settings(answers: Answers) -> str:
+    lines = []
+    if set(answers.addresses["admin"]) & set(answers.addresses["edge"]):
+        lines.append(f"  {salt_port.BESIDE_EDGE}  # the edge on the admin node has port 8000")
+    if answers.driver.get("lab"):
+        lines.append(_LAB_SETTINGS.format(heap="heap: 512m, " if len(node_names(answers.addresses)) > 1 else ""))
+    return "\n".join(["settings:", *lines]) if lines else "settings: {}"
 
 
 def _nodes(addresses: Mapping[str, Sequence[IPv4Address]]) -> list[str]:
@@ -129,7 +140,7 @@ def _nodes(addresses: Mapping[str, Sequence[IPv4Address]]) -> list[str]:
         if "control" in groups:
             node["zookeeper_id"] = addresses["control"].index(address) + 1
         if name.endswith("-1"):
-            lines.append(f"  # {_COMMENTS[groups[0]]}")
+            lines.append(f"  # {_ALL_ROLES if len(groups) == len(GROUPS) else _COMMENTS[groups[0]]}")
         lines.append(f"  {name}: {_value(node)}")
     return lines
 

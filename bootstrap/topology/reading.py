@@ -8,7 +8,7 @@ from ipaddress import AddressValueError, IPv4Address, IPv4Network
 from typing import Any
 
 from bootstrap.base.events import amount
-from bootstrap.topology import component_settings, ranges
+from bootstrap.topology import component_settings, ranges, salt_port
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, unknown
@@ -44,7 +44,7 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
     return Draft(
         env=env,
         file=file,
-        roles=roles,
+        roles=salt_port.applied(roles, top.raw.get("settings")),
         driver=driver,
         driver_settings=driver_settings,
         domain=top.text("domain", required="add a domain, such as <env>.example.com"),

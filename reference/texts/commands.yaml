@@ -9,9 +9,12 @@ bootstrap destroy: It finds them by their label and touches nothing else.
 bootstrap diff: It changes nothing. See docs/operate/changes.md.
 bootstrap env: "`promote` keeps the file's comments. See docs/operate/environments.md."
 bootstrap init: >-
-  These two need different hosts, because both use port 8000. The four groups, `--domain` and `--user` are required. With
+  Without `--host`, the four groups, `--domain` and `--user` are required. With
   `--json`, it asks nothing. It connects to nothing, writes only a valid file, and never overwrites one. See
   docs/start/own-machines.md.
+bootstrap init --host: >-
+  It joins all four groups. The user is then `root` and the domain `NAME.internal`, unless you give others. A value with `=`
+  means `--host-key`.
 bootstrap init --lab: It also writes small limits.
 bootstrap init --network: Required if there is no such network.
 bootstrap init --provider: If `init` asks questions, it also asks for the log shipper.

@@ -54,6 +54,7 @@ def rules() -> tuple[Rule, ...]:
         ensemble_steps.grown,
         ensemble_steps.shrunk,
         ports.collisions,
+        ports.of_salt,
         ports.offered,
         resources.agents_only,
         resources.resources,

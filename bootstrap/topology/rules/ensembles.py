@@ -140,8 +140,11 @@ def remembered_ids(draft: Draft) -> Iterator[FileFinding]:
 
 
 def spare(draft: Draft) -> Iterator[FileFinding]:
-    """Warn about single points of failure in production, except roles that only one node may have."""
-    if not draft.production or not draft.complete:
+    """Warn about single points of failure in production, except roles that only one node may have.
+
+    An environment of one host gets no warning: no other place for a role exists.
+    """
+    if not draft.production or not draft.complete or sum(len(entry.names) for entry in draft.entries) == 1:
         return
     supporting = {beside for role in draft.roles.values() for beside in role.beside}  # reported elsewhere
     for role in draft.roles.values():

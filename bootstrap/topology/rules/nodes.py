@@ -103,7 +103,7 @@ def network(draft: Draft) -> Iterator[FileFinding]:
         yield draft.finding(
             ("network",), text, "nodes cannot be in this network", "use a private one, such as 10.20.0.0/16"
         )
-    elif draft.network.prefixlen > 30:
+    elif draft.network.prefixlen > 30 and not _is_the_only_host(draft, draft.network):
         yield draft.finding(("network",), text, "has no room for nodes", "use a prefix length of 30 or less")
 
 
@@ -193,3 +193,9 @@ def _label_fault(label: str) -> str:
         return f"{label} begins or ends with a hyphen"
     wrong = next((char for char in label if not re.fullmatch(r"[a-z0-9-]", char)), "")
     return f"{label} has {'a space' if wrong.isspace() else wrong} in it"
+
+
+def _is_the_only_host(draft: Draft, network: IPv4Network) -> bool:
+    """Return whether the network is one existing host. The neighbours of a public address are strangers."""
+    hosts = [IPv4Network(address) for entry in draft.entries for address in entry.addresses]
+    return draft.driver == "ssh" and hosts == [network]

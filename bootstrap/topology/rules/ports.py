@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from bootstrap.topology import component_settings, salt_port
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.finding import FileFinding
 from bootstrap.topology.model import BASE_ROLE, Port
@@ -18,6 +19,14 @@ def collisions(draft: Draft) -> Iterator[FileFinding]:
             known[entry.roles] = _collisions(draft, entry)
         for message, fix in known[entry.roles]:
             yield draft.finding((*entry.keys, "roles"), list(entry.roles), message, fix)
+
+
+def of_salt(draft: Draft) -> Iterator[FileFinding]:
+    """Report a port for Salt's API that belongs to the system or to applications."""
+    number, allowed = component_settings.at(draft.settings, salt_port.SETTING), salt_port.ALLOWED
+    if type(number) in (int, float) and not (isinstance(number, int) and number in allowed):
+        keys = ("settings", *salt_port.SETTING.split("."))
+        yield draft.finding(keys, number, f"is not a port from {allowed[0]} to {allowed[-1]}", "write 8001")
 
 
 def offered(draft: Draft) -> Iterator[FileFinding]:
@@ -46,7 +55,9 @@ def _collisions(draft: Draft, entry: Entry) -> list[tuple[str, str]]:
                 (
                     f"{other[0]} ({other[1].name}) and {role} ({port.name}) both listen on "
                     f"{port.number}/{port.protocol}",
-                    "put them on different nodes",
+                    f"write settings: {{{salt_port.BESIDE_EDGE}}}"
+                    if salt_port.NAME in (port.name, other[1].name)
+                    else "put them on different nodes",
                 )
             )
     return found

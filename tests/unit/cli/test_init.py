@@ -29,7 +29,7 @@ def test_every_host_gets_the_roles_of_all_its_groups(seed):
         "admin": hosts[:1],
         "control": chance.sample(hosts, chance.choice([1, 3, 5])),
         "agent": chance.sample(hosts, 3),
-        "edge": chance.sample(hosts[1:], 2),
+        "edge": chance.sample(hosts, 2),
     }
     assert init("stage", **{group: ", ".join(members) for group, members in groups.items()}) == 0
     cluster = config.load("stage")
@@ -41,6 +41,36 @@ def test_every_host_gets_the_roles_of_all_its_groups(seed):
 def test_text_stays_text(user):
     assert init("stage", user=user) == 0
     assert config.load("stage").driver_settings == {"user": user}
+
+
+@pytest.mark.parametrize(
+    ("host", "user", "network"), [("10.20.0.5", "root", "10.20.0.0/24"), ("ops@100.64.0.5", "ops", "100.64.0.5/32")]
+)
+def test_one_host_needs_no_other_value_and_has_all_roles(host, user, network):
+    assert [cli.main(["init", "one", "--host", host]), init("many")] == [0, 0]
+    assert config.check("one").findings == ()
+    one, many = config.load("one"), config.load("many")
+    assert [set(node.roles) for node in one.nodes] == [{role for node in many.nodes for role in node.roles}]
+    assert (one.driver_settings["user"], str(one.network), one.domain) == (user, network, "one.internal")
+    assert [each.port("admin", "salt-api") for each in (one, many)] == [8001, 8000]
+
+
+@pytest.mark.parametrize(
+    ("port", "said"),
+    [("8000", "write settings: {artifact-server: {salt_api_port: 8001}}"), ("80", "from 1024"), ("x", "must be")],
+)
+def test_a_wrong_port_for_salt_is_reported(port, said):
+    assert cli.main(["init", "one", "--host", "10.20.0.5"]) == 0
+    path = config.locate("one")
+    path.write_text(path.read_text().replace("8001", port))
+    assert said in "\n".join(map(str, config.check("one").findings))
+
+
+@pytest.mark.parametrize("option", ["--ho", "--hos", "--host", "--host-"])
+def test_abbreviations_of_host_key_keep_their_meaning(option):
+    key = "SHA256:" + "a" * 43
+    assert init("stage", option, f"10.20.0.22={key}") == 0
+    assert ssh_access.given_keys(config.load("stage")) == {"agent-2": (key,)}
 
 
 def test_ssh_options_reach_the_driver(folder):
@@ -61,7 +91,10 @@ def test_ssh_options_reach_the_driver(folder):
         ("../up", {}, ["cannot name an environment"]),
         ("a", {"domain": "", "user": ""}, ["--domain: ", "--user: "]),
         ("a", {"admin": "host", "edge": "10.20.0.9,10.20.0.9"}, ["'host' is not an IPv4", "more than once"]),
-        ("a", {"edge": VALUES["admin"], "control": "10.20.0.[1:2]"}, ["both listen on 8000", "is on 2 nodes"]),
+        ("a", {"control": "10.20.0.[1:2]"}, ["is on 2 nodes"]),
+        ("a", {"host": "me@10.20.0.[1:2]"}, ["takes one address", "--admin: cannot", "'ops' differs from 'me'"]),
+        ("a", {"host": "box"}, ["--host: 'box' is not an IPv4"]),
+        ("a", {"host": ""}, ["--host: '' is not an IPv4"]),
         ("a", {"edge": "10.99.0.1"}, ["--network: is needed"]),
         ("a", {"network": "10.21.0.0/24", "port": "0"}, ["outside the network", "driver.port"]),
     ],

@@ -5,7 +5,7 @@ alertmanager: >-
   packages config.route.receiver config.route.group_by config.route.group_wait config.route.group_interval
   config.route.repeat_interval config.route.routes config.receivers config.inhibit_rules
 artifact-server: >-
-  packages certificate key
+  packages certificate key salt_api_port
 bamboo: >-
   open_files reporting_delay default_routes ignored_labels
 base: >-
