@@ -25,6 +25,7 @@ def acme(given: Mapping[str, Any], domain: str) -> dict[str, Any] | None:
         "ca_file": f"{_FOLDER}/acme-ca.crt" if given.get("ca") else None,
         "key_id": given.get("key_id", ""),
         "hmac_file": f"{_FOLDER}/acme-hmac" if given.get("key_id") else None,
+        **({"domains": list(given["domains"])} if given.get("domains") else {}),
     }
 
 

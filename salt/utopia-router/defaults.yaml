@@ -6,6 +6,7 @@ acme:  # routes get and renew their certificates by themselves
   email: ''  # for the CA's notices; default: hostmaster@DOMAIN
   ca: null  # the PEM text that verifies the server, if no public CA does
   key_id: ''  # if the CA binds accounts to its customers. The secret given-acme-hmac has the key
+  domains: []  # only these domains and the names below them are ordered; empty: all
 # Settings of the router. The others come from the topology and from the component haproxy.
 config:
   api_plain_http: false  # write true for old clients of the API that do not speak TLS

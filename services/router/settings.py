@@ -11,6 +11,7 @@ from services.common import rights, settings
 from services.common.rights import Rights
 from services.common.settings import SettingsError
 from services.router.haproxy.model import HOST
+from services.router.tls.names import is_domain
 
 __all__ = ["Settings", "SettingsError", "load", "parse", "secret"]
 
@@ -47,6 +48,7 @@ class Acme:
     hmac_file: str | None = None
     retry_seconds: float = 120  # so that five failures take an hour, the limit of Let's Encrypt
     program: str = "lego"
+    domains: tuple[str, ...] = ()  # only names in these are ordered; empty: all
 
     def problems(self) -> dict[str, str]:
         """Return what is wrong, by key."""
@@ -59,6 +61,8 @@ class Acme:
             found["key_id"] = "needs hmac_file, and hmac_file needs it"
         if self.retry_seconds < 1:
             found["retry_seconds"] = "must be at least 1"
+        if not all(map(is_domain, self.domains)):
+            found["domains"] = "must be domains in lower case and without a wildcard, such as example.com"
         return found
 
 

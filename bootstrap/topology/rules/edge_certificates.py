@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.topology import edge_certificates
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.edge_certificates import COMPONENT, SECRET
-from bootstrap.topology.finding import FileFinding, unknown
+from bootstrap.topology.finding import FileFinding, Keys, unknown
 from services.common import pem
 from services.router.settings import Acme
+from services.router.tls.names import is_too_private
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")
 
@@ -43,10 +45,20 @@ def acme(draft: Draft) -> Iterator[FileFinding]:
     if given.get("ca") is not None and not pem.is_certificate(given["ca"]):
         fix = f"{pem.fault(given['ca'])}; write `ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
-    derived = edge_certificates.acme({key: text for key, text in given.items() if isinstance(text, str)}, "example")
-    for key, problem in Acme(**derived).problems().items() if derived else ():
-        yield draft.finding(
-            (*keys, key), None, problem, f"correct it; {paths.doc('operate/network.md#certificates')} has examples"
-        )
+    yield from _values(draft, keys, given)
     if not given.get("server") and any(given.values()):
         yield draft.finding(keys, None, "without effect: there is no server", "add server: URL", severity="warning")
+
+
+def _values(draft: Draft, keys: Keys, given: Mapping[str, Any]) -> Iterator[FileFinding]:
+    typed = {key: value for key, value in given.items() if isinstance(value, list if key == "domains" else str)}
+    if not (derived := edge_certificates.acme(typed, "example")):
+        return
+    problems = Acme(**derived).problems()
+    for key, problem in problems.items():
+        fix = f"correct it; {paths.doc('operate/network.md#certificates')} has examples"
+        yield draft.finding((*keys, key), None, problem, fix)
+    domain = typed.get("email", "").rpartition("@")[2] or draft.domain
+    if domain and "server" not in problems and is_too_private(domain, typed["server"]):
+        message = f"a public CA refuses an address at the private domain {domain}, and then issues no certificate"
+        yield draft.finding((*keys, "email"), None, message, "write an address at a public domain", severity="warning")

@@ -30,6 +30,8 @@ def in_explanation(document: dict[str, Any], verdicts: Verdicts, now: float) -> 
             again = f"the next one is in {duration(max(failure['again'] - now, 1))}"
             facts = [("cause", failure["error"]), ("attempts", f"{failure['failures']}; {again}")]
             steps = [f"check that the ACME server reaches port 80 of the edges at {host}", ADD]
+            if failure["error"].startswith("rateLimited") and "authorizations" not in failure["error"]:
+                steps[0] = "wait for the end of the CA's limit, or ask an operator for a wildcard certificate"
             if verdict["problem"]:
                 kind, text = "problems", f"{host} has no trusted certificate: ACME fails."
             else:

@@ -16,6 +16,8 @@ from joserfc.jwk import ECKey, OctKey
 from services.router.settings import Acme, secret
 
 SECONDS = 30.0
+_BAD_NONCE = "urn:ietf:params:acme:error:badNonce"
+_MOST_NONCES = 20  # a server may refuse any nonce, and sends the next one with its refusal (RFC 8555, 6.5)
 _ANY_HEADER = jws.JWSRegistry(strict_check_header=False, algorithms=["ES256", "HS256"])  # ACME adds nonce and url
 
 
@@ -55,16 +57,22 @@ async def bind(acme: Acme, key: str) -> str:
                 nonce, url = answer.headers["Replay-Nonce"], directory["newAccount"]
             binding = _signed({"alg": "HS256", "kid": acme.key_id, "url": url}, public, shared)
             account = {"termsOfServiceAgreed": True, "contact": [f"mailto:{acme.email}"]}
-            header = {"alg": "ES256", "jwk": public, "nonce": nonce, "url": url}
-            body = orjson.dumps(_signed(header, {**account, "externalAccountBinding": binding}, own))
             headers = {"Content-Type": "application/jose+json"}
-            async with session.post(url, data=body, headers=headers, ssl=tls) as answer:
-                if not answer.ok:
-                    reason = " ".join((await answer.text()).split())[:500]
-                    raise AcmeError(f"the server refuses the key id {acme.key_id}: {reason}")
-                return answer.headers["Location"]
+            for _ in range(_MOST_NONCES):
+                header = {"alg": "ES256", "jwk": public, "nonce": nonce, "url": url}
+                body = orjson.dumps(_signed(header, {**account, "externalAccountBinding": binding}, own))
+                async with session.post(url, data=body, headers=headers, ssl=tls) as answer:
+                    if answer.ok:
+                        return answer.headers["Location"]
+                    reason = " ".join((await answer.text()).split())
+                if _BAD_NONCE not in reason:
+                    break
+                nonce = answer.headers["Replay-Nonce"]
     except (aiohttp.ClientError, TimeoutError, ValueError, LookupError, TypeError, JoseError) as error:
         raise AcmeError(f"no account at {acme.server}: {type(error).__name__}: {error}") from error
+    if _BAD_NONCE in reason or answer.status == 429 or answer.status >= 500:
+        raise AcmeError(f"no account at {acme.server}: status {answer.status}: {reason[:500]}")
+    raise AcmeError(f"the server refuses the key id {acme.key_id}: {reason[:500]}")
 
 
 def _signed(header: dict[str, Any], payload: object, key: ECKey | OctKey) -> dict[str, str]:

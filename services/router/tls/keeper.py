@@ -14,7 +14,7 @@ from services.router.rules.routes import Routes
 from services.router.settings import Settings
 from services.router.tls import account
 from services.router.tls.choice import Offer, choose
-from services.router.tls.renewal import Renewal, can_order
+from services.router.tls.renewal import Renewal, obstacle
 from services.router.tls.store import Store
 from utopia.definition import internal_name
 
@@ -33,14 +33,14 @@ class Keeper:
         self._routes: Mapping[str, list[str]] = {}
         self.served = served
         self.store = Store(settings, self._offer)
-        self.renewal = Renewal(settings.acme, self.store, served)
+        self._platform = {host: "" for route in settings.fixed_routes.values() for host in route.hosts}
+        self.renewal = Renewal(settings.acme, self.store, served, self._platform)
         self._offer()
 
     def follow(self, routes: Routes) -> None:
         """Take the host names of the routes, each with its team."""
         self._routes = routes.names
-        platform = {host: "" for route in self._settings.fixed_routes.values() for host in route.hosts}
-        self.served.teams = platform | {
+        self.served.teams = self._platform | {
             host: app.split("/")[1] if app.count("/") > 1 else "" for app in self._routes for host in self.hosts(app)
         }
 
@@ -131,8 +131,8 @@ class Keeper:
             problem = f"the present one expired on {certificates.day(offer.certificate.end)}"
         elif offer.certificate.is_self_signed:
             problem = "the present one is self-signed"
-        if problem and self._settings.acme and not can_order(host):
-            problem += ", and ACME cannot prove such a name"
+        if problem and self._settings.acme and (reason := obstacle(self._settings.acme, host)):
+            problem += f", and {reason}"
         return {
             "problem": problem,
             "ends": offer and offer.certificate.end,

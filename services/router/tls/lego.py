@@ -17,6 +17,7 @@ from services.router.tls.account import AcmeError
 
 SECONDS = 300.0
 _LINE = re.compile(r"^\d{4}/\d\d/\d\d \d\d:\d\d:\d\d ", re.MULTILINE)
+_bound: dict[tuple[Acme, str], str] = {}  # the URLs of accounts, by setting and key
 
 
 async def order(acme: Acme, key: str, host: str) -> certificates.Certificate:
@@ -30,6 +31,10 @@ async def order(acme: Acme, key: str, host: str) -> certificates.Certificate:
                 "".join((folder / f"certificates/new.{end}").read_text() for end in ("crt", "key"))
             )
         certificates.load(found.pem)
+    except AcmeError as error:
+        if str(error).startswith("accountDoesNotExist"):
+            _bound.pop((acme, key), None)
+        raise
     except (OSError, certificates.CertificateError) as error:
         raise AcmeError(str(error)) from error
     if not found.covers(host):
@@ -43,7 +48,9 @@ async def _prepare(acme: Acme, key: str, folder: Path) -> None:
     (own / "keys").mkdir(parents=True)
     (own / "keys" / f"{acme.email}.key").write_text(account.for_lego(key))
     if acme.key_id:
-        registration = {"body": {"status": "valid"}, "uri": await account.bind(acme, key)}
+        if (acme, key) not in _bound:
+            _bound[acme, key] = await account.bind(acme, key)
+        registration = {"body": {"status": "valid"}, "uri": _bound[acme, key]}
         (own / "account.json").write_text(json.dumps({"email": acme.email, "registration": registration}))
 
 
@@ -72,6 +79,7 @@ async def _run(acme: Acme, host: str, folder: Path) -> None:
     if process.returncode:
         last = " ".join(_LINE.split(output.decode(errors="replace"))[-1].split())
         # With a failed challenge, lego repeats the name and its own steps before the server's reason.
+        # That may quote the host's answer, so only the first type of error is the server's.
         raise AcmeError(
-            last.rpartition("urn:ietf:params:acme:error:")[2][:600] or f"lego ended with {process.returncode}"
+            last.split("urn:ietf:params:acme:error:", 1)[-1][:600] or f"lego ended with {process.returncode}"
         )

@@ -10,13 +10,14 @@ import asyncio
 import logging
 import re
 import time
+from collections.abc import Collection
 from typing import Any
 
 from services.common.certificates import Certificate, day
 from services.router.haproxy.served import Served
 from services.router.rules.store import StoreError
 from services.router.settings import Acme
-from services.router.tls import account, lego
+from services.router.tls import account, lego, limits, names
 from services.router.tls.store import Store
 
 log = logging.getLogger(__name__)
@@ -26,12 +27,24 @@ SETTLE_SECONDS = 5.0  # that the other edges get to load a new account
 MOST_PAUSE = 2 * 3600.0
 TAKE_OVER_SECONDS = 7 * 86400.0  # before the end of a certificate that people gave
 FORGET_SECONDS = 86400.0
+# Let's Encrypt blocks a name after 1,152 failures in a row, and forgives one each day.
+_MANY_FAILURES, _LATE_PAUSE = 360, 86400.0
+_LONGEST_LIMIT = 7 * 86400.0
 _ORDERABLE = re.compile(r"([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(?!localhost$)[a-z][a-z0-9-]*")
 
 
 def can_order(host: str) -> bool:
     """Return whether an HTTP challenge can prove a name. It cannot for wildcards and addresses."""
     return _ORDERABLE.fullmatch(host) is not None
+
+
+def obstacle(acme: Acme, host: str) -> str:
+    """Return why a name is never ordered, or ""."""
+    if not can_order(host):
+        return "ACME cannot prove such a name"
+    if acme.domains and not names.is_within(host, acme.domains):
+        return f"ACME serves only {', '.join(acme.domains)} here"
+    return "a public CA certifies no private name" if names.is_too_private(host, acme.server) else ""
 
 
 def renew_at(certificate: Certificate) -> float:
@@ -43,6 +56,10 @@ def after_failure(acme: Acme, document: dict[str, Any], error: str, now: float) 
     """Return the document with the failure. The old certificate stays, and each pause is twice the last one."""
     failures = document.get("failures", 0) + 1 if document.get("tried") == acme.server else 1
     pause = min(acme.retry_seconds * 2 ** min(failures - 1, 20), MOST_PAUSE)
+    if until := limits.until(error):
+        pause = max(acme.retry_seconds, min(until - now, _LONGEST_LIMIT))
+    elif failures >= _MANY_FAILURES:
+        pause = _LATE_PAUSE
     return {**document, "error": error, "failures": failures, "again": now + pause, "tried": acme.server}
 
 
@@ -53,23 +70,23 @@ def _require_time(new: Certificate) -> None:
 
 
 class Renewal:
-    """Without `acme`, it only removes what has expired."""
+    """Without `acme`, it only removes what has expired. `first`: names that are ordered before all others."""
 
-    def __init__(self, acme: Acme | None, store: Store, served: Served) -> None:
-        self._acme, self._store, self._served = acme, store, served
+    def __init__(self, acme: Acme | None, store: Store, served: Served, first: Collection[str] = ()) -> None:
+        self._acme, self._store, self._served, self._first = acme, store, served, first
         self._since = time.monotonic()  # when HAProxy last lacked the account
         self._problem = ""
 
     def failure(self, host: str) -> dict[str, Any] | None:
         """Return why the last order failed, while the name still needs one."""
-        document = self._store.documents.get(f"acme/{host}", {})
-        if self._acme and document.get("tried") == self._acme.server and self.is_wanted(host):
-            return {key: document[key] for key in ("error", "failures", "again")}
-        return None
+        if self._acme is None or not self.is_wanted(host):
+            return None
+        document = self._last_failure(self._acme, host, self._at_limits(self._acme))
+        return document and {key: document[key] for key in ("error", "failures", "again")}
 
     def is_wanted(self, host: str) -> bool:
         """Return whether a name is a route that needs ACME."""
-        if self._acme is None or host not in self._served.teams or not can_order(host):
+        if self._acme is None or host not in self._served.teams or obstacle(self._acme, host):
             return False
         offer = self._served.choice.of(host)
         return offer is None or offer.source == "acme" or offer.certificate.end < time.time() + TAKE_OVER_SECONDS
@@ -100,16 +117,31 @@ class Renewal:
     def _ours(self) -> dict[str, Certificate]:
         return {offer.name: offer.certificate for offer in self._served.offers if offer.source == "acme"}
 
+    def _at_limits(self, acme: Acme) -> list[dict[str, Any]]:
+        """Return the documents of orders that a limit has refused, while it lasts."""
+        now, failed = time.time(), (one for one in self._store.documents.values() if one.get("tried") == acme.server)
+        return [one for one in failed if now < one["again"] and limits.until(one["error"])]
+
+    def _last_failure(self, acme: Acme, host: str, at_limits: list[dict[str, Any]]) -> dict[str, Any] | None:
+        """Return the failure that delays a name longest: its own, or a shared limit. Renewals are exempt from those."""
+        own = self._store.documents.get(f"acme/{host}", {})
+        found = [own] if own.get("tried") == acme.server else []
+        if own.get("server") != acme.server:
+            shared = (one for one in at_limits if limits.also_stops(one["error"], host))
+            found += [{**one, "failures": own.get("failures", 0)} for one in shared]
+        return max(found, key=lambda one: one["again"], default=None)
+
     def _due(self, acme: Acme) -> list[str]:
-        """Return the names to order now. Those that have failed most often come last."""
-        now, ours, due = time.time(), self._ours(), []
+        """Return the names to order now: the platform's first, and last those that have failed most often."""
+        now, ours, at_limits, due = time.time(), self._ours(), self._at_limits(acme), []
         for host in self._served.teams:
             document = self._store.documents.get(f"acme/{host}", {})
             is_fresh = host in ours and document.get("server") == acme.server and now < renew_at(ours[host])
-            pauses = document.get("tried") == acme.server and now < document["again"]
+            failure = self._last_failure(acme, host, at_limits)
+            pauses = failure is not None and now < failure["again"]
             if not is_fresh and not pauses and self.is_wanted(host):
-                due.append((document.get("failures", 0), host))
-        return [host for _, host in sorted(due)]
+                due.append((host not in self._first, document.get("failures", 0), host))
+        return [host for *_, host in sorted(due)]
 
     async def _order_next(self, acme: Acme) -> None:
         for host in self._due(acme):

@@ -20,13 +20,17 @@ from bootstrap.base import engine
 
 
 class Pebble:
-    """`http`: the port at which it asks for challenges. `seconds`: that its certificates live."""
+    """`http`: the port at which it asks for challenges. `seconds`: that its certificates live.
 
-    def __init__(self, folder: Path, http: int, seconds: int, *, binds: bool = False) -> None:
+    `bad_nonces`: the percentage of good nonces that it refuses.
+    """
+
+    def __init__(self, folder: Path, http: int, seconds: int, *, binds: bool = False, bad_nonces: int = 0) -> None:
         wanted = {"pebble": "pebble", "lego": "lego"}
         engine.install(wanted, lambda _node, _text: None, why="ACME is tested with a real server and client")
         self._folder, self._port, self._management, self._dns = folder, free_port(), free_port(), free_port()
         self._processes: list[subprocess.Popen[bytes]] = []
+        self._bad_nonces = str(bad_nonces)
         self._tls = folder / "pebble.pem"
         self._tls.write_bytes(certificate("pebble"))
         self.hmac = base64.urlsafe_b64encode(secrets.token_bytes(48)).decode()
@@ -69,6 +73,6 @@ class Pebble:
         self._processes = []
 
     def _run(self, *words: str) -> None:
-        variables = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0", "PEBBLE_WFE_NONCEREJECT": "0"}
+        variables = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0", "PEBBLE_WFE_NONCEREJECT": self._bad_nonces}
         with (self._folder / "pebble.log").open("ab") as log:
             self._processes.append(subprocess.Popen(words, stdout=log, stderr=log, env={**os.environ, **variables}))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import ssl
 import time
 
@@ -13,6 +14,8 @@ from router_lab import task, until, vhost
 from tls_lab import OWN, browsers, port, shows, verified, with_tls
 
 from services.console.explain import certificates
+from services.router.settings import Acme
+from services.router.tls import account, lego
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
 CART = "cart.corp.example"
@@ -118,3 +121,30 @@ def test_a_server_that_binds_accounts(pebble, edges, marathon, tasks, tmp_path):
     another(edge, OWN.sha256)
     assert verified(edge, CART, ssl.create_default_context(cadata=server.root())) == b"HTTP/1.1 200 OK"
     assert server.hmac not in edge.log
+
+
+def bound(server, folder):
+    (folder / "hmac").write_text(server.hmac)
+    return Acme(**server.setting, key_id="customer", hmac_file=str(folder / "hmac"))
+
+
+def test_a_binding_is_repeated_after_a_refused_nonce(pebble, tmp_path):
+    server = pebble(free_port(), 3600, binds=True, bad_nonces=40)
+    acme, key = bound(server, tmp_path), account.new_key()
+    assert len({asyncio.run(account.bind(acme, key)) for _ in range(30)}) == 1
+    assert server.log.count("POST /sign-me-up") > 30
+
+
+def test_an_account_is_bound_once_and_again_if_the_server_has_lost_it(pebble, tmp_path):
+    server = pebble(free_port(), 3600, binds=True)  # no edge answers the challenge
+    acme, key = bound(server, tmp_path), account.new_key()
+
+    def bindings(reason):
+        with pytest.raises(account.AcmeError, match=f"^{reason}"):
+            asyncio.run(lego.order(acme, key, CART))
+        return server.log.count("POST /sign-me-up")
+
+    assert [bindings("connection"), bindings("connection")] == [1, 1]
+    server.stop()
+    server.start()
+    assert [bindings("accountDoesNotExist"), bindings("connection")] == [1, 2]

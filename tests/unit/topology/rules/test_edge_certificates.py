@@ -89,3 +89,13 @@ def test_acme_needs_only_a_server_and_costs_others_nothing(checked):
 def test_all_errors_of_acme(checked):
     found = checked(acme={"server": "http://ca.example", "email": "../x", "ca": "text", "hmac": "secret"})
     assert sorted(finding.keys[-1] for finding in found.findings) == ["ca", "email", "hmac", "server"]
+
+
+def test_a_public_ca_needs_a_public_address_and_can_be_kept_to_domains(checked):
+    acme = {"server": "https://acme-v02.api.letsencrypt.org/directory"}
+    found = checked(acme={**acme, "domains": ["*.example.com", 7]}).findings
+    assert {(each.keys[-1], each.severity) for each in found} == {("email", "warning"), ("domains", "error")}
+    assert checked(acme={**acme, "domains": "example.com"}).cluster is None
+    good = checked(acme={**acme, "email": "ops@example.com", "domains": ["example.com"]})
+    assert not good.findings
+    assert plan.make(good.cluster).pillar["ingress"]["acme"]["domains"] == ["example.com"]
