@@ -44,7 +44,7 @@ def from_conda_forge(package: str, program: str) -> Path:
 
 
 @contextlib.contextmanager
-def s3(folder: Path) -> Iterator[dict[str, str]]:
+def s3(folder: Path, region: str = "") -> Iterator[dict[str, str]]:
     """Run MinIO with TLS. Yield the settings for it."""
     port, pem = free_port(), self_signed.certificate("localhost")
     (folder / "certs").mkdir(parents=True)
@@ -56,6 +56,7 @@ def s3(folder: Path) -> Iterator[dict[str, str]]:
     user, password = S3_KEYS.split(":")
     alone = {"MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "MINIO_CALLHOME_ENABLE": "off", "HOME": str(folder)}
     variables = {"MINIO_ROOT_USER": user, "MINIO_ROOT_PASSWORD": password, "PATH": os.environ["PATH"], **alone}
+    variables |= {"MINIO_SITE_REGION": region} if region else {}
     options = [f"--address=127.0.0.1:{port}", f"--certs-dir={folder / 'certs'}", folder / "data"]
     log = folder / "minio.log"
 

@@ -33,7 +33,9 @@ def by_admin(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 def from_here(args: argparse.Namespace, report: Report) -> ExitStatus:
     """List or restore what this computer reads from the destination."""
-    request = Request(Options(*(getattr(args, option.name) for option in fields(Options))), report)
+    request = Request(
+        Options(**{each.name: getattr(args, each.name) for each in fields(Options) if hasattr(args, each.name)}), report
+    )
     _guard.confirm(request.env, production=False, action="", given=args.yes)
     if args.list:
         return _list(request)

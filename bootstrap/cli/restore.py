@@ -22,6 +22,8 @@ _OF_DESTINATION = {
     "login_file": "--login-file",
     "host_key": "--host-key",
     "ca": "--ca",
+    "region": "--region",
+    "bucket_lookup": "--bucket-lookup",
 }
 _OF_INDEX = {"index": "--index", "overwrite": "--overwrite", "only": "--only"}
 
@@ -40,6 +42,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     place.add_argument("--login-file", metavar="FILE", help="has the private key for SFTP, or ACCESS_KEY:SECRET_KEY")
     place.add_argument("--host-key", metavar="KEY", help="the SFTP server's public key, if ssh does not know it")
     place.add_argument("--ca", metavar="FILE", help="the CA of the S3 server, if the system does not trust it")
+    place.add_argument("--region", metavar="NAME", help="the region of the S3 bucket, if its server does not report it")
+    place.add_argument("--bucket-lookup", metavar="STYLE", help="dns for BUCKET.HOST, or path for HOST/BUCKET")
     index = parser.add_argument_group("snapshots of the log index")
     index.add_argument(
         "--index", action="append", default=[], metavar="PATTERN", help="only these indices (applogs-2026-01-*)"

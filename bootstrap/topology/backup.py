@@ -8,6 +8,7 @@ from typing import Any
 from bootstrap.topology import component_settings, logins, registry, sites, trees
 from bootstrap.topology.model import CA_FILE, Cluster, Role
 from services.backup.repository import destination as destinations
+from services.backup.repository.destination import S3_OPTIONS
 
 ROLE, COMPONENT = "backup", "utopia-backup"
 LOGIN = {"user": "operator", "secret": "backup-operator"}  # reads the status and metrics
@@ -43,12 +44,19 @@ def with_secrets(cluster: Cluster, role: Role) -> Role:
     return replace(role, secrets=(*given(cluster).values(), *(each["secret"] for each in _logins(cluster).values())))
 
 
+def s3_options(cluster: Cluster) -> dict[str, str]:
+    """Return the region and the style of addresses, if the topology names them."""
+    own = component_settings.of(cluster, COMPONENT)
+    return {key: own[key] for key in S3_OPTIONS if own[key]}
+
+
 def of(cluster: Cluster) -> dict[str, Any]:
     """Return the pillar data of the node with the role. `config`: the service's file, without its lineage."""
     own, port = component_settings.of(cluster, COMPONENT), cluster.port(ROLE, "https")
     config = {
         "environment": cluster.env,
         **{key: own[key] for key in ("destination", "every", "keep", "host_key")},
+        **s3_options(cluster),
         **{key: f"{CONFIG}/{secret}" for key, secret in given(cluster).items()},
         **({"s3_ca_file": f"{CONFIG}/s3-ca.crt"} if own["ca"] else {}),
         "bind": f"{cluster.with_role(ROLE)[0].address}:{port}",

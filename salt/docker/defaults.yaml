@@ -6,7 +6,7 @@ images:
   unused_days: 7  # days without use until an image is removed
   free_percent: 20  # with less free disk space, the least recently used ones go earlier
   keep: []  # patterns for names that always stay, such as 'postgres:*'
-registries: {}  # HOST[:PORT] -> user, password and ca of another registry (docs/operate/people.md)
+registries: {}  # HOST[:PORT] -> user and password, or helper and variables, and ca of another registry (docs/operate/people.md)
 # daemon.json, key by key.
 config:
   live-restore: true  # containers keep running while the engine restarts

@@ -8,3 +8,5 @@ keep: {last: 4, daily: 7, weekly: 4, monthly: 6, application: 5}
 log_index: false  # whether the lines of the log index are included
 host_key: ""  # public key of the SFTP server: ssh-ed25519 AAAA...
 ca: null  # the PEM text of the CA of an S3 server, if Debian does not know it
+region: ""  # of an S3 bucket, if its server does not report it
+bucket_lookup: ""  # dns for an S3 server that needs BUCKET.HOST, or path for HOST/BUCKET. Without it, restic chooses

@@ -90,12 +90,14 @@ class Settings:
     index: Index | None = None  # part `logs`
     scheduler: Endpoints | None = None  # part `data`, with `agents`
     agents: Agents | None = None
+    region: str = ""  # of an S3 bucket
+    bucket_lookup: str = ""
 
     @property
     def access(self) -> Access:
         """Return what opens the destination."""
         files = (self.password_file, self.s3_file, self.ssh_key_file)
-        return Access(self.destination, *files, host_key=self.host_key, ca_file=self.s3_ca_file)
+        return Access(self.destination, *files, self.host_key, self.s3_ca_file, self.region, self.bucket_lookup)
 
 
 def interval(every: str) -> int | None:
@@ -122,6 +124,8 @@ _CHECKS: Mapping[str, Callable[[str], object]] = {
     "lineage": _word,
     "destination": destination.parse,
     "host_key": lambda text: text and destination.host_key(text),
+    "region": destination.check_region,
+    "bucket_lookup": destination.check_bucket_lookup,
     "every": interval,
     "bind": _bind,
 }

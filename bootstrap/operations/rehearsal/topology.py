@@ -16,6 +16,7 @@ from bootstrap.base.errors import MachinesError
 from bootstrap.topology import backup, component_settings, config, release_record
 from bootstrap.topology.model import Cluster
 from services.backup.parts.topology import MAIN
+from services.backup.repository.destination import S3_OPTIONS
 from utopia import atomic
 
 ADMIN, AGENT = "admin-1", "agent-1"
@@ -52,7 +53,7 @@ def document(real: Cluster, domain: str, parts: Iterable[str], network: IPv4Netw
     roles = ["admin", *dict.fromkeys(role for part in parts for role in _ROLES.get(part, ()))]
     nodes: dict[str, Any] = {ADMIN: {"address": str(network[10]), "roles": roles}}
     own, with_index = component_settings.of(real, backup.COMPONENT), "elasticsearch" in roles
-    access = {key: own[key] for key in ("destination", "host_key", "ca") if own[key]}
+    access = {key: own[key] for key in ("destination", "host_key", "ca", *S3_OPTIONS) if own[key]}
     settings: dict[str, Any] = {backup.COMPONENT: {**access, "every": "never", "log_index": with_index}}
     if "zookeeper" in roles:
         nodes[ADMIN]["zookeeper_id"] = 1

@@ -24,8 +24,9 @@ from bootstrap.topology.pinned.table import DOMAIN, INDEX_PREFIX
 from bootstrap.topology.release_record import Record
 from bootstrap.topology.rules.nodes import is_environment_name
 from services.backup.parts.topology import MAIN
-from services.backup.repository.destination import Access
+from services.backup.repository.destination import S3_OPTIONS, Access
 from services.backup.repository.manifest import Manifest
+from services.backup.settings import problem
 from utopia import atomic, reading_files
 from utopia.names import some
 
@@ -42,6 +43,8 @@ class Options:
     login_file: str | None
     host_key: str | None
     ca: str | None
+    region: str | None = None
+    bucket_lookup: str | None = None
 
 
 class Request:
@@ -166,6 +169,8 @@ class Request:
             "s3_file" if is_s3 else "ssh_key_file": args.login_file,
             "host_key": args.host_key,
             "ca_file": args.ca,
+            "region": args.region,
+            "bucket_lookup": args.bucket_lookup,
         }
         return replace(access, **{name: value for name, value in options.items() if value})
 
@@ -176,8 +181,13 @@ class Request:
         for option, file in files.items():
             if file and (file in ("-", "/dev/stdin") or Path(file).is_fifo()):
                 raise UsageError(f"{option} is read several times, so it cannot be a pipe", next_step="name a file")
-        given = {**files, "--host-key": args.host_key}
-        for option, kinds in {"--login-file": ("sftp:", "s3:"), "--host-key": ("sftp:",), "--ca": ("s3:",)}.items():
+        for key in S3_OPTIONS:
+            if wrong := problem(key, getattr(args, key) or ""):
+                raise UsageError(f"--{key.replace('_', '-')}: {wrong}", next_step="correct it, or leave it out")
+        of_s3 = {"--ca": args.ca, "--region": args.region, "--bucket-lookup": args.bucket_lookup}
+        given = {**files, **of_s3, "--host-key": args.host_key}
+        uses = {"--login-file": ("sftp:", "s3:"), "--host-key": ("sftp:",), **dict.fromkeys(of_s3, ("s3:",))}
+        for option, kinds in uses.items():
             if given[option] and not destination.startswith(kinds):
                 self.report.warning(f"{option} has no effect here: it is for {' and '.join(kinds)} destinations")
 
@@ -211,7 +221,7 @@ def _known_access(cluster: Cluster) -> Access:
         with tempfile.NamedTemporaryFile("w", suffix=".crt", delete=False) as file:
             file.write(own["ca"])
         files["ca_file"] = file.name
-    return Access(own["destination"], host_key=own["host_key"], **files)
+    return Access(own["destination"], host_key=own["host_key"], **backup.s3_options(cluster), **files)
 
 
 def _topology_file(env: str) -> Path:

@@ -21,7 +21,7 @@ _IN_USE = (
     *("/opt/saltstack", "/opt/utopia", "/srv/utopia", "/var/lib/docker", "/var/lib/utopia", CONFIG, FOLDER),
 )
 _SHARED = ("/home", "/root", "/tmp", "/var/tmp")  # noqa: S108 - a folder in them is allowed
-_ONLY_FOR = {"host_key": "sftp", "ca": "s3"}
+_ONLY_FOR = {"host_key": "sftp", "ca": "s3", **dict.fromkeys(destination.S3_OPTIONS, "s3")}
 
 
 def settings(draft: Draft) -> Iterator[FileFinding]:
@@ -31,7 +31,7 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         return
     wrong = {
         key: problem
-        for key in ("destination", "every", "host_key")
+        for key in ("destination", "every", "host_key", *destination.S3_OPTIONS)
         if isinstance(value := given.get(key), str) and (value or key == "every")
         if (problem := service.problem(key, value))
     }

@@ -21,6 +21,8 @@ _PATTERNS = (
     ("sftp", rf"sftp://{_USER}@{_HOST}{_PORT}/{_PATH}"),
     ("s3", rf"s3:https://{_HOST}{_PORT}{_PATH}"),
 )
+BUCKET_LOOKUPS = ("auto", "dns", "path")
+S3_OPTIONS = ("region", "bucket_lookup")  # as the topology, the service's settings and Access name them
 _ALIAS = "utopia-backup"  # the name of the server in our known_hosts
 
 
@@ -65,6 +67,18 @@ def host_key(text: str) -> str:
     return f"{kind} {key}"
 
 
+def check_region(text: str) -> None:
+    """Raise InvalidError unless the text is empty or can name a region."""
+    if not re.fullmatch(r"[\w.:-]{0,64}", text, re.ASCII):  # restic splits its options at commas
+        raise InvalidError("expected the name of a region, such as eu-central-1")
+
+
+def check_bucket_lookup(text: str) -> None:
+    """Raise InvalidError unless the text is empty or a style of addresses that restic knows."""
+    if text and text not in BUCKET_LOOKUPS:
+        raise InvalidError(f"expected one of {', '.join(BUCKET_LOOKUPS)}")
+
+
 def s3_keys(text: str) -> tuple[str, str]:
     """Return the two keys in the content of a file. Raise InvalidError."""
     found = re.fullmatch(r"([!-9;-~]+):([!-~]+)", text.strip())
@@ -86,6 +100,8 @@ class Access:
     ssh_key_file: str = ""
     host_key: str = ""
     ca_file: str = ""  # of an S3 server; without it, the CAs of the system
+    region: str = ""  # without it, restic queries the S3 server
+    bucket_lookup: str = ""
 
     def check(self) -> None:
         """Raise InvalidError if a file of secrets that the destination needs cannot be used."""
@@ -105,6 +121,15 @@ class Access:
             raise InvalidError(f"{self.s3_file}: {error}") from None
         # The quotes keep # and ; from starting a comment.
         return f'[default]\naws_access_key_id = """{access}"""\naws_secret_access_key = """{secret}"""\n'
+
+    def s3_options(self) -> list[str]:
+        """Return restic's options for an S3 server."""
+        given = {
+            "--cacert": self.ca_file,
+            "--option=s3.region": self.region,
+            "--option=s3.bucket-lookup": self.bucket_lookup,
+        }
+        return [f"{option}={value}" for option, value in given.items() if value]
 
     def ssh_options(self, scratch: Path) -> list[str]:
         """Return the options of ssh and sftp. They may name a new file in the folder `scratch`."""

@@ -30,6 +30,17 @@ _KINDS: tuple[tuple[type[errors.BackupError], str, str], ...] = (
     (errors.UnreachableError, "the certificate of {} is not trusted", r"x509: "),
     (
         errors.UnreachableError,
+        "{} may be in another region: name it in the setting `region`, or with --region for a restore",
+        r"region .*is wrong|(invalid|incorrect) ?region|region does not match|location.?constraint"
+        r"|Stat.*: (400 Bad Request|301 Moved Permanently)",  # the answer to HEAD has no text
+    ),
+    (
+        errors.UnreachableError,
+        "{} needs the bucket in the host name: set `bucket_lookup: dns`, or add --bucket-lookup dns to a restore",
+        r"virtual.host(ed)?.style|third level domain",
+    ),
+    (
+        errors.UnreachableError,
         "{} refuses access",
         r"permission denied|access denied|access key id|signature we calculated|read-only file system",
     ),

@@ -29,6 +29,25 @@ _END_SECONDS = 10.0  # to remove its lock
 _SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
 
+class _Repetitions:
+    """The requests that restic repeats. On a weak link, many fail once each, and that is no outage."""
+
+    def __init__(self) -> None:
+        self._failing: dict[str, tuple[float, float]] = {}  # request -> its first and last failure
+
+    def note(self, line: str, now: float) -> float | None:
+        """Return for how many seconds the request of a message has failed, or None if restic does not repeat one."""
+        request, repeats, _ = line.partition(" returned error, retrying after ")
+        if not repeats:
+            self._failing.pop(line.partition(" operation successful after ")[0], None)
+            return None
+        # restic 0.14 does not report the success.
+        self._failing = {name: times for name, times in self._failing.items() if now - times[1] <= _RETRY_SECONDS}
+        first, _last = self._failing.get(request, (now, now))
+        self._failing[request] = first, now
+        return now - first
+
+
 class Run:
     """A running restic, and the end of its standard error."""
 
@@ -58,16 +77,14 @@ class Run:
 
     def _listen(self) -> None:
         assert self.process.stderr  # noqa: S101 - a pipe
-        first = last = float("-inf")
+        repetitions = _Repetitions()
         with self.process.stderr as lines:
             for raw in lines:
                 line = raw.decode(errors="replace").strip()
                 self.messages.append(line)
-                if "retrying after" in line:
-                    now = time.monotonic()
-                    first, last = (now if now - last > _RETRY_SECONDS else first), now
-                    if now - first > self._patience or failures.is_lasting(line):
-                        self.stop()
+                seconds = repetitions.note(line, time.monotonic())
+                if seconds is not None and (seconds > self._patience or failures.is_lasting(line)):
+                    self.stop()
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,8 +198,8 @@ class Restic:
     def _options(self, scratch: Path) -> list[str]:
         place = destination.parse(self.access.destination)
         options = [f"--cache-dir={self.cache}" if self.cache else "--no-cache"]
-        if place.kind == "s3" and self.access.ca_file:
-            options.append(f"--cacert={self.access.ca_file}")
+        if place.kind == "s3":
+            options += self.access.s3_options()
         if place.kind == "sftp":
             # A script, because restic's option has two layers of quoting of its own.
             command = shlex.join(["exec", "ssh", *self.access.ssh_options(scratch), "-s", place.host, "sftp"])

@@ -50,15 +50,20 @@ def test_the_first_backup_creates_the_repository_over_sftp(tmp_path: Path) -> No
         assert site.run("take")["name"] == site.run("verify")["name"]
 
 
-def test_s3_needs_the_ca_and_the_keys(tmp_path: Path) -> None:
-    with backup_servers.s3(tmp_path / "s3") as right:
+def test_s3_needs_the_ca_the_keys_and_the_region(tmp_path: Path) -> None:
+    with backup_servers.s3(tmp_path / "s3", "eu-north-7") as server:
+        right = {**server, "region": "eu-north-7", "bucket_lookup": "path"}
         site = Site(tmp_path / "site", ready=False, **right)
         name = site.take(zookeeper={"": TREE}).name
         assert site.content(name, "zookeeper") == {"": TREE}
         assert (tmp_path / "s3/data/backups/prod/config").exists()
 
         (tmp_path / "other").write_text("access-of-tests:another-secret")
-        for wrong, message in (({"s3_ca_file": ""}, "not trusted"), ({"s3_file": str(tmp_path / "other")}, "refuses")):
+        for wrong, message in (
+            ({"s3_ca_file": ""}, "not trusted"),
+            ({"s3_file": str(tmp_path / "other")}, "refuses"),
+            ({"region": "eu-west-1"}, "another region"),
+        ):
             site.change(**right | wrong)
             with pytest.raises(errors.UnreachableError, match=message):
                 site.take()

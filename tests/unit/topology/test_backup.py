@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import backup_lab
 import pytest
 from more_topologies import with_backup
 
+from bootstrap.base.errors import UsageError
 from bootstrap.drivers import docker_machine, image
+from bootstrap.operations.restore.request import Options, Request
 from bootstrap.topology import backup, config, firewall, plan
 from bootstrap.topology.plan import Plan
 from services.backup import settings as service
@@ -100,3 +103,24 @@ def test_docker_mounts_a_folder_into_the_admin_machine_and_needs_no_other_image(
     having = [n.name for n in cluster.nodes if mount in docker_machine.create_arguments(cluster, n, cgroup_v2=True)]
     assert having == ["admin-1"]
     assert image.image_roles(cluster) == image.roles_in_use(config.load("local"))
+
+
+def test_the_service_and_a_restore_get_the_region(tmp_path: Path) -> None:
+    env = with_backup(tmp_path, {"destination": "s3:https://s3.example.com/b", "region": "a-1", "bucket_lookup": "dns"})
+    wanted = ["--option=s3.region=a-1", "--option=s3.bucket-lookup=dns"]
+
+    def of_restore(source: str | None, *given: str) -> list[str]:
+        options = Options(env, "", None, source, "password", "keys", None, None, *given)
+        return Request(options, Mock())._access().s3_options()
+
+    assert settings_of(plan.make(config.load(env))).access.s3_options() == of_restore(None) == wanted
+    assert of_restore("s3:https://other.example.com/b") == []
+    assert of_restore("s3:https://other.example.com/b", "a-1", "dns") == wanted
+    with pytest.raises(UsageError, match="--region: expected"):
+        of_restore(None, "a,b")
+
+
+def test_a_wrong_region_and_style_are_reported(tmp_path: Path) -> None:
+    wrong = {"region": "EU West", "bucket_lookup": "virtual"}
+    found = config.check(with_backup(tmp_path, {"destination": "s3:https://s3.example.com/b", **wrong})).findings
+    assert {each.keys[-1] for each in found if each.severity == "error"} == wrong.keys()

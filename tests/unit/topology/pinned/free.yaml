@@ -84,6 +84,7 @@ rsyslog: >-
   packages buffer_megabytes buffer_file_kilobytes batch memory statistics_seconds trace_heads trace_seconds
 utopia-backup: >-
   packages destination every keep.last keep.daily keep.weekly keep.monthly keep.application log_index host_key ca
+  region bucket_lookup
 utopia-console: >-
   login private_teams webhooks webhooks_ca
 utopia-exporter: >-
@@ -91,7 +92,8 @@ utopia-exporter: >-
 utopia-registry: >-
   packages keep_days uid gid
 utopia-router: >-
-  open_files certificates acme.server acme.email acme.ca acme.key_id config.api_plain_http config.default_routes
+  open_files certificates acme.server acme.email acme.ca acme.key_id acme.domains
+  config.api_plain_http config.default_routes
   config.groups config.service_ports config.tcp_ports config.domains config.resync_seconds config.drain_seconds
   config.reload_seconds config.old_processes_megabytes config.spare_backends config.spare_slots
   config.check_milliseconds config.certificates_dir config.haproxy_binary config.haproxy_user config.haproxy_chroot
