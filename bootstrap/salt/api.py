@@ -35,7 +35,7 @@ USER = "bootstrap"
 _STREAM_SECONDS = 60.0  # then the event stream is opened again
 _QUIET_SECONDS = 5.0  # without returns for this long, ask the remaining nodes whether they still work
 _PATIENT_SECONDS = 20.0  # the same for nodes that do: each question costs them a process
-_CHECK = "saltutil.find_job"
+_APPLY, _CHECK, _SECOND_CHECK = "states.apply", "saltutil.find_job", "states.unfinished"
 _CHECK_SECONDS = 4.0  # time limit for that answer; doubled from the third time on, because the node may be slow
 _CHECKS = 2  # consecutive checks without a working node, then nodes without a connection to the master are silent
 _PATIENT_CHECKS = 6  # the same for connected nodes, 150 s in all: on a busy machine an answer took more than 16 s
@@ -79,6 +79,7 @@ class SaltApi:
         self._lock = threading.Lock()
         self._client: client.Client | None = None
         self._mailbox = Mailbox(self._events)
+        self._applied: dict[str, float] = {}  # node -> when it last finished a run of states
 
     def __repr__(self) -> str:
         return f"SaltApi({self.url})"
@@ -97,6 +98,7 @@ class SaltApi:
 
         `sums`: checksums of all files of the master, so that nodes need not request them (`salt_files.state_sums`).
 
+        A node runs one job of states at a time, so `timeout` starts again when it finishes another.
         Failed states are in the returns. Raise MinionsSilentError if a node is missing at the end.
         """
         started = time.monotonic()
@@ -104,15 +106,16 @@ class SaltApi:
         returns: dict[str, NodeReturn] = {}
 
         def hear(node: str, data: Mapping[str, Any]) -> None:
+            self._applied[node] = time.monotonic()
             returns[node] = walk(node, data, time.monotonic() - started)
             if on_return is not None:
                 on_return(node, returns[node])
 
         mods, optional = [",".join(sls)], {"pillar": pillar, "sums": sums}
         more = {name: dict(values) for name, values in optional.items() if values}
-        silent = self._job(nodes, "states.apply", mods, more, timeout=timeout, hear=hear, thorough=True)
+        silent = self._job(nodes, _APPLY, mods, more, timeout=timeout, hear=hear, thorough=True)
         if silent:
-            raise _silent(silent, f"states.apply {','.join(sls)}", returns, timeout)
+            raise _silent(silent, f"states.apply {','.join(sls)}", returns, timeout, time.monotonic() - started)
         return returns
 
     def ask(self, nodes: Sequence[str], function: str, *args: Any, timeout: float) -> Answers:
@@ -132,10 +135,11 @@ class SaltApi:
 
     def call(self, nodes: Sequence[str], function: str, *args: Any, timeout: float = 120) -> dict[str, Any]:
         """Run an execution function on every node, or raise SaltError."""
+        started = time.monotonic()
         timeout *= self._slowness
         answers = self.ask(nodes, function, *args, timeout=timeout)
         if answers.silent:
-            raise _silent(answers.silent, function, answers.values, timeout)
+            raise _silent(answers.silent, function, answers.values, timeout, time.monotonic() - started)
         if answers.failed:
             raise SaltError(
                 f"{function} failed on {', '.join(sorted(answers.failed))}",
@@ -179,13 +183,18 @@ class SaltApi:
         """
         if not nodes:
             return []
-        deadline = time.monotonic() + timeout
+        started = time.monotonic()
+
+        def deadline(awaited: set[str]) -> float:
+            turns = [self._applied.get(node, started) for node in awaited] if function == _APPLY else []
+            return max([started, *turns]) + timeout
+
         self.login()  # fails at once without an API; the stream would only retry
         self._mailbox.start(min(5.0, timeout))
         jid, reached = self._submit(nodes, function, args, kwargs)
         if not jid:
             return sorted(nodes)
-        check = thorough and function != _CHECK  # a check is not checked itself
+        check = thorough and function not in (_CHECK, _SECOND_CHECK)  # a check is not checked itself
         try:
             missing = self._collect(jid, reached & set(nodes), deadline, hear, thorough=thorough, check=check)
         finally:
@@ -206,7 +215,7 @@ class SaltApi:
         self,
         jid: str,
         awaited: set[str],
-        deadline: float,
+        deadline: Callable[[set[str]], float],
         hear: Callable[[str, Mapping[str, Any]], None],
         *,
         thorough: bool,
@@ -215,7 +224,7 @@ class SaltApi:
         heard: set[str] = set()
         checks, pause = 0, _QUIET_SECONDS
         while awaited - heard:
-            left = deadline - time.monotonic()
+            left = deadline(awaited - heard) - time.monotonic()
             returns = self._mailbox.wait(jid, len(heard), min(left, pause))
             news = returns.keys() - heard
             for node in news:
@@ -245,7 +254,9 @@ class SaltApi:
     def _not_working(self, jid: str, nodes: set[str], seconds: float) -> set[str]:
         """Return the nodes that do not answer, or are not working on the job."""
         answers = self.ask(sorted(nodes), _CHECK, jid, timeout=seconds)
-        return {node for node in nodes if not answers.values.get(node)}
+        unaware = sorted(node for node, job in answers.values.items() if not job)  # Salt may have lost its record
+        working = {**answers.values, **self.ask(unaware, _SECOND_CHECK, timeout=seconds).values}
+        return {node for node in nodes if not working.get(node)}
 
     def _look_up(self, jid: str, heard: set[str], hear: Callable[[str, Mapping[str, Any]], None]) -> None:
         """Process returns from the job cache that the event stream missed."""
@@ -284,15 +295,21 @@ class SaltApi:
             yield from stream
 
 
-def _silent(nodes: Iterable[str], what: str, returns: Mapping[str, Any], timeout: float) -> MinionsSilentError:
+def _silent(
+    nodes: Iterable[str], what: str, returns: Mapping[str, Any], timeout: float, waited: float
+) -> MinionsSilentError:
     names = sorted(nodes)
+    how_long = f"gave up after {waited:.0f} s without a sign of the job"
+    cause = "the minion is not running or hangs, its machine is down, or the master has not accepted its key"
+    if waited >= timeout:
+        how_long, cause = f"the time limit of {timeout:g} s has passed", f"the job is still running, or {cause}"
     return MinionsSilentError(
         f"no return from {some(names, 10)}",
         names,
         returns,
         where=what,
-        lines=[f"{len(returns)} other nodes returned; waited at most {timeout:g} s"],
-        cause="the minion is not running or hangs, its machine is down, or the master has not accepted its key",
+        lines=[f"{len(returns)} other nodes returned; {how_long}"],
+        cause=cause,
         next_step=f"bootstrap ssh {names[0]} -- systemctl status salt-minion; then run the same command again",
     )
 

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 LOCK = Path("/run/utopia-states.lock")
+_UNFINISHED = ".unfinished"  # next to LOCK; all runs share it, also while they wait
 _LOOK_SECONDS = 0.2
 _NOT_RENDERED, _FAILED = 1, 2  # exit statuses, as for `state.apply`
 _HELD = "utopia_states_lock"  # key of the open lock in the context of a run
@@ -22,7 +23,8 @@ def apply(mods, pillar=None, sums=None):
 
     CLI Example: salt '*' states.apply base,java
     """
-    with LOCK.open("a") as lock:
+    with LOCK.with_suffix(_UNFINISHED).open("a") as mark, LOCK.open("a") as lock:
+        fcntl.flock(mark, fcntl.LOCK_SH)
         fcntl.flock(lock, fcntl.LOCK_EX)
         while __salt__["state.running"]():  # a manually started run does not use the lock
             time.sleep(_LOOK_SECONDS)
@@ -59,6 +61,22 @@ def step_back():
     """Continue this run when the others have ended or wait."""
     if _HELD in __context__:
         fcntl.flock(__context__[_HELD], fcntl.LOCK_EX)
+
+
+def unfinished():
+    """Return whether a run works or waits.
+
+    `saltutil.find_job` can miss one. A job creates its record and then fills it, and a second job that starts in
+    between deletes the empty file (`_read_proc_file` in salt/utils/minion.py).
+
+    CLI Example: salt '*' states.unfinished
+    """
+    with LOCK.with_suffix(_UNFINISHED).open("a") as mark:
+        try:
+            fcntl.flock(mark, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+    return False
 
 
 def running():

@@ -20,6 +20,7 @@ class SaltServer:
         self.accepted: set[str] | None = None  # None: all minions
         self.cached: dict[str, dict[str, Any]] = {}  # returns that are in the job cache only
         self.working: set[str] = set()  # minions that say they are busy
+        self.unrecorded: set[str] = set()  # busy minions whose record of the job is lost
         self.connected: set[str] = set()  # addresses with a connection to the master
         self.stream = True
         self.token = "t1"
@@ -85,9 +86,11 @@ class SaltServer:
         for node in known:
             data = self.minions.get(node)
             if low["fun"] == "saltutil.find_job":
-                if data is not None or node in self.working:
+                if data is not None or node in self.working | self.unrecorded:
                     found = {"jid": low["arg"][0]} if node in self.working else {}
                     self.report(jid, node, {"return": found, "retcode": 0, "success": True})
+            elif low["fun"] == "states.unfinished":
+                self.report(jid, node, {"return": node in self.unrecorded, "retcode": 0, "success": True})
             elif data is not None and node not in self.cached:
                 self.report(jid, node, data)
         return {"jid": jid, "minions": known} if known else {}

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -141,6 +142,7 @@ def test_a_silent_minion_is_named_long_before_the_deadline_and_the_others_are_ke
         api.apply(["control-1", "control-2"], ["base"], timeout=LONG)
     assert time.monotonic() - started < LONG / 2
     assert checks(server) == 2
+    assert "time limit" not in caught.value.lines[0]
     assert caught.value.nodes == ("control-2",)
     assert list(caught.value.returns) == ["control-1"]
     assert "control-2" in caught.value.what
@@ -153,7 +155,7 @@ def test_slow_machines_get_more_time(server):
         for job in (partial(api.apply, ["agent-1"], ["base"]), partial(api.call, ["agent-1"], "test.ping")):
             with pytest.raises(MinionsSilentError) as caught:
                 job(timeout=0.1)
-            assert "waited at most 0.5 s" in caught.value.lines[0]
+            assert "the time limit of 0.5 s has passed" in caught.value.lines[0]
 
 
 @pytest.mark.usefixtures("short_checks")
@@ -178,8 +180,10 @@ def test_a_connected_minion_that_hangs_is_named(server, api: SaltApi) -> None:
     assert checks(server) == 6
 
 
-def test_a_minion_still_at_work_is_waited_for(server, api: SaltApi) -> None:
-    server.minions, server.working = {"agent-1": None}, {"agent-1"}
+@pytest.mark.parametrize("kind", ["working", "unrecorded"])
+def test_a_minion_still_at_work_is_waited_for(server, api: SaltApi, kind: str) -> None:
+    server.minions = {"agent-1": None}
+    getattr(server, kind).add("agent-1")
 
     def finish() -> None:
         eventually(lambda: checks(server) > 5, LONG, "more checks than a silent minion gets")
@@ -190,6 +194,21 @@ def test_a_minion_still_at_work_is_waited_for(server, api: SaltApi) -> None:
         finished = pool.submit(finish)
         assert api.apply(["agent-1"], ["base"], timeout=LONG)["agent-1"].ok
         finished.result()
+
+
+def test_the_time_behind_other_jobs_of_the_node_does_not_count(server, api: SaltApi, monkeypatch) -> None:
+    clock = [0.0]
+    monkeypatch.setattr(salt_api, "time", SimpleNamespace(monotonic=lambda: clock[0]))
+    server.minions, server.working = {"agent-1": None}, {"agent-1"}
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(api.apply, ["agent-1"], ["nginx"], timeout=LONG)
+        eventually(lambda: checks(server), LONG, "the first check")
+        clock[0], server.minions = 0.9 * LONG, {"agent-1": FINE}
+        api.apply(["agent-1"], ["java"], timeout=LONG)
+        clock[0], before = 1.5 * LONG, checks(server)
+        eventually(lambda: checks(server) > before + 1 or waiting.done(), LONG, "two more checks")
+        server.report(f"2026{1:016}", "agent-1", FINE)
+        assert waiting.result()["agent-1"].ok
 
 
 def test_the_deadline_holds_for_a_minion_that_works_for_ever(server, api: SaltApi) -> None:

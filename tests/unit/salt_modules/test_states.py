@@ -146,3 +146,13 @@ def test_what_cannot_be_rendered_is_not_run(make, errors, pillar):
     assert answer == ["no such sls"]
     assert run.called is None
     assert module.__context__["retcode"] == 1
+
+
+def test_a_run_is_unfinished_also_while_it_lets_others_pass(make):
+    def apply(_mods, **_kwargs):
+        module.step_aside()
+        return make().running(), make().unfinished()
+
+    module = make(apply)
+    assert module.apply("java") == ([], True)
+    assert module.unfinished() is False
