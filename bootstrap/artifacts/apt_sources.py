@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import platform
 import re
 from collections.abc import Iterable, Mapping
@@ -10,7 +11,8 @@ from pathlib import Path
 from bootstrap.base.process import run
 from bootstrap.topology import debian
 
-ETC_APT = Path("/etc/apt")
+FOLDER_VARIABLE = "_UTOPIA_ETC_APT"  # for builds on an admin node whose topology names other sources
+ETC_APT = Path(os.environ.get(FOLDER_VARIABLE, "/etc/apt"))
 _KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 _ACQUIRE = tuple(f"Acquire::{topic}" for topic in ("http", "https", "ftp", "Retries", "Check-", "Max-", "Queue-"))
 _ONE_LINE = re.compile(r"^deb\s+(?:\[(?P<options>[^]]*)\]\s+)?(?P<uri>\S+)\s+(?P<suite>\S+)\s+(?P<components>.+)$")
@@ -28,7 +30,7 @@ def release(etc_apt: Path = ETC_APT) -> debian.Release:
 
 def text(codename: str, etc_apt: Path = ETC_APT) -> str:
     """Return the sources of a Debian release in deb822 format, or "" without its main suite."""
-    stanzas = [stanza for file in _files(etc_apt) for stanza in _stanzas(file, codename)]
+    stanzas = [each for file in _files(etc_apt) for each in _stanzas(file, codename)]
     return "\n".join(stanzas) if any(re.search(rf"(?m)^Suites: {codename}( |$)", each) for each in stanzas) else ""
 
 
@@ -50,6 +52,20 @@ def acquire_options() -> str:
     """Return this machine's settings for downloads (proxy, certificates, validity) as lines of apt.conf."""
     lines = run(["apt-config", "dump"]).out.splitlines()
     return "".join(f"{line}\n" for line in lines if line.startswith(_ACQUIRE) and not line.endswith(' "";'))
+
+
+def proxies() -> dict[str, str]:
+    """Return apt's proxy for each scheme that Debian's sources use here."""
+    found = re.findall(r'(?mi)^Acquire::(https?)::Proxy "(\w+://.*)";$', acquire_options())
+    sources = of_release(release()) or "http://"
+    return {scheme.lower(): proxy for scheme, proxy in found if f"{scheme.lower()}://" in sources}
+
+
+def stanza(uris: str, suites: Iterable[str], components: Iterable[str], key: str) -> str:
+    """Return one source in deb822 format. Without a `key`, it has Debian's."""
+    fields = {"URIs": uris, "Suites": " ".join(suites), "Components": " ".join(components)}
+    lines = "".join(f"{name}: {value}\n" for name, value in fields.items() if value)
+    return f"Types: deb\n{lines}Signed-By: {key or _KEYRING}\n"
 
 
 def _files(etc_apt: Path) -> Iterable[Path]:
@@ -81,6 +97,14 @@ def _stanza(codename: str, fields: Mapping[str, str]) -> Iterable[str]:
     suites = {codename, f"{codename}-updates", f"{codename}-security"}
     wanted = [suite for suite in fields.get("Suites", "").split() if suite in suites]
     if wanted and "main" in fields.get("Components", "").split():
-        key = fields.get("Signed-By", "").strip() or _KEYRING
-        uris = fields.get("URIs", "")
-        yield f"Types: deb\nURIs: {uris}\nSuites: {' '.join(wanted)}\nComponents: main\nSigned-By: {key}\n"
+        uris = " ".join(map(_direct, fields.get("URIs", "").split()))
+        yield stanza(uris, wanted, ["main"], fields.get("Signed-By", "").strip())
+
+
+def _direct(uri: str) -> str:
+    """Replace a file that lists mirrors, as in Debian's cloud images, by its first one. Our images lack that file."""
+    listed = re.fullmatch(r"mirror\+file:(?://)?(/.+)", uri)
+    if not listed or not Path(listed[1]).is_file():
+        return uri
+    first = re.search(r"(?m)^[^#\s]\S*", Path(listed[1]).read_text(encoding="utf-8", errors="replace"))
+    return first[0] if first else uri

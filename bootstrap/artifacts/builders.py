@@ -62,7 +62,7 @@ BUILDERS: Mapping[str, Builder] = {
     "mesos": Builder(paths.CHECKOUT / "packaging" / "mesos" / "build.py", engine.BUILDING_PROGRAMS),
     "task-image": Builder(_IMAGE / "task" / "build.py", debian_system.PROGRAMS, (_IMAGE / "task", *_DEBIAN)),
     "base-image": Builder(_IMAGE / "debian" / "build.py", debian_system.PROGRAMS, (_IMAGE / "debian", *_DEBIAN)),
-    "open-files": Builder(paths.CHECKOUT / "packaging" / "open-files" / "build.py", {"gcc": "gcc"}),
+    "open-files": Builder(paths.CHECKOUT / "packaging" / "open-files" / "build.py", engine.C_COMPILER),
     "service-wheels": Builder(
         _SERVICES / "wheels.py",
         {},
@@ -115,6 +115,13 @@ def build(name: str, sources: Mapping[str, Path], folder: Path, progress: Progre
             where=str(folder),
             cause="the file system of the cache folder is full",
             next_step="free some space, or move the cache with UTOPIA_CACHE_DIR, then run the same command again",
+        )
+    if not done.ok and "unable to pick chroot mode" in done.err:
+        raise ArtifactError(
+            f"{name} could not be built",
+            lines=done.tail(5),
+            cause="mmdebstrap needs root or user namespaces, and this user has neither, as in a default container",
+            next_step="run this as root, or outside the container",
         )
     if not done.ok or len(made) != 1:
         raise ArtifactError(

@@ -18,6 +18,7 @@ from bootstrap.base.process import run
 from bootstrap.topology.catalogue import Entry, Source
 
 MIRROR_VARIABLE = "UTOPIA_MIRROR"
+PLAIN = ("url", "mirror")  # kinds of sources that need no client
 _PIECE = 1 << 20
 _STALL_SECONDS = 60.0
 _PIP_SECONDS = 900.0
@@ -41,11 +42,21 @@ def programs() -> dict[str, str]:
     return {} if os.environ.get(MIRROR_VARIABLE) else {**_MAVEN, **_npm_client()}
 
 
+def client(kind: str) -> dict[str, str]:
+    """Return what a kind of source needs besides Python (program -> package)."""
+    return _npm_client() if kind == "npm" else dict(_MAVEN) if kind == "maven" else {}
+
+
+def is_usable(source: Source) -> bool:
+    """Return False for a file of the operator's mirror, if there is none."""
+    return source.kind != "mirror" or bool(os.environ.get(MIRROR_VARIABLE))
+
+
 def _npm_client() -> dict[str, str]:
     """Return npm if it is installed. Otherwise, Debian's small client has a tenth of its packages."""
     if not engine.missing_packages(_NPM):
         return _NPM
-    return {_NODE: "nodejs"} | ({} if _SMALL_CLIENT.is_dir() else {str(_SMALL_CLIENT): "node-package-json"})
+    return {_NODE: "nodejs", str(_SMALL_CLIENT): "node-package-json"}
 
 
 def fetch(entry: Entry, source: Source, target: Path) -> None:
@@ -120,8 +131,8 @@ def _maven(_entry: Entry, coordinates: str, target: Path) -> None:
 def _npm(_entry: Entry, package: str, target: Path) -> None:
     """Download with an npm client and its configuration: name@version. Nothing of the package is run."""
     why = "an artifact is an npm package"
-    if (client := _npm_client()) != _NPM:
-        engine.install(client, lambda _node, _text: None, why=why)
+    if (needed := _npm_client()) != _NPM:
+        engine.install(needed, lambda _node, _text: None, why=why)
         small = run([_NODE, str(_NPM_SCRIPT), package, str(target)], timeout=_SMALL_CLIENT_SECONDS)
         if small.ok:
             return

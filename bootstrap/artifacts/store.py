@@ -34,7 +34,7 @@ _FULL = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 
 @dataclass(frozen=True, slots=True)
 class Artifact:
-    """An existing file with the right checksum. `size` in bytes."""
+    """An existing file with the right checksum. `size` in bytes. `node`: where `path` is, if not on this computer."""
 
     name: str
     version: str
@@ -45,6 +45,14 @@ class Artifact:
     end_of_life: datetime.date | None
     path: Path
     image: str | None = None
+    node: str = ""
+
+    @classmethod
+    def of(cls, entry: Entry, sha256: str, size: int, path: Path) -> Artifact:
+        """Return the artifact that a file is for an entry of the catalogue."""
+        return cls(
+            entry.name, entry.version, entry.file, sha256, size, entry.licence, entry.end_of_life, path, entry.image
+        )
 
     def as_pillar(self) -> dict[str, str]:
         """Return the values that states look up under artifacts:files:<name>."""
@@ -81,10 +89,31 @@ class Store:
 
     def find(self, name: str) -> Artifact | None:
         """Return the artifact if the store has it, without checking its content (see verify)."""
+        sha256 = self.checksum(name)
+        path = self._path(sha256)
+        return Artifact.of(self.entries[name], sha256, path.stat().st_size, path) if path.is_file() else None
+
+    def checksum(self, name: str) -> str:
+        """Return the checksum of the catalogue, or of an earlier build with the current inputs, or ""."""
         entry = self.entries[name]
-        sha256 = entry.sha256 or self._built(entry)
-        path = self._path(sha256) if sha256 else None
-        return _artifact(entry, sha256, path) if sha256 and path and path.is_file() else None
+        builds = (f"{name}-{self._inputs_key(source)}" for source in entry.sources if source.kind == "build")
+        return entry.sha256 or next(filter(None, map(self._result_of, builds)), "")
+
+    def missing(self, names: Iterable[str]) -> Iterator[Entry]:
+        """Yield those of `names` that the store lacks, and the missing inputs of their builds."""
+        for entry in catalogue.pick(self.entries, list(names)):
+            if not self.find(entry.name):
+                yield entry
+                yield from self.missing(name for source in entry.sources for name in source.inputs)
+
+    def programs(self, names: Iterable[str]) -> dict[str, str]:
+        """Return all that the missing ones of `names` need for their first source (program -> package)."""
+        needed: dict[str, str] = {}
+        for entry in self.missing(names):
+            if source := next(filter(fetching.is_usable, entry.sources), None):
+                is_built = source.kind == "build"
+                needed |= builders.BUILDERS[source.value].programs if is_built else fetching.client(source.kind)
+        return needed
 
     def made_from(self, name: str) -> str:
         """Return a hash of the current inputs of a build, or "" for downloads."""
@@ -182,17 +211,12 @@ class Store:
         index = self._folder("built") / f"{entry.name}-{self._inputs_key(source)}"
         atomic.write(index, f"{sha256}\n", mode=0o644)
 
-    def _built(self, entry: Entry) -> str:
-        """Return the checksum of an earlier build with the current inputs, or ""."""
-        for source in entry.sources:
-            if source.kind == "build":
-                index = self.folder / "built" / f"{entry.name}-{self._inputs_key(source)}"
-                if index.is_file():
-                    return index.read_text(encoding="ascii").strip()
-        return ""
+    def _result_of(self, build: str) -> str:
+        index = self.folder / "built" / build
+        return index.read_text(encoding="ascii").strip() if index.is_file() else ""
 
     def _inputs_key(self, source: Source) -> str:
-        sums = {name: self.entries[name].sha256 or self._built(self.entries[name]) for name in source.inputs}
+        sums = {name: self.checksum(name) for name in source.inputs}
         return builders.fingerprint(source.value, sums)
 
     def _keep(self, file: Path, sha256: str) -> None:
@@ -254,10 +278,3 @@ def _disk_full_reported(folder: Path) -> Iterator[None]:
             cause="the disk or the quota of the cache folder is used up",
             next_step="free some space, or set UTOPIA_CACHE_DIR to a folder on a larger disk; then run this again",
         ) from error
-
-
-def _artifact(entry: Entry, sha256: str, path: Path) -> Artifact:
-    size = path.stat().st_size
-    return Artifact(
-        entry.name, entry.version, entry.file, sha256, size, entry.licence, entry.end_of_life, path, entry.image
-    )

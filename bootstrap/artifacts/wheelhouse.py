@@ -38,10 +38,15 @@ def key(lock: Path = LOCK, pythons: Iterable[str] = debian.PYTHONS) -> str:
     return hashlib.sha256(inputs).hexdigest()[:16]
 
 
+def place(lock: Path = LOCK, pythons: Iterable[str] = debian.PYTHONS) -> Path:
+    """Return the folder for the packages of `lock`, which need not exist."""
+    return paths.cache_dir() / "wheelhouse" / key(lock, pythons)
+
+
 def ensure(progress: Progress, lock: Path = LOCK, pythons: Iterable[str] = debian.PYTHONS, of: str = "Salt") -> Path:
     """Return the folder with the packages of `lock`. `of`: the program that needs them."""
-    target = paths.cache_dir() / "wheelhouse" / key(lock, pythons)
-    with _made_once(target) as draft:
+    target = place(lock, pythons)
+    with made_once(target) as draft:
         if draft is not None:
             progress(of.lower(), f"fetching {of}'s wheels")
             fill(draft, lock, target.name, pythons)
@@ -64,7 +69,7 @@ def fill(folder: Path, lock: Path, stamp: str, pythons: Iterable[str] = debian.P
 
 
 @contextmanager
-def _made_once(target: Path) -> Iterator[Path | None]:
+def made_once(target: Path) -> Iterator[Path | None]:
     """Yield a draft folder that becomes `target` after a success, or None if `target` exists."""
     target.parent.mkdir(parents=True, exist_ok=True)
     with file_lock.exclusive(target.with_name(f"{target.name}.lock")):

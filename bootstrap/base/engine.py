@@ -9,6 +9,7 @@ import os
 import platform
 import shutil
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -19,11 +20,13 @@ from bootstrap.base.process import Progress, Result, not_stopped_early, run, str
 
 # Program -> Debian package.
 _CLIENTS = {"trixie": "docker-cli"}  # releases whose docker.io does not contain the client
-BUILDING_PROGRAMS = {"g++": "g++", "gcc": "gcc", "nm": "binutils", "dpkg-deb": "dpkg"}
+C_COMPILER = {"gcc": "gcc", "/usr/include/stdio.h": "libc6-dev"}  # gcc only recommends its headers
+BUILDING_PROGRAMS = {**C_COMPILER, "g++": "g++", "nm": "binutils", "dpkg-deb": "dpkg"}
 
 PID_FILE = Path("/var/run/docker.pid")
 _READY_SECONDS = 60.0
 _POLL_SECONDS = 0.25
+_APT_GET = Path("/usr/bin/apt-get")
 _APT_SECONDS = 900.0
 _APT_LOCK_SECONDS = 120
 _LISTS_LOCKED = "Could not get lock"  # apt waits for dpkg's lock, but not for the lock of the package lists
@@ -31,7 +34,7 @@ _LISTS_LOCKED = "Could not get lock"  # apt waits for dpkg's lock, but not for t
 
 def engine_programs() -> dict[str, str]:
     """Return the engine's programs and their packages on this machine."""
-    codename = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
+    codename = platform.freedesktop_os_release().get("VERSION_CODENAME", "") if sys.platform == "linux" else ""
     return {"docker": _CLIENTS.get(codename, "docker.io"), "dockerd": "docker.io", "iptables": "iptables"}
 
 
@@ -68,7 +71,24 @@ def install(programs: Mapping[str, str], progress: Progress, *, why: str) -> Non
             _install(packages, progress, why)
 
 
+def can_build(programs: Mapping[str, str]) -> bool:
+    """Return whether this computer is like a node, and has these programs or can install them."""
+    is_like_a_node = (sys.platform, platform.machine()) == ("linux", "x86_64") and _has_apt()
+    return is_like_a_node and (not missing_packages(programs) or privilege() is not None)
+
+
+def _has_apt() -> bool:
+    return _APT_GET.exists()
+
+
 def _install(packages: Sequence[str], progress: Progress, why: str) -> None:
+    if not _has_apt():
+        raise EngineError(
+            f"not installed: {', '.join(packages)}",
+            cause=f"{why}; these are the names of Debian's packages, and this computer has no apt",
+            next_step="install them in this system's way. Local machines and new mirrors need Debian or Ubuntu on "
+            f"x86_64; existing hosts do not ({paths.doc('start/own-machines.md')})",
+        )
     root = privilege()
     if root is None:
         raise EngineError(
@@ -84,9 +104,13 @@ def _install(packages: Sequence[str], progress: Progress, why: str) -> None:
 
 
 def missing_packages(programs: Mapping[str, str]) -> list[str]:
-    """Return the packages of programs that are not on PATH or in /usr/sbin."""
+    """Return the packages of programs that are not on PATH or in /usr/sbin. An absolute path may be any file."""
     search = os.environ.get("PATH", "") + ":/usr/sbin:/sbin"
-    return sorted({package for program, package in programs.items() if shutil.which(program, path=search) is None})
+
+    def exists(name: str) -> bool:
+        return Path(name).exists() if name.startswith("/") else shutil.which(name, path=search) is not None
+
+    return sorted({package for name, package in programs.items() if not exists(name)})
 
 
 def privilege() -> list[str] | None:

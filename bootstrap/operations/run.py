@@ -16,7 +16,7 @@ from bootstrap.phases.execute import Outcome, exclusive, execute
 from bootstrap.state import state_folder
 from bootstrap.state.journal import Journal
 from bootstrap.topology import release_record
-from bootstrap.topology.plan import Phase, Plan
+from bootstrap.topology.plan import Phase, Plan, builds_on_admin
 
 
 def run_operation(
@@ -65,7 +65,7 @@ def _guard_setup(context: Context, phases: Sequence[Phase]) -> None:
     if context.changes_nodes or "machines" in kinds:
         pinned.check_early(context)
     state_folder.claim(context.cluster)
-    if kinds - {"artifacts"} and "machines" not in kinds:
+    if (kinds - {"artifacts"} or (kinds and builds_on_admin(context.cluster))) and "machines" not in kinds:
         machines.enter(context)
     upgrade.check_choice(context, phases)
 

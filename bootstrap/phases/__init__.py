@@ -12,9 +12,12 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from bootstrap.topology.model import Cluster, Machine
+from bootstrap.topology.model import ADMIN_ROLE, Cluster, Machine
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
+    from bootstrap.artifacts.admin_store import AdminStore
     from bootstrap.artifacts.store import Artifact
     from bootstrap.drivers import Driver
     from bootstrap.salt.api import SaltApi
@@ -85,6 +88,7 @@ class Context:
         self.leaving: tuple[str, ...] = ()  # nodes whose machines this run removes or replaces
         self.focus: frozenset[str] | None = None  # the only phases of roles with work, if phase salt found out
         self.guard = Guard()
+        self.artifact_warnings: tuple[str, ...] = ()
         self.restart_anyway = tuple(restart_anyway)  # services that restart even if their state is bad
         self.cluster: Cluster = plan.cluster
         self.progress = progress
@@ -147,10 +151,29 @@ class Context:
             if self._artifacts is None:
                 from bootstrap.artifacts import store as artifacts
 
-                self._artifacts = artifacts.ensure(
-                    self.plan.artifacts, self.progress_of("artifacts"), self.cluster.versions
-                )
+                if store := self.admin_store:
+                    self._artifacts = store.ensure(self.plan.artifacts)
+                    self.artifact_warnings = tuple(store.warnings)
+                else:
+                    self._artifacts = artifacts.ensure(
+                        self.plan.artifacts, self.progress_of("artifacts"), self.cluster.versions
+                    )
             return self._artifacts
+
+    @property
+    def admin_store(self) -> AdminStore | None:
+        """Return the store on the admin node, or None if the artifacts are those of this computer."""
+        from bootstrap.artifacts.admin_store import AdminStore
+        from bootstrap.topology.plan import builds_on_admin
+
+        if not builds_on_admin(self.cluster) or self.cluster.with_role(ADMIN_ROLE)[0].name in self.dead:
+            return None  # `diff` also works without the admin node
+        return AdminStore(self.cluster, self.hosts, self.progress_of("artifacts"))
+
+    def artifact_file(self, name: str) -> Path:
+        """Return an artifact as a file on this computer."""
+        artifact, store = self.artifacts[name], self.admin_store
+        return store.copy_of(artifact) if store else artifact.path
 
     @property
     def machines(self) -> tuple[Machine, ...]:

@@ -8,5 +8,5 @@ from bootstrap.topology.plan import Phase
 
 def run(context: Context, phase: Phase) -> PhaseResult:
     """Fetch missing files. Existing ones are no change."""
-    found = context.artifacts
-    return PhaseResult(notes=tuple(f"{artifact.file} {artifact.version}" for artifact in found.values()))
+    notes = tuple(f"{artifact.file} {artifact.version}" for artifact in context.artifacts.values())
+    return PhaseResult(notes=notes, warnings=context.artifact_warnings)

@@ -51,7 +51,7 @@ class _Bootstrap:
         self.context = context
         self.nodes = context.present(phase.nodes)
         self.progress = context.progress_of(phase.name)
-        self.installer = salt_install.Installer(context.hosts, self.progress)
+        self.installer = salt_install.Installer(context.hosts, self.progress, context.admin_store)
         self.changes = dict.fromkeys(phase.nodes, 0)  # the master is updated even if its node is left out
         self.warnings: list[str] = []
         self.restarted = False

@@ -5,8 +5,10 @@ from __future__ import annotations
 import tarfile
 import tempfile
 import threading
+from pathlib import Path
 
 from bootstrap.artifacts import wheelhouse
+from bootstrap.artifacts.admin_store import AdminStore
 from bootstrap.base.errors import SaltError
 from bootstrap.base.process import Progress
 from bootstrap.salt import units
@@ -23,9 +25,10 @@ folder=$(mktemp -d /var/tmp/utopia-salt.XXXXXX)
 trap 'rm -rf "$folder"' EXIT
 trap 'exit 1' INT TERM HUP
 tar --extract --no-same-owner --directory="$folder" --file=-
+wheels=${{wheels:-$folder}}
 # Without their marks, Salt's services are restarted. They must not run on with the modules of another version.
-[ "$(cat "$folder/STAMP")" = "$(cat {VENV}/.stamp 2>/dev/null)" ] || rm -f {units.MARKS}/salt-*
-sh "$folder/{wheelhouse.INSTALLER.name}" "$folder" {VENV}
+[ "$(cat "$wheels/STAMP")" = "$(cat {VENV}/.stamp 2>/dev/null)" ] || rm -f {units.MARKS}/salt-*
+sh "$folder/{wheelhouse.INSTALLER.name}" "$wheels" {VENV}
 """
 
 
@@ -42,22 +45,28 @@ def check() -> str:
 
 
 class Installer:
-    """Fetches the packages once, when the first node needs them."""
+    """Fetches the packages once, when the first node needs them. `store`: has them already."""
 
-    def __init__(self, hosts: Hosts, progress: Progress) -> None:
+    def __init__(self, hosts: Hosts, progress: Progress, store: AdminStore | None = None) -> None:
+        self._store = store
         self._hosts = hosts
         self._progress = progress
         self._lock = threading.Lock()
 
     def install(self, node: str) -> None:
         """Install the pinned Salt, which takes some seconds. Raise SaltError."""
-        with self._lock:
-            wheels = wheelhouse.ensure(self._progress)
+        own = self._store.wheels if self._store and self._store.node == node else ""
+        wheels = None if own else self._wheels()
         self._progress(node, "installing Salt")
         with tempfile.TemporaryFile() as archive:
             with tarfile.open(fileobj=archive, mode="w") as writer:
-                writer.add(wheels, ".")
+                if wheels:
+                    writer.add(wheels, ".")
                 writer.add(wheelhouse.INSTALLER, wheelhouse.INSTALLER.name)
             archive.seek(0)
-            result = self._hosts.run(node, _INSTALL, sudo=True, stdin=archive, timeout=_SECONDS)
+            result = self._hosts.run(node, f"wheels={own}\n{_INSTALL}", sudo=True, stdin=archive, timeout=_SECONDS)
         result.require(SaltError, f"Salt could not be installed on {node}", where=f"{node}:{VENV}")
+
+    def _wheels(self) -> Path:
+        with self._lock:
+            return self._store.copy_of_wheels() if self._store else wheelhouse.ensure(self._progress)

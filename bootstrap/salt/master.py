@@ -89,17 +89,25 @@ def missing(artifacts: Iterable[Artifact], found: Found) -> list[Artifact]:
 
 
 def take_from_cache(artifacts: Iterable[Artifact]) -> str:
-    """Return a script that uses files from the machine image. It prints the checksums that it found."""
+    """Return a script that uses files of the node's store or machine image. It prints the checksums that it found."""
     lines = [f"set -eu; umask 022; mkdir -p {ARTIFACTS}/sha256"]
-    lines += [
+    lines += [_from_store(artifact) if artifact.node else _from_image(artifact) for artifact in artifacts]
+    return "\n".join(lines)
+
+
+def _from_store(artifact: Artifact) -> str:
+    draft = f"{served(artifact)}.utopia-new"
+    return f"cp -- {artifact.path} {draft}\nmv -fT {draft} {served(artifact)}\necho {artifact.sha256}"
+
+
+def _from_image(artifact: Artifact) -> str:
+    return (
         f"cached=/var/cache/utopia/artifacts/{artifact.file}\n"
         f'if [ -f "$cached" ] && echo "{artifact.sha256}  $cached" | sha256sum --check --status; then\n'
         f'  cp -- "$cached" {served(artifact)}.utopia-new\n'
         f"  mv -fT {served(artifact)}.utopia-new {served(artifact)}\n"
         f"  echo {artifact.sha256}\nfi"
-        for artifact in artifacts
-    ]
-    return "\n".join(lines)
+    )
 
 
 def link_names(artifacts: Iterable[Artifact], found: Found) -> str:

@@ -30,6 +30,8 @@ from bootstrap.topology.older import names as older_names
 
 # These run before the roles, one after another; `verify` runs after all roles.
 _FIRST = ("machines", "artifacts", "preflight", "salt")
+_FIRST_ON_ADMIN = ("machines", "preflight", "artifacts", "salt")  # a build changes the node, so it is checked first
+_BUILDING_ON_ADMIN: tuple[str, ...] = ()  # drivers; the others need the files here, for the image of their machines
 _MASTER = "mesos-master"
 _MARATHON = "marathon"
 _AGENT = "mesos-agent"
@@ -156,7 +158,7 @@ def _phases(cluster: Cluster, used: tuple[Role, ...]) -> tuple[Phase, ...]:
     everyone = tuple(node.name for node in cluster.nodes)
     admins = tuple(node.name for node in cluster.with_role(ADMIN_ROLE))
     phases: list[Phase] = []
-    for name in _FIRST:
+    for name in _FIRST_ON_ADMIN if builds_on_admin(cluster) else _FIRST:
         after = (phases[-1].name,) if phases else ()
         phases.append(Phase(name, name, after, admins if name == "artifacts" else everyone))
     present = {role.name for role in used}
@@ -342,6 +344,11 @@ def _certificates(cluster: Cluster, used: tuple[Role, ...]) -> Iterator[tuple[st
 def is_closed(cluster: Cluster) -> bool:
     """Return whether the admin node is the nodes' only package source."""
     return cluster.settings.get(BASE_ROLE, {}).get("apt_from_admin") is True
+
+
+def builds_on_admin(cluster: Cluster) -> bool:
+    """Return whether the admin node builds and keeps the artifacts. In a closed network, a mirror has them all."""
+    return cluster.driver in _BUILDING_ON_ADMIN and not is_closed(cluster)
 
 
 def _artifacts_url(cluster: Cluster) -> str:

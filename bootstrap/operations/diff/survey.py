@@ -133,7 +133,7 @@ class _Survey:
         """Yield the versions of our services, as the nodes would read them from the unpacked release."""
         if "services" in self.context.artifacts:
             current = f"{self.context.plan.pillar['settings']['utopia-services']['folder']}/current"
-            with tarfile.open(self.context.artifacts["services"].path) as release:
+            with tarfile.open(self.context.artifact_file("services")) as release:
                 for member in release:
                     if member.name.startswith("parts/") and (file := release.extractfile(member)):
                         yield f"{current}/{member.name}", file.read().decode()

@@ -23,10 +23,12 @@ def run(context: Updating, phase: Phase) -> PhaseResult:
     """Return when the registry serves the new image. In a closed network, the imported mirror has brought it."""
     if not context.present(phase.nodes):
         return PhaseResult()
-    if not is_closed(context.cluster):
+    if on_admin := context.admin_store:
+        on_admin.refresh_base_image()
+    elif not is_closed(context.cluster):
         store = Store(entries=catalogue.chosen(catalogue.load(), context.cluster.versions))
         base_image.refresh(store, context.progress_of(phase.name))
-    wanted = base_image.digest(context.artifacts[base_image.NAME].path)
+    wanted = base_image.digest(context.artifact_file(base_image.NAME))
     if not _differences(context, wanted):
         return PhaseResult()
     planned = {each.name: each for each in context.plan.phases}

@@ -136,6 +136,7 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
         hosts=hosts,
         salt=FakeSalt(hosts),
         artifacts={},
+        admin_store=None,
         secrets=Secrets("small"),
         authority=Authority("small"),
         progress_of=lambda _phase: lambda _node, _text: None,

@@ -1,0 +1,89 @@
+"""Fill the store of the admin node. This program runs there, as root: see `build_kit`.
+
+It prints lines of JSON: {"progress": [NAME, TEXT]}, and after a failure {"error": ...}.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import sys
+import threading
+import time
+from collections.abc import Collection, Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from bootstrap.artifacts import apt_sources, base_image, debian_system, wheelhouse
+from bootstrap.artifacts.store import Store
+from bootstrap.base import engine, paths
+from bootstrap.base.errors import OperatorError
+from bootstrap.base.parallel import Steps
+from bootstrap.topology.catalogue import Entry, Source
+
+_WHY = "the files for the nodes are built with it"
+_UNUSED_SECONDS = 7 * 86400  # a younger file may belong to an upgrade that another operator prepares
+_printing = threading.Lock()
+
+
+def main(order: Mapping[str, Any]) -> int:
+    """Carry out an order of `AdminStore`, and return the exit status."""
+    store = Store(entries={row["name"]: _entry(row) for row in order["entries"]})
+    for scheme, proxy in apt_sources.proxies().items():  # mmdebstrap does not read apt's configuration
+        os.environ[f"{scheme}_proxy"] = proxy
+    try:
+        if order["refresh"]:
+            base_image.refresh(store, _progress)
+        _fill(store, order["names"])
+    except OperatorError as error:
+        _print({"error": error.as_json()})
+        return error.status
+    _prune(store, {path.name for path in Path(order["served"]).glob("*")})
+    return 0
+
+
+def _fill(store: Store, names: list[str]) -> None:
+    """Start each build as soon as it has its tools. Those for images come first: they are small, and images slow."""
+    engine.install({"update-ca-certificates": "ca-certificates"}, _progress, why=_WHY)
+    waiting = {name: store.programs([name]) for name in names}
+    everything = store.programs(names)
+    of_images = {program: package for program, package in everything.items() if program in debian_system.PROGRAMS}
+    with Steps() as steps:
+        steps.start(partial(wheelhouse.ensure, _progress))
+        for programs in ({}, of_images, everything):
+            engine.install(programs, _progress, why=_WHY)
+            ready = [name for name, needed in waiting.items() if needed.keys() <= programs.keys()]
+            steps.start(partial(store.ensure, ready, _progress))
+            waiting = {name: needed for name, needed in waiting.items() if name not in ready}
+
+
+def _prune(store: Store, served: Collection[str]) -> None:
+    """Delete old files that neither this release nor the running one uses."""
+    used = {*served, wheelhouse.key(), *(store.checksum(name) for name in store.entries)}
+    for path in [*store.folder.glob("sha256/*"), *paths.cache_dir().glob("wheelhouse/*")]:
+        if path.name not in used and time.time() - path.stat().st_mtime > _UNUSED_SECONDS:
+            if path.is_dir():
+                shutil.rmtree(path)
+            else:
+                path.unlink()
+
+
+def _entry(row: Mapping[str, Any]) -> Entry:
+    sources = tuple(Source(each["kind"], each["value"], tuple(each["inputs"])) for each in row["sources"])
+    return Entry(**{**row, "sources": sources})
+
+
+def _progress(name: str, text: str) -> None:
+    _print({"progress": [name, text]})
+
+
+def _print(message: Mapping[str, object]) -> None:
+    with _printing:
+        sys.stdout.write(f"{json.dumps(message)}\n")
+        sys.stdout.flush()
+
+
+if __name__ == "__main__":
+    sys.exit(main(json.load(sys.stdin)))
