@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import errno
 import fcntl
-import importlib
 import os
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -12,19 +11,47 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from bootstrap import __version__
 from bootstrap.base import process
 from bootstrap.base.errors import BusyError, DiskFullError, ExitStatus, OperatorError, UsageError
 from bootstrap.base.events import Kind, amount
-from bootstrap.phases import Context, PhaseResult, focus
+from bootstrap.phases import (
+    Context,
+    PhaseResult,
+    artifacts,
+    firewall,
+    focus,
+    machines,
+    preflight,
+    role,
+    salt,
+    smoke,
+    verify,
+)
 from bootstrap.state.journal import Journal
 from bootstrap.topology.older import names as older_names
 
 if TYPE_CHECKING:
     from bootstrap.topology.plan import Phase, Plan
 
+
+class _Module(Protocol):
+    def run(self, context: Context, phase: Phase) -> PhaseResult: ...
+
+
+# The plan lies below this package, so its phases have a kind instead of a function.
+_OF_CLUSTER: dict[str, _Module] = {
+    "machines": machines,
+    "preflight": preflight,
+    "artifacts": artifacts,
+    "salt": salt,
+    "firewall": firewall,
+    "role": role,
+    "smoke": smoke,
+    "verify": verify,
+}
 _ON_PRESENT_NODES = ("role", "firewall", "smoke", "verify")  # kinds of phases that get no absent node
 
 
@@ -175,7 +202,7 @@ def _run(phase: Phase, context: Context, journal: Journal) -> PhaseOutcome:
     try:
         if phase.nodes or phase.kind not in _ON_PRESENT_NODES:
             context.guard.confirm()
-            function = getattr(phase, "function", None) or importlib.import_module(f"bootstrap.phases.{phase.kind}").run
+            function = getattr(phase, "function", None) or _OF_CLUSTER[phase.kind].run
             result = function(context, phase) or result
             context.guard.share_changes()
     except OperatorError as caught:

@@ -5,10 +5,9 @@ from __future__ import annotations
 import errno
 import queue
 import signal
-import sys
 import threading
 import types
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from types import MappingProxyType
@@ -59,16 +58,14 @@ DIAMOND = FakePlan(
 
 
 @pytest.fixture
-def behave() -> Iterator[Callable[[Callable[[str], PhaseResult]], None]]:
-    """Yield a function that sets the action of all phases. The action gets the name of the phase."""
+def behave(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[[str], PhaseResult]], None]:
+    """Return a function that sets the action of all phases. The action gets the name of the phase."""
 
     def install(action: Callable[[str], PhaseResult]) -> None:
-        module = types.ModuleType("bootstrap.phases.fake")
-        module.run = lambda context, phase: action(phase.name)  # type: ignore[attr-defined]
-        sys.modules["bootstrap.phases.fake"] = module
+        module = types.SimpleNamespace(run=lambda _context, phase: action(phase.name))
+        monkeypatch.setattr("bootstrap.phases.execute._OF_CLUSTER", {"fake": module})
 
-    yield install
-    sys.modules.pop("bootstrap.phases.fake", None)
+    return install
 
 
 def run(folder: Path, plan: FakePlan = DIAMOND) -> Any:
