@@ -7,7 +7,7 @@ from functools import partial
 import pytest
 import yaml
 from lab import events, in_phase, say, start, wait_for
-from marathon_api import IMAGE, RefusedError
+from marathon_api import IMAGE, RefusedError, UnavailableError
 from older_release import OlderRelease
 from releases.comparing import losses
 from upgrade_lab import UpgradeLab
@@ -145,7 +145,7 @@ def the_old_program_changes_a_secret(lab, folder):
 
 
 def has_healthy_tasks(lab, host):
-    with contextlib.suppress(AssertionError):  # the last restart may still be under way
+    with contextlib.suppress(UnavailableError):  # the last restart may still be under way
         return lab.marathon.ask("GET", "/v2/apps/shop/ruled", host=host)["app"]["tasksHealthy"] == 2
 
 
