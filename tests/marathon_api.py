@@ -98,44 +98,44 @@ class MarathonApi:
         """Return the ids of running tasks."""
         return {str(task["id"]) for task in self.app(app_id)["tasks"] if task["state"] == "TASK_RUNNING"}
 
-    def settled(self, within: float = 120) -> float:
-        """Wait until no deployment is left; seconds it took."""
+    def settled(self, within: float = 120, *, of: str = "/") -> float:
+        """Wait until no deployment of this application or group is left; seconds it took."""
         began = time.monotonic()
-        eventually(self._no_deployment, within, f"deployments did not end: {self._deployments()}")
+        eventually(lambda: not self._deployments(of), within, lambda: f"did not end: {self._deployments(of)}")
         return time.monotonic() - began
 
     def create(self, app: Json, within: float = 120) -> Json:
         """Create and wait until all instances run and are healthy."""
         self.ask("POST", "/v2/apps", app)
-        self.settled(within)
+        self.settled(within, of=app["id"])
         return self.app(app["id"])
 
     def change(self, app_id: str, change: Json, within: float = 240) -> float:
         """Change fields of an application. Return the seconds until the deployment has finished."""
         self.ask("PUT", f"/v2/apps{app_id}", change)
-        return self.settled(within)
+        return self.settled(within, of=app_id)
 
     def remove(self, app_id: str) -> None:
         """Delete an application that may not be there, and wait."""
-        self._remove(f"/v2/apps{app_id}")
+        self._remove("apps", app_id)
 
     def remove_group(self, group: str) -> None:
         """Do the same with a group and all its applications."""
-        self._remove(f"/v2/groups{group}")
+        self._remove("groups", group)
 
-    def _remove(self, path: str) -> None:
+    def _remove(self, kind: str, name: str) -> None:
         try:
-            self.ask("DELETE", f"{path}?force=true")
+            self.ask("DELETE", f"/v2/{kind}{name}?force=true")
         except RefusedError as error:
             if error.status != 404:
                 raise
-        self.settled()
+        self.settled(of=name)
 
-    def _no_deployment(self) -> bool:
-        return not self._deployments()
+    def _deployments(self, of: str) -> list[Json]:
+        def concerns(apps: list[str]) -> bool:
+            return not apps or any(Path(app).is_relative_to(Path("/", of)) for app in apps)
 
-    def _deployments(self) -> list[Json]:
-        return list(self.get("/v2/deployments"))
+        return [each for each in self.get("/v2/deployments") if concerns(each["affectedApps"])]
 
 
 def web_app(app_id: str, host: str, *, instances: int = 2, version: str = "one", **fields: Any) -> Json:

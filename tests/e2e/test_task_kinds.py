@@ -120,11 +120,11 @@ def tasks(local: Cluster, marathon: MarathonApi) -> Iterator[dict[str, Json]]:
     apps = [{"id": f"{GROUP}/{kind}", **common, **app} for kind, app in KINDS.items()]
     try:
         marathon.ask("PUT", "/v2/groups?force=true", {"id": GROUP, "apps": apps})
-        marathon.settled(180)
+        marathon.settled(180, of=GROUP)
         yield {kind: marathon.app(f"{GROUP}/{kind}")["tasks"][0] for kind in KINDS}
     finally:
         marathon.ask("DELETE", f"/v2/groups{GROUP}?force=true")
-        marathon.settled()
+        marathon.settled(of=GROUP)
         for agent in agents:
             on_node(agent, f"docker network rm {NETWORK}")
 
@@ -142,7 +142,7 @@ def greedy(marathon: MarathonApi) -> Iterator[list[str]]:
         yield [str(app["id"]) for app in apps]
     finally:
         marathon.ask("DELETE", f"/v2/groups{group}?force=true")
-        marathon.settled()
+        marathon.settled(of=group)
 
 
 def page(local: Cluster, task: Json, path: str = "/") -> str:

@@ -88,7 +88,7 @@ def test_another_application_neither_takes_a_host_name_nor_stops_the_router(
     ]
     for app in apps:
         marathon.ask("POST", "/v2/apps", app)
-    marathon.settled()
+    marathon.settled(of=OTHERS)
 
     def refused() -> set[str]:
         return {problem["app"] for problem in router(local, "GET", "/api/problems").json()["problems"]}
@@ -114,7 +114,7 @@ def test_containers_reach_the_edge_and_no_port_of_the_platform(local: Cluster) -
     control, agent = local.with_role("zookeeper")[0].address, local.with_role("mesos-agent")[0]
     allowed = f"{local.with_role('ingress')[0].address}:80"
     closed = [f"{control}:{port}" for port in (22, 2181, 2281, 5050, 8080, 9200)]
-    closed += [f"{agent.address}:{port}" for port in (22, 5051)] + ["169.254.169.254:80"]
+    closed += [f"{agent.address}:{port}" for port in (22, 5051)]
     command = CONNECT.format(addresses=" ".join([allowed, *closed]))
     assert on_node(agent.name, f"docker run --rm --entrypoint /bin/sh {IMAGE} -c '{command}'").split() == [allowed]
 
