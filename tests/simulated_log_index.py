@@ -77,7 +77,7 @@ class _Matches:
         ((kind, detail),) = condition.items()
         ((field, wanted),) = detail.items()
         if kind == "bool":
-            return not any(map(self, wanted))  # must_not
+            return any(map(self, wanted)) == (field == "should")  # or must_not
         if kind == "exists":
             return wanted in self._source
         value = str(self._source.get(field, ""))

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
+from services.common import task_ids
 from services.console.platform.marathon import short_id
 from utopia.definition.processes import MAIN
 
@@ -102,8 +103,8 @@ def filters(wanted: Wanted, since: str, versions: Collection[str] | None = None)
         {"range": {"@timestamp": {"gte": since}}},
     ]
     if wanted.instance:
-        starts = [{"prefix": {"task": f"{_in_tasks(each)}.instance-{wanted.instance}"}} for each in ids]
-        found.append({"bool": {"should": starts}} if len(ids) > 1 else starts[0])
+        patterns = [pattern for each in ids for pattern in task_ids.wildcards(each, wanted.instance)]
+        found.append({"bool": {"should": [{"wildcard": {"task": {"value": each}}} for each in patterns]}})
     if wanted.task:
         found.append({"term": {"task": wanted.task}})
     if versions is not None:
@@ -116,14 +117,11 @@ def filters(wanted: Wanted, since: str, versions: Collection[str] | None = None)
 
 def process_of(app_id: str, task: str) -> str:
     """Return the worker of an application that a task belongs to, `run` for a run, or an empty text."""
-    if task.startswith(f"{_in_tasks(app_id)}.run-") and ".instance-" not in task:
-        return "run"
-    found = re.match(rf"{re.escape(_in_tasks(app_id))}\.([a-z0-9-]+)\.instance-", task)
-    return found[1] if found else ""
-
-
-def _in_tasks(app_id: str) -> str:
-    return app_id.strip("/").replace("/", "_")
+    named, main = task_ids.parse(task), "/" + app_id.strip("/")
+    if named.is_run:
+        return "run" if named.app == main else ""
+    owner, _, worker = named.app.rpartition(".")
+    return worker if owner == main else ""
 
 
 def versions_query(wanted: Wanted, since: str) -> Json:

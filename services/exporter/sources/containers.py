@@ -6,7 +6,6 @@ The sums are kept here, so counters keep rising after an instance exits.
 from __future__ import annotations
 
 import asyncio
-import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -14,13 +13,13 @@ from typing import Any
 import aiohttp
 import orjson
 
+from services.common import task_ids
 from services.exporter import client
 from services.exporter.metrics import Metrics
 from services.exporter.settings import Endpoint
 
 _AT_ONCE = 16  # containers whose statistics are read at the same time
 _FORGET = 240  # answers after which a removed application is forgotten
-_RUN = re.compile(r"(.+)\.run-[0-9a-f-]{36}\._app\.1")
 _MESOS_NAME = "mesos-"  # the container of a task has this prefix before its id
 
 
@@ -85,10 +84,8 @@ def app_of(task: str) -> str:
 
     Runs are `/shop/cart:runs`. Otherwise, a frequent job would look like an application that restarts.
     """
-    if run := _RUN.fullmatch(task):
-        return f"/{run[1].replace('_', '/')}:runs"
-    name, mark, _ = task.partition(".instance-")
-    return "/" + name.replace("_", "/") if mark else task
+    named = task_ids.parse(task)
+    return f"{named.app}:runs" if named.is_run else named.app or task
 
 
 def of_docker(app: str, stats: Mapping[str, Any]) -> Usage:

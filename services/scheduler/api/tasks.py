@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from aiohttp import web
 
+from services.common import task_ids
 from services.scheduler.api import answers, queries, stream
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
@@ -16,7 +16,6 @@ from services.scheduler.definitions.errors import wrong_type
 from services.scheduler.instances.instance import Instance, instance_of_task
 
 _STATES = {"running": "TASK_RUNNING", "staging": "TASK_STAGING"}
-_TASK_ID = re.compile(r".+\.(instance-|marathon-|run-)?[0-9a-fA-F]{8}-[0-9a-fA-F-]{27}(\._app(\.\d+)?|\.\d+)?")
 
 
 async def get(context: Context, request: web.Request) -> web.StreamResponse:
@@ -45,7 +44,7 @@ async def delete(context: Context, request: web.Request) -> web.StreamResponse:
     if not isinstance(ids, list) or not all(isinstance(each, str) for each in ids):
         raise wrong_type("/ids", "error.expected.jsarray")
     for each in ids:
-        if not _TASK_ID.fullmatch(each):
+        if not task_ids.is_valid(each):
             raise Refusal(400, f"Invalid task id '{each}'.")
     found: dict[str, list[Instance]] = {}
     for each in dict.fromkeys(map(instance_of_task, ids)):

@@ -84,11 +84,12 @@ class Instance:
     check_host: str = ""
     container_port: int = 0  # that its checks reach, for messages; 0: not known
     newer: bool = False  # than the backup that was restored: only a person's request stops it
+    adopted_task: str = ""  # the id of a task that was found in Mesos; Marathon's ids have several forms
 
     @property
     def task_id(self) -> str:
         """Return the Mesos task id, which the API calls the task's id."""
-        return f"{self.id}._app.1"
+        return self.adopted_task or f"{self.id}._app.1"
 
 
 def new_id(app_id: str) -> str:
@@ -97,5 +98,5 @@ def new_id(app_id: str) -> str:
 
 
 def instance_of_task(task_id: str) -> str:
-    """Return the instance id in one of our task ids."""
+    """Return the instance id in a task id. An id without `._app`, such as that of a pod's task, is its own."""
     return task_id.split("._app", 1)[0]

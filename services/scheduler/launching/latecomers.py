@@ -7,6 +7,7 @@ import logging
 from collections.abc import Callable, Mapping
 
 from services.scheduler.definitions.app import App
+from services.scheduler.instances.instance import instance_of_task
 from services.scheduler.instances.registry import Registry
 from services.scheduler.launching.queue import LaunchQueue
 from services.scheduler.launching.strays import Strays
@@ -68,14 +69,15 @@ class Latecomers:
         running = found.tasks(self._mesos.framework_id)
         for task_id in task_ids & running.keys():
             task = running[task_id]
-            if tasks.began(task) >= self._at:
+            known = self._registry.get(instance_of_task(task_id))  # Marathon may have restarted it as another task
+            if tasks.began(task) >= self._at or (known is not None and known.task_id != task_id):
                 log.warning("task %s runs and is not known: it is killed", task_id)
                 await self._mesos.kill(task_id, task["slave_id"])
                 continue
             # An application that was deployed after the restore does not get its old tasks back.
             apps = {name: app for name, app in self._apps().items() if app.last_config_change_at < self._at}
             instance = tasks.newer(task, found.agents[task["slave_id"]], apps)
-            if self._registry.get(instance.id) is None:
+            if known is None:
                 log.warning("task %s is newer than the backup: it is adopted", task_id)
                 self._queue.purge(instance.app_id)  # its replacement may wait there
                 self._registry.add(instance)

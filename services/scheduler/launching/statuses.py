@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from services.common import task_ids
 from services.scheduler import clock
 from services.scheduler.definitions.app import App
 from services.scheduler.events import EventBus
@@ -135,11 +136,10 @@ class Statuses:
         self._strays.note(task_id, runs=condition in _RUNS or condition is Condition.KILLING)
         if condition.is_terminal:
             if "uuid" in status:
-                instance_id = instance_of_task(task_id)
                 self._bus.publish(
                     "unknown_instance_terminated_event",
-                    instanceId=instance_id,
-                    runSpecId="/" + instance_id.split(".", 1)[0].replace("_", "/"),
+                    instanceId=instance_of_task(task_id),
+                    runSpecId=task_ids.parse(task_id).app or "/",
                     condition=condition.value,
                 )
         elif condition in _RUNS and not self._spared(task_id, agent_id):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from services.common import task_ids
 from services.scheduler.definitions.app import App
-from services.scheduler.instances.instance import instance_of_task
 from services.scheduler.placement import pins
 
 
@@ -14,11 +14,11 @@ class Strays:
 
     def __init__(self, ended: Callable[[], None] = lambda: None) -> None:
         self._ended = ended
-        self._tasks: dict[str, set[str]] = {}  # the application's part of the ids -> task ids
+        self._tasks: dict[str, set[str]] = {}  # application id -> task ids
 
     def note(self, task_id: str, *, runs: bool) -> None:
         """Record the state of a task that is not in the registry."""
-        name = instance_of_task(task_id).rpartition(".")[0]
+        name = task_ids.parse(task_id).app
         if runs:
             self._tasks.setdefault(name, set()).add(task_id)
         elif name in self._tasks:
@@ -33,4 +33,4 @@ class Strays:
 
     def hold(self, app: App) -> bool:
         """Return whether no instance may start, because it would share its data with such a task."""
-        return app.id.strip("/").replace("/", "_") in self._tasks and pins.has_data(app)
+        return app.id in self._tasks and pins.has_data(app)

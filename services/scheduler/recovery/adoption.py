@@ -28,7 +28,7 @@ async def adopt(store: Store, survey: Survey, *, name: str, load: str) -> Adopti
     """Change the store, and return the record of it. `name`: of the framework. Raise the store's errors."""
     snapshot = await store.load()
     framework_id = survey.ours(name, snapshot.framework_id)
-    running = survey.tasks(framework_id)
+    running = tasks.latest(survey.tasks(framework_id))
     attempts = {run.attempt.task: run.attempt.agent for run in snapshot.runs if run.attempt}
     agent_of = attempts | {each.task_id: each.agent_id for each in snapshot.instances}
     # A Mesos that knows nothing of ours is new. In the old one, tasks may still run on agents that are out of reach.

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from itertools import groupby
 from typing import Any
 
-from services.common import times
+from services.common import task_ids, times
 from services.scheduler import clock
 from services.scheduler.definitions.app import App, HealthCheck
 from services.scheduler.definitions.group import NO_VERSION
@@ -24,12 +24,11 @@ Json = Mapping[str, Any]
 
 def newer(task: Json, agent: Agent, apps: Mapping[str, App]) -> Instance:
     """Return an instance for a task that the store lacks. It counts for the stored definition, if any."""
-    instance_id = instance_of_task(task["id"])
-    name, _, rest = instance_id.rpartition(".")
-    app_id = "/" + name.replace("_", "/") + (RUNS if rest.startswith("run-") else "")
+    named = task_ids.parse(task["id"])
+    app_id = (named.app or "/") + (RUNS if named.is_run else "")
     app = apps.get(app_id)
     instance = Instance(
-        id=instance_id,
+        id=instance_of_task(task["id"]),
         app_id=app_id,
         version=app.version if app else NO_VERSION,
         role=task.get("role", "*"),
@@ -41,11 +40,19 @@ def newer(task: Json, agent: Agent, apps: Mapping[str, App]) -> Instance:
         host_ports=_host_ports(task, app),
         staged_at=began(task),
         newer=True,
+        adopted_task=task["id"],
     )
     if app is not None:
         instance.checks = tuple(_harmless(check, instance.host_ports) for check in app.health_checks)
         instance.check_host = app.labels.get(HEALTH_HOST, "")
     return current(instance, task)
+
+
+def latest(running: Mapping[str, Json]) -> dict[str, Json]:
+    """Return one task of each instance, by id. Marathon has given up those before its last restart of an instance."""
+    by_start = sorted(running, key=lambda task_id: task_ids.parse(task_id).start)
+    last = {instance_of_task(task_id): task_id for task_id in by_start}
+    return {task_id: running[task_id] for task_id in last.values()}
 
 
 def current(instance: Instance, task: Json) -> Instance:

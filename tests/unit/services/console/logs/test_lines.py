@@ -10,7 +10,6 @@ CART = "/shop/cart"
 @pytest.mark.parametrize(
     ("wanted", "condition"),
     [
-        (Wanted(app_id=CART, instance="7f3a"), {"prefix": {"task": "shop_cart.instance-7f3a"}}),
         (Wanted(app_id=CART, grep="Timeout"), {"wildcard": {"message": {"value": "*timeout*"}}}),
         (Wanted(app_id=CART, grep="at db.example"), {"wildcard": {"message": {"value": "*example*"}}}),
     ],
