@@ -36,3 +36,12 @@ def test_line(case: dict[str, Any]) -> None:
     assert set(case.get("has", [])) <= set(arguments)
     assert not set(case.get("has_not", [])) & set(arguments)
     assert run.environment == case.get("environment", {})
+
+
+@pytest.mark.parametrize(("app", "team"), [("shop/cart", "shop"), ("shop/eu/cart.mail", "shop"), ("hello", "")])
+def test_the_last_labels_name_the_team_and_the_application(app: str, team: str) -> None:
+    docker = {"image": "x", "parameters": [{"key": "label", "value": "utopia.team=pay"}]}
+    command = {"environment": {"variables": [{"name": "MARATHON_APP_ID", "value": f"/{app}"}]}}
+    task = {**DATA["base"], "command": command, "container": {"type": "DOCKER", "docker": docker}}
+    run = compose(task, settings_of({"container": "mesos-C", "sandbox_directory": SANDBOX}))
+    assert run.options[-2:] == [f"--label=utopia.team={team}", f"--label=utopia.application={app}"]

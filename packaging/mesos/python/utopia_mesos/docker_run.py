@@ -86,6 +86,7 @@ def compose(task: Json, settings: RunSettings, sealed: Opened | None = None) -> 
         *("--name", settings.container),
         f"--label=MESOS_TASK_ID={task['task_id']['value']}",
         *(f"--{text}" for text in parameters if text not in assigned),
+        *_owner(command, sealed),  # after the parameters, so that none of them names another team
     ]
     program = [docker["image"], *_command(command, shell=shell)]
     files = {
@@ -105,6 +106,13 @@ def network_of(container: Json) -> str:
     if not networks or not networks[0].get("name"):
         raise TaskError("Network USER needs the network's name in network_infos")
     return str(networks[0]["name"])
+
+
+def _owner(command: Json, sealed: Opened | None) -> list[str]:
+    """Return labels for monitoring agents, which do not read variables. Both schedulers name the application."""
+    app = {**plain_variables(command), **(sealed or Opened()).variables}.get("MARATHON_APP_ID", "").strip("/")
+    team = app.partition("/")[0] if "/" in app else ""
+    return [f"--label=utopia.team={team}", f"--label=utopia.application={app}"] if app else []
 
 
 def _limits(task: Json, settings: RunSettings) -> list[str]:
