@@ -77,7 +77,7 @@ def test_the_newest_common_version_of_dockers_api(newest: str, oldest: str, chos
 
 
 def test_no_common_version_of_dockers_api() -> None:
-    with pytest.raises(UnfitMachineError, match=r"1\.45 to 1\.60.* DOCKER_MIN_API_VERSION=1\.44"):
+    with pytest.raises(UnfitMachineError, match=r"1\.45 to 1\.60.* mesos-agent\.flags\.docker"):
         common_api(engine("1.60", "1.45"))
 
 
@@ -119,7 +119,6 @@ def test_the_file_is_complete_or_missing(
     machine: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr("sys.argv", ["agent-environment", str(machine / "env")])
-    monkeypatch.setattr(agent_environment, "docker_api", lambda _: {})
     monkeypatch.setattr(agent_environment, "control_groups", lambda _: {"A": "1", "B": "2"})
     assert agent_environment.main() == 0
     assert (machine / "env").read_text() == "A=1\nB=2\n"
@@ -132,3 +131,15 @@ def test_the_file_is_complete_or_missing(
     assert agent_environment.main() == 1
     assert capsys.readouterr().err == "agent-environment: no groups\n"
     assert not (machine / "env").exists()
+
+
+@pytest.mark.parametrize(("options", "written"), [([], ""), (["--own-docker"], "DOCKER_API_VERSION=1.44\n")])
+def test_only_the_operators_own_program_gets_a_version(
+    tmp_path: Path, docker_socket: str, monkeypatch: pytest.MonkeyPatch, options: list[str], written: str
+) -> None:
+    monkeypatch.setenv("MESOS_CONTAINERIZERS", "docker")
+    monkeypatch.setenv("MESOS_DOCKER_SOCKET", docker_socket)
+    monkeypatch.setattr("sys.argv", ["agent-environment", str(tmp_path / "env"), *options])
+    monkeypatch.setattr(agent_environment, "control_groups", lambda _: {})
+    assert agent_environment.main() == 0
+    assert (tmp_path / "env").read_text() == written

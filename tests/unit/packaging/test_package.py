@@ -56,7 +56,7 @@ def test_content_owners_and_modes(tmp_path: Path) -> None:
     programs = ["./usr/sbin/mesos-master", "./usr/sbin/mesos-agent"]
     helpers = ("containerizer", "container-group", "io-switchboard", "executor", "docker-executor", "fetcher")
     programs += [f"{home}/libexec/mesos-{name}" for name in helpers]
-    helpers = ("environment", "task-groups", "after-power-loss", "orphaned-containers")
+    helpers = ("environment", "task-groups", "after-power-loss", "orphaned-containers", "docker", "inspect")
     programs += [f"{home}/libexec/agent-{name}" for name in helpers]
     assert {rows[path] for path in programs} == {("-rwxr-xr-x", "root/root")}
     files = [

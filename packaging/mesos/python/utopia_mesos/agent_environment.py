@@ -1,4 +1,7 @@
-"""Write the settings of the agent that depend on the machine: control groups, and the version of Docker's API."""
+"""Write the settings of the agent that depend on the machine: control groups.
+
+With --own-docker also the version of Docker's API: the operator has replaced agent-docker, which needs no version.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from pathlib import Path
 
 from .docker_client import Daemon
 
-USAGE = "usage: agent-environment FILE"
+USAGE = "usage: agent-environment FILE [--own-docker]"
 TASKS_UNIT = "mesos-tasks.service"
 # Later versions of Docker's API lack fields that Mesos 1.11 reads (ContainerConfig of an image).
 NEWEST_API = (1, 44)
@@ -24,12 +27,12 @@ class UnfitMachineError(Exception):
 
 
 def main() -> int:
-    """Write the file that is the only argument. Return 1 and print the reason if the agent cannot work here."""
-    if len(sys.argv) != 2:
+    """Write the file that is the first argument. Return 1 and print the reason if the agent cannot work here."""
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--own-docker"]):
         print(USAGE, file=sys.stderr)
         return 2
     try:
-        variables = control_groups(os.environ) | docker_api(os.environ)
+        variables = control_groups(os.environ) | (docker_api(os.environ) if sys.argv[2:] else {})
     except UnfitMachineError as fault:
         print(f"agent-environment: {fault}", file=sys.stderr)
         return 1
@@ -106,8 +109,7 @@ def common_api(engine: Mapping[str, str]) -> str:
         known = ".".join(map(str, NEWEST_API))
         raise UnfitMachineError(
             f"Docker {engine['Version']} has only the API versions {oldest} to {newest}, and Mesos 1.11 knows none"
-            f" after {known}. Install an older Docker, or allow version {known} with DOCKER_MIN_API_VERSION={known} in"
-            " the environment of docker.service"
+            f" after {known}. Remove the setting mesos-agent.flags.docker: its default works with every version"
         )
     return ".".join(map(str, min(_number(newest), NEWEST_API)))
 
