@@ -24,7 +24,7 @@
 #                                         base-image (packaging/image/debian),
 #                                         service-wheels and services (packaging/services)
 artifacts:
-  # The Apache project's own build of its last release, as it was published with the Python binding.
+  # The last release of Mesos, inside its Python binding. Probably built by Mesosphere: packaging/mesos/README.md.
   # The project was retired in August 2025.
   mesos-binary:
     version: 1.11.0

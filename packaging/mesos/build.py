@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Build utopia-mesos_1.11.0-1_amd64.deb from the official archive. See README.md in this folder."""
+"""Build utopia-mesos_1.11.0-1_amd64.deb from the published archive. See README.md in this folder."""
 
 import argparse
 import sys

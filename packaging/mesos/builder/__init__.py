@@ -1,1 +1,1 @@
-"""Build the utopia-mesos package from the Apache project's build of the Mesos library."""
+"""Build the utopia-mesos package from the published build of the Mesos library."""

@@ -19,7 +19,7 @@ RELEASED = 1606176000
 
 
 def build(archive: Path, output: Path) -> Path:
-    """Build the package from the official archive and return its path."""
+    """Build the package from the published archive and return its path."""
     binaries.require_tools()
     output.mkdir(parents=True, exist_ok=True)
     # In the same folder as the result, so that the last step is a rename.

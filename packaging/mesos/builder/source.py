@@ -1,4 +1,4 @@
-"""Read the official file: the Mesos 1.11.0 library in the scheduler binding for Python 2.7."""
+"""Read the published file: the Mesos 1.11.0 library in the scheduler binding for Python 2.7."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LIBRARY_SHA256 = "84d7ee9af27e912636b139de40257df1ee4f56c201de6bba834278aa1e8fd6
 def extract_library(archive: Path, target: Path) -> None:
     """Write the library to `target`, after checking the checksums of archive and library."""
     try:
-        _check(archive, ARCHIVE_SHA256, "the official archive of Mesos 1.11.0")
+        _check(archive, ARCHIVE_SHA256, "the published archive of Mesos 1.11.0")
         with tarfile.open(archive) as files:
             member = files.extractfile(MEMBER)
             if member is None:
@@ -26,7 +26,7 @@ def extract_library(archive: Path, target: Path) -> None:
                 shutil.copyfileobj(member, out, 1 << 20)
     except OSError as error:
         raise BuildError(f"{archive}: {error.strerror or error}") from error
-    _check(target, LIBRARY_SHA256, "the library in the official archive")
+    _check(target, LIBRARY_SHA256, "the library in the published archive")
 
 
 def _check(path: Path, expected: str, what: str) -> None:

@@ -1,4 +1,4 @@
-"""The package built from the official archive."""
+"""The package built from the published archive."""
 
 from __future__ import annotations
 
