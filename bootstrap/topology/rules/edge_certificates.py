@@ -58,7 +58,7 @@ def _values(draft: Draft, keys: Keys, given: Mapping[str, Any]) -> Iterator[File
     for key, problem in problems.items():
         fix = f"correct it; {paths.doc('operate/network.md#certificates')} has examples"
         yield draft.finding((*keys, key), None, problem, fix)
-    domain = typed.get("email", "").rpartition("@")[2] or draft.domain
-    if domain and "server" not in problems and is_too_private(domain, typed["server"]):
+    domain = str(typed.get("email", "")).rpartition("@")[2] or draft.domain
+    if domain and "server" not in problems and is_too_private(domain, derived["server"]):
         message = f"a public CA refuses an address at the private domain {domain}, and then issues no certificate"
         yield draft.finding((*keys, "email"), None, message, "write an address at a public domain", severity="warning")
