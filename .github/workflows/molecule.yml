@@ -13,7 +13,7 @@ concurrency:
 
 jobs:
   scenario:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.UTOPIA_RUNNER || 'ubuntu-24.04' }}  # CONTRIBUTING.md names the size
     timeout-minutes: 180  # a runner without KVM emulates the machines
     strategy:
       fail-fast: false

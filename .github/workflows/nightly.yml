@@ -11,7 +11,7 @@ concurrency: {group: nightly}
 
 jobs:
   nightly:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.UTOPIA_RUNNER || 'ubuntu-24.04' }}  # CONTRIBUTING.md names the size
     timeout-minutes: 350
     strategy:
       fail-fast: false

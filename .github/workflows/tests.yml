@@ -22,7 +22,7 @@ jobs:
 
   test:
     needs: check
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.UTOPIA_RUNNER || 'ubuntu-24.04' }}  # CONTRIBUTING.md names the size
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
