@@ -11,6 +11,7 @@ from services.console import webhook_addresses as addresses
 from services.console.platform import authorities
 from services.console.records.documents import Json
 from services.console.settings import Settings
+from services.console.webhooks import chats
 
 SECONDS = 6.0  # for a whole call. A test must fit into the time of a request to the console
 NOT_ALLOWED = "the address is not in the operators' list"
@@ -38,7 +39,7 @@ async def send(client: aiohttp.ClientSession, settings: Settings, url: str, body
     try:
         async with client.post(
             URL(address.url, encoded=True),
-            json=body,
+            json=chats.completed(body, address.path),
             ssl=authorities.trusting(settings.webhooks_ca),
             allow_redirects=False,
             timeout=aiohttp.ClientTimeout(total=SECONDS),
