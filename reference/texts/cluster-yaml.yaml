@@ -89,8 +89,9 @@ utopia-console.login.teams: "Single groups and their teams, for groups with othe
 utopia-console.login.operators: The group of the operators. It is no team, unless `teams` names it.
 utopia-console.login.hours: "How long a login lasts: 0.25 to 720. In the dashboard, 12 at most."
 utopia-console.login.scopes: Requested in addition to `openid`. Add `groups` if your provider needs it.
-utopia-console.login.name_claim: The claim with the person's name.
+utopia-console.login.name_claim: The claim with the person's name. Without `preferred_username`, a verified `email` counts.
 utopia-console.login.groups_claim: The claim with the person's groups.
+utopia-console.login.members: "Groups and their members, for a provider that sends none: `{team-shop: [dev1@example.com]}`."
 utopia-console.login.ca: "The PEM text of the provider's private CA. Default: the system's CAs"
 
 utopia-router.config.haproxy_binary: The path of HAProxy.

@@ -13,6 +13,7 @@ from services.console.webhook_addresses import entry_problem
 from utopia.names import is_label
 
 _HTTPS = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][!-~]*)?")
+_EMAIL = re.compile(r"[\w.'+!#^~-]+@[\w.-]+", re.ASCII)
 _NO_CA = "expected the text of a CA's certificate, in PEM format"
 
 
@@ -39,6 +40,7 @@ class CompanyLogin:
     name_claim: str = "preferred_username"
     groups_claim: str = "groups"
     ca: str = ""  # PEM; replaces the system's CAs
+    members: dict[str, tuple[str, ...]] = field(default_factory=dict)  # group -> e-mail addresses
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,8 +114,10 @@ def _value(key: str, value: object) -> str | None:
     """Return the error in a value."""
     if key == "bind" and not (isinstance(value, str) and value.rpartition(":")[2].isdecimal()):
         return f"expected address:port, found {value}"
-    if key == "webhooks" and isinstance(value, tuple):
+    if key == "webhooks" and isinstance(value, list):
         return "; ".join(f"an entry {problem}" for problem in map(entry_problem, value) if problem) or None
+    if key.startswith("login.members.") and isinstance(value, list) and not all(map(_EMAIL.fullmatch, value)):
+        return "expected e-mail addresses"
     if key == "webhooks_ca" and value and not is_certificate(value):
         return _NO_CA
     return _of_login(key.removeprefix("login."), value) if key.startswith("login.") and isinstance(value, str) else None

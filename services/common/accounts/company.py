@@ -61,6 +61,12 @@ class CompanyAccounts:
             name, lambda found: Account(name, subject=subject) if found.subject == subject else None
         )
 
+    async def rebind(self, former: str, subject: str, name: str) -> None:
+        """Give an account that has the id `former` another id of the same person."""
+        await self._accounts.change(
+            name, lambda found: replace(found, subject=subject) if found.subject == former else None
+        )
+
     async def _reserve(self, subject: str, name: str) -> None:
         if name == OPERATOR:  # has no account before the first login
             raise NameTakenError(name)

@@ -15,7 +15,7 @@ from aiohttp import hdrs
 from yarl import URL
 
 from services.common.settings import secret
-from services.console.company import id_token, members
+from services.console.company import entra, id_token, members
 from services.console.company.attempt import Attempt, challenge
 from services.console.company.refusal import AGAIN, OPERATOR, refused
 from services.console.errors import ConsoleError, Exit
@@ -61,6 +61,9 @@ class Provider:
                 return claims
             login = {hdrs.AUTHORIZATION: f"Bearer {tokens.get('access_token')}"}
             more = await _document(session, described["userinfo_endpoint"], headers=login)
+            graph = entra.groups_address(described["userinfo_endpoint"], self.settings)
+            if graph and entra.withholds_groups(claims, self.settings):
+                claims[self.settings.groups_claim] = await _group_ids(session, graph, login[hdrs.AUTHORIZATION])
         if more.get("sub") != claims["sub"]:
             raise refused("the provider's user info is about another person than its ID token")
         return members.merged(claims, more)
@@ -115,6 +118,22 @@ class Provider:
             raise _unusable("its certificate is not trusted; an operator can name its CA in login.ca") from error
         except aiohttp.ClientError as error:  # the text of some has the request's headers
             raise _unusable(getattr(error, "strerror", None) or type(error).__name__) from error
+
+
+async def _group_ids(session: aiohttp.ClientSession, first: str, login: str) -> list[str]:
+    """Return the ids on all pages of Microsoft Graph. The login goes to no other host."""
+    found: list[str] = []
+    url = first
+    while url:
+        status, page = await _request(session, hdrs.METH_GET, url, headers={hdrs.AUTHORIZATION: login})
+        if status in (401, 403):
+            cause = "you have too many groups for an ID token, and the console may not query them"
+            raise refused(cause, "an operator can add User.Read to login.scopes")
+        url = str(page.get("@odata.nextLink") or "")
+        if not isinstance(page.get("value"), list) or (url and not url.startswith(f"{URL(first).origin()}/")):
+            raise _unusable(f"{first} answers with status {status}, and not with a list of groups")
+        found += [each.get("id", "") for each in page["value"] if isinstance(each, dict)]
+    return found
 
 
 async def _document(session: aiohttp.ClientSession, url: str, **more: Any) -> Json:

@@ -75,7 +75,9 @@ async def _audited(request: web.Request, attempt: Attempt) -> web.Response:
         claims = await provider.claims(attempt, request.query.get("code", ""))
         person = members.person(claims, provider.settings)
         name = person.name
-        subject = f"{claims['iss']} {claims['sub']}"
+        subject, former = members.subjects(claims)
+        if subject != former:
+            await request.app[ACCOUNTS].rebind(former, subject, name)
         if not person.teams and not person.operator:
             await request.app[ACCOUNTS].shut_out(subject, name)
             raise members.no_team(claims, provider.settings)

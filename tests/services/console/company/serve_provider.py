@@ -2,6 +2,7 @@
 
 `PUT /fault` makes it issue wrong ID tokens: {"claims": {...}} changes claims, and {"key": ...} the signature.
 `GET /exchange` returns the form of the last request for a token, because the provider itself ignores PKCE.
+It also has Entra ID's addresses, where the fault {"graph": [[STATUS, BODY], ...]} gives pages of groups.
 """
 
 import json
@@ -26,6 +27,26 @@ def set_fault():
 @app.get("/exchange")
 def last_exchange():
     return exchange
+
+
+@app.get("/<tenant>/v2.0/.well-known/openid-configuration")
+def of_tenant(tenant):
+    root = flask.request.host_url
+    usual = app.test_client().get("/.well-known/openid-configuration", base_url=root).json
+    return {**usual, "issuer": f"{root}{tenant}/v2.0", "userinfo_endpoint": f"{root}oidc/userinfo"}
+
+
+@app.get("/oidc/userinfo")
+def user_info():
+    login = {"Authorization": flask.request.headers["Authorization"]}
+    return {"sub": app.test_client().get("/userinfo", base_url=flask.request.host_url, headers=login).json["sub"]}
+
+
+@app.get("/v1.0/me/transitiveMemberOf")
+def groups():
+    user_info()  # fails without a valid token
+    status, body = fault["graph"][int(flask.request.args.get("page", 0))]
+    return body, status
 
 
 @app.after_request

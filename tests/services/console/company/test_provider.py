@@ -295,3 +295,46 @@ def test_wrong_settings_and_a_provider_that_is_down_are_named(site, tmp_path):
 def test_without_the_setting_there_is_no_company_login():
     assert "company" not in ask(small_console(), "/login").text
     assert ask(small_console(), company_login.BEGIN).headers["Location"].startswith("/login?")
+
+
+TENANT, OID, SHOP, PAY = (f"0000000{n}-0000-0000-0000-000000000000" for n in range(4))
+
+
+@pytest.fixture
+def entra(site):
+    """Return a site at Entra ID, and the claims of dev1 there."""
+    issuer = f"{site.provider.issuer}/{TENANT}/v2.0"
+    made = Site(site.provider, issuer=issuer, teams={SHOP: "shop", PAY: "pay"}, operators="", team_prefix=None)
+    return made, {"iss": issuer, "tid": TENANT, "oid": OID, "groups": [SHOP]}
+
+
+def test_a_name_at_entra_outlasts_the_registration(entra):
+    site, claims = entra
+    for change in ({"oid": None}, {}, {"sub": "for another client"}):  # the first is stored as by 0.3.0
+        with site.provider.faulty(claims=claims | change):
+            assert site.me(site.token("id-1"))["name"] == "dev1"
+    for change in ({"oid": PAY}, {"tid": PAY}):
+        with site.provider.faulty(claims=claims | change | {"sub": "another person"}):
+            assert "belongs to another account" in refusal(site.visit("id-1"))
+
+
+def test_too_many_groups_come_from_graph_and_a_failure_ends_no_login(entra):
+    site, claims = entra
+    claims |= {"groups": None, "_claim_names": {"groups": "src1"}}
+    onward = f"{site.provider.issuer}/v1.0/me/transitiveMemberOf?page=1"
+    first, second = {"value": [{"id": SHOP}], "@odata.nextLink": onward}, {"value": [{"id": PAY}]}
+    with site.provider.faulty(claims=claims, graph=[(200, first), (200, second)]):
+        token = site.token("id-1")
+        assert "name groups by their ids" in refusal(Site(site.provider, issuer=claims["iss"]).visit("id-1"))
+    with site.provider.faulty(claims=claims, graph=[(403, {})]):
+        assert "User.Read" in refusal(site.visit("id-1"))
+    first["@odata.nextLink"] = onward.replace("127.0.0.1", "localhost")
+    with site.provider.faulty(claims=claims, graph=[(200, first), (200, second)]):
+        assert "not with a list of groups" in site.visit("id-1").text
+    assert site.me(token)["teams"] == ["pay", "shop"]
+
+
+def test_a_provider_without_names_and_groups(site):
+    site.provider.ask("PUT", "/users/id-7", {"email": "dev7@example.com", "email_verified": True})
+    listing = Site(site.provider, members=dict.fromkeys(("team-shop", "platform"), ("dev7@example.com",)))
+    assert listing.me(listing.token("id-7")) == {"name": "dev7", "teams": ["shop"], "operator": True}

@@ -12,6 +12,7 @@ from services.console.errors import ConsoleError
 from services.console.settings import CompanyLogin
 from utopia.names import is_label
 
+KEYCLOAK = {"issuer": "https://login.example.com/realms/staff"}
 LOGIN = CompanyLogin("https://login.example.com", "utopia", "", team_prefix="team-", operators="team-platform")
 
 
@@ -26,6 +27,11 @@ LOGIN = CompanyLogin("https://login.example.com", "utopia", "", team_prefix="tea
         ({"team_prefix": ""}, ["shop", "/pay"], ("shop",), False),
         ({"team_prefix": None, "teams": {"3f1c": "pay"}}, ["3f1c", "shop"], ("pay",), False),
         ({}, None, (), False),
+        ({}, ["/team-shop", "/team-platform"], (), False),
+        (KEYCLOAK, ["/team-shop", "/team-platform"], ("shop",), True),
+        (KEYCLOAK, ["/guests/team-platform", "/team-shop/guests"], (), False),
+        (KEYCLOAK | {"operators": ""}, ["/"], (), False),
+        (KEYCLOAK | {"team_prefix": "/team-", "operators": "/platform"}, ["/team-shop", "/platform"], ("shop",), True),
     ],
 )
 def test_teams(changes, groups, teams, operator):
@@ -72,6 +78,26 @@ def test_a_proof_counts_only_for_its_own_address():
     proof = {"email_verified": True}
     assert members.merged(one, one | proof) == members.merged({}, one | proof) == one | proof
     assert members.merged(one, other | proof) == members.merged(proof, one) == one
+
+
+@pytest.mark.parametrize(("theirs", "ours"), [("Dev.O'Ne", "dev.one"), ("dev_a.example#EXT#", "dev_a.example-ext")])
+def test_signs_in_a_name_are_replaced(theirs, ours):
+    assert members.name({"preferred_username": f"{theirs}@example.com"}, LOGIN) == ours
+
+
+def test_listed_members_need_an_address_that_the_provider_vouches_for():
+    login = replace(LOGIN, members=dict.fromkeys(("team-shop", "team-pay", "team-platform"), ("Dev1@example.com",)))
+    claims = {
+        "iss": "https://accounts.google.com",
+        "email": "dev1@Example.com",
+        "email_verified": True,
+        "hd": "example.com",
+    }
+    assert members.person(claims, login) == Person("dev1", ("pay", "shop"), True)
+    for wrong in ({"email_verified": False}, {"hd": None}, {"email": "dev1@example.org"}):
+        assert members.person(claims | wrong | {"preferred_username": "dev1"}, login) == Person("dev1", (), False)
+    with pytest.raises(ConsoleError):
+        members.name(claims | {"email_verified": False}, login)
 
 
 ANYTHING = st.recursive(st.none() | st.integers() | st.text("team-shop/.@É\n", max_size=9), st.lists, max_leaves=4)
