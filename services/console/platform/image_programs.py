@@ -15,6 +15,7 @@ from services.console.settings import Settings
 log = logging.getLogger(__name__)
 
 _OF_HOSTS = {"os": "linux", "architecture": "amd64"}
+_RUNNABLE = ("amd64", "386", "", None)
 _MOST_KNOWN, _MOST_CHARACTERS = 500, 16_384
 
 
@@ -23,6 +24,7 @@ class Program(NamedTuple):
 
     entrypoint: tuple[str, ...] = ()
     command: tuple[str, ...] = ()
+    is_foreign: bool = False  # built for another processor than that of the hosts
 
 
 _known: dict[str, Program] = {}  # a digest never changes its content, and public registries count each request
@@ -42,8 +44,9 @@ async def read(settings: Settings, image: str) -> Program | None:
                         one for one in manifest["manifests"] if _OF_HOSTS.items() <= one.get("platform", {}).items()
                     ]
                     manifest = await get("manifests", (ours or manifest["manifests"])[0]["digest"])
-                config = (await get("blobs", manifest["config"]["digest"])).get("config") or {}
-                program = Program(_words(config.get("Entrypoint")), _words(config.get("Cmd")))
+                about = await get("blobs", manifest["config"]["digest"])
+                config, is_foreign = about.get("config") or {}, about.get("architecture") not in _RUNNABLE
+                program = Program(_words(config.get("Entrypoint")), _words(config.get("Cmd")), is_foreign)
         except (aiohttp.ClientError, TimeoutError, ValueError, LookupError, TypeError, AttributeError) as error:
             log.info("cannot read the configuration of %s: %s", image, type(error).__name__)
             return None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.console.platform.marathon import Failure, short_id
@@ -34,8 +35,28 @@ _LIMITS = (
 
 LISTEN = "check that `port` is the application's, and that it listens on all addresses (0.0.0.0), not only on 127.0.0.1"
 PUSH = "push the image, then run the same command again"
+OTHER_PROCESSOR = "the image is not built for the processors of the hosts"
+REBUILD = "build the image for linux/amd64, then push it again"
+# Errors that may pass. They come first, because their texts can also have the words of the others.
+_PASSING = (
+    (
+        re.compile(r"credential helper for \S+ gives no login|error getting credentials"),
+        "the host's credential helper gives no login for the registry",
+        "ask an operator: `bootstrap verify` shows the helper's error",
+    ),
+    (
+        re.compile(r"toomanyrequests|too many requests|pull rate limit", re.IGNORECASE),
+        "the hosts have reached the registry's limit of pulls",
+        "try later, use the platform's registry, or ask an operator for a login there: anonymous hosts share a limit",
+    ),
+)
 # Errors of a registry that waiting cannot fix. The first match counts.
 _CERTAIN = (
+    (
+        re.compile(r"(token|password|credentials?) (has |have |is )?expired", re.IGNORECASE),
+        "the platform's login for this registry has expired",
+        "ask an operator to renew it, or to set a `helper` for this registry, which renews logins",
+    ),
     (
         re.compile(r"pull access denied .*does not exist|repository does not exist", re.IGNORECASE),
         "the registry does not have this image, or denies access to it",
@@ -54,8 +75,8 @@ _CERTAIN = (
     (re.compile(r"invalid reference format"), "the name of the image is not valid", "correct `image` in utopia.yaml"),
     (
         re.compile(r"no matching manifest for", re.IGNORECASE),
-        "the image is not built for the processors of the hosts",
-        "build the image for linux/amd64, then push it again",
+        OTHER_PROCESSOR,
+        REBUILD,
     ),
 )
 
@@ -98,6 +119,13 @@ def explain(failure: Failure) -> Cause:
         return Cause(f"{name} on {failure.host} {status}", (), f"the application {status}")
     lines = tuple(message.splitlines()[:5])
     return Cause(f"{name} on {failure.host} ended", lines, lines[0] if lines else "the instance ended")
+
+
+def of_output(lines: Sequence[str]) -> tuple[str, str] | None:
+    """Return cause and advice if the last lines of an instance show that the kernel cannot run its program."""
+    if not any("exec format error" in line.lower() for line in lines[-3:]):
+        return None
+    return f"{OTHER_PROCESSOR}, or its script has no #! line", f"{REBUILD}; a script begins with a line like #!/bin/sh"
 
 
 def unhealthy(reason: str) -> tuple[str, str]:
@@ -145,8 +173,9 @@ def _pull(host: str, message: str) -> Cause:
     detail = _PREFIX.sub("", (found[1] if found else message).replace("\\n", "\n").strip())
     lines = tuple(line.strip() for line in detail.splitlines() if line.strip())[:5]
     text = f"{host} cannot pull the image:"
-    for pattern, cause, advice in _CERTAIN:
-        if pattern.search(detail):
-            return Cause(text, lines, cause, advice, certain=True)
+    for known in (_PASSING, _CERTAIN):
+        for pattern, cause, advice in known:
+            if pattern.search(detail):
+                return Cause(text, lines, cause, advice, certain=known is _CERTAIN)
     advice = "check the name of the image, and whether the hosts can reach its registry"
     return Cause(text, lines, f"{host} cannot pull the image", advice)

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from services.console.errors import Exit
 from services.console.phrases import joined
+from services.console.records import failures
 from services.console.records.documents import Job, Json
 
 JOBS_GO_ON = "Scheduled jobs keep running. To stop them, remove `jobs` from utopia.yaml."
@@ -90,6 +91,15 @@ def half_restarted(job: Job, cause: str) -> Json:
 def not_started(status: Exit, what: str, cause: str = "", advice: Sequence[str] = ()) -> Json:
     """Return the end of a deployment that changed nothing."""
     return document(status, "", error={"what": f"{what}; nothing was changed", "cause": cause, "next": list(advice)})
+
+
+def with_log(end: Json, log: list[str], instance: str) -> Json:
+    """Return an end with the last lines of the instance that has failed, and with the cause that they show."""
+    error = end.get("error")
+    if error and (shown := failures.of_output(log)):
+        cause, advice = shown
+        error = {**error, "cause": "; ".join(filter(None, (error["cause"], cause))), "next": [advice, *error["next"]]}
+    return {**end, "error": error, "log": log, "log_of": instance}
 
 
 def stayed(job: Job) -> str:

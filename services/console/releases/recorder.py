@@ -15,6 +15,7 @@ from services.console.platform.marathon import short_id
 from services.console.records import documents, history, journals, running
 from services.console.records.documents import Job, Journal, Json
 from services.console.records.progress import Event
+from services.console.releases import ends
 from services.console.webhooks import messages, outbox
 
 log = logging.getLogger(__name__)
@@ -57,7 +58,7 @@ class Recorder:
         """Store the end, and unlock the application. `left`: the deployment that goes on in Marathon."""
         seconds = round(time.time() - self.job.at, 1)
         if task := (self.journal.failure or {}).get("instance"):
-            end = {**end, "log": await last_lines(self._console, self.job.app, task), "log_of": short_id(task)}
+            end = ends.with_log(end, await last_lines(self._console, self.job.app, task), short_id(task))
         await self.save(events, step=ENDED, end={**end, "result": result, "seconds": seconds, "left": left})
         await self.unlock()
 

@@ -35,6 +35,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     image.is_of_team,
     image.exists,
     image.is_exact,
+    image.fits_hosts,
     container.has_scheduler,
     container.commands_run,
     runs.have_scheduler,

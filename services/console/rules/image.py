@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from services.common.accounts.people import Person, may_pull
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
+from services.console.records.failures import OTHER_PROCESSOR, REBUILD
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -54,3 +55,9 @@ def is_exact(proposal: Proposal) -> Iterator[Finding]:
     else:
         return
     yield Finding("image", text, refuses=False)
+
+
+def fits_hosts(proposal: Proposal) -> Iterator[Finding]:
+    """Warn of an image for another processor. Hosts pull it anyway, and its label can be wrong."""
+    if proposal.program and proposal.program.is_foreign:
+        yield Finding("image", f"{OTHER_PROCESSOR}: {REBUILD}", refuses=False)

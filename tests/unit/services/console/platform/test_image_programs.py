@@ -17,7 +17,11 @@ from services.console.platform import image_programs, registries
 
 @pytest.mark.parametrize(
     ("config", "damage", "expected"),
-    [({"Entrypoint": ["a"], "Cmd": None}, b"", (("a",), ())), ({"Cmd": ["a"]}, b" ", None), ({"Cmd": [1]}, b"", None)],
+    [
+        ({"Entrypoint": ["a"], "Cmd": None}, b"", (("a",), (), True)),
+        ({"Cmd": ["a"]}, b" ", None),
+        ({"Cmd": [1]}, b"", None),
+    ],
 )
 def test_read(tmp_path, monkeypatch, config, damage, expected):
     (pem := tmp_path / "tls.pem").write_bytes(certificate("localhost"))
@@ -52,7 +56,9 @@ def test_read(tmp_path, monkeypatch, config, damage, expected):
             (app := web.Application()).router.add_get("/{path:.*}", answer)
             servers.append(TestServer(app))
             await servers[-1].start_server(ssl=tls)
-        ours = store({"config": store({"config": config})}) | {"platform": {"os": "linux", "architecture": "amd64"}}
+        ours = store({"config": store({"config": config, "architecture": "arm64"})}) | {
+            "platform": {"os": "linux", "architecture": "amd64"}
+        }
         image = f"127.0.0.1:{servers[0].port}/app@{store({'manifests': [store({}), ours]})['digest']}"
         async with servers[0], servers[1]:
             return await image_programs.read(replace(SETTINGS, other_registries=True), image)

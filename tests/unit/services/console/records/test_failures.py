@@ -6,6 +6,7 @@ import pytest
 
 from services.console.platform.marathon import Failure
 from services.console.records.failures import explain
+from services.console.releases import ends
 
 COMMAND = "docker -H unix:///var/run/docker.sock pull r.example.com/shop/cart:2"
 PULL = f"Failed to run '{COMMAND}': exited with status 1; stderr='{{}}'"
@@ -27,7 +28,18 @@ PULLS = [
         "a-1 cannot pull the image",
         False,
     ),
-    ("toomanyrequests: too many requests", "a-1 cannot pull the image", False),
+    ("toomanyrequests: too many requests", "the hosts have reached the registry's limit of pulls", False),
+    (
+        "pull access denied for cart, repository does not exist: denied: Your authorization token has expired.",
+        "the platform's login for this registry has expired",
+        True,
+    ),
+    ("x509: certificate has expired or is not yet valid", "a-1 cannot pull the image", False),
+    (
+        "the credential helper for r.example.com gives no login: no answer within 20 s; no basic auth credentials",
+        "the host's credential helper gives no login for the registry",
+        False,
+    ),
 ]
 
 
@@ -85,3 +97,12 @@ def test_a_health_command_that_cannot_start(status: int, missing: bool) -> None:
     message = f"health check failed: the command exited with status {status}"
     found = explain(Failure("t", "agent-1", "", "TASK_KILLED", message))
     assert ("lacks `sh`" in found.cause, "`health.tcp`" in found.advice) == (missing, missing)
+
+
+@pytest.mark.parametrize("line", ["exec /app: exec format error", "exec /app failed: Exec format error"])
+def test_the_last_lines_show_an_image_for_another_processor(line: str) -> None:
+    end = {"error": {"cause": "the application exited with status 1", "next": ["utopia logs"]}}
+    error = ends.with_log(end, [line], "a")["error"]
+    assert "not built for the processors" in error["cause"]
+    assert "linux/amd64" in error["next"][0]
+    assert ends.with_log(end, [line, *["it goes on"] * 5], "a")["error"] == end["error"]

@@ -2,11 +2,13 @@
 
 import asyncio
 from dataclasses import replace
+from unittest.mock import AsyncMock
 
 import pytest
 from planning_console import Planning
 
 from services.console.errors import ConsoleError
+from services.console.platform import image_programs
 from services.console.settings import Registry
 
 run = asyncio.run
@@ -28,3 +30,9 @@ def test_an_application_keeps_the_image_that_it_had_before_the_setting():
     platform.console = replace(platform.console, settings=replace(platform.console.settings, private_teams=True))
     run(platform.do("scale", instances=2))
     assert platform.live["instances"] == 2
+
+
+@pytest.mark.parametrize("is_foreign", [True, False])
+def test_an_image_for_another_processor_causes_a_warning(monkeypatch, is_foreign):
+    monkeypatch.setattr(image_programs, "read", AsyncMock(return_value=image_programs.Program((), ("a",), is_foreign)))
+    assert ("linux/amd64" in str(run(Planning().deploy()))) is is_foreign
