@@ -79,3 +79,11 @@ class CompanyRegistry:
     def _listens(self) -> bool:
         with socket.socket() as probe:
             return probe.connect_ex(self._where) == 0
+
+
+def helper(folder: Path, script: str) -> dict[str, str]:
+    """Write a credential helper in sh. Return its entry as nodes have it, with the variable KEY."""
+    program = folder / "docker-credential-company"
+    program.write_text(f"#!/bin/sh\n{script}\n")
+    program.chmod(0o755)
+    return {"helper": "company", "variables": f"PATH={folder}:/usr/bin\r\n\n# its login\nKEY=a=$b c"}

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 from kazoo.exceptions import NoAuthError
+from testinfra.host import Host
 
 from bootstrap.base import paths
-from bootstrap.contracts import sites
+from bootstrap.contracts import credential_helpers, sites
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
@@ -64,3 +66,9 @@ def test_election(cluster: Cluster, secrets: Secrets) -> None:
     """A console stands for election"""
     with session(cluster, f"console:{secrets.value('zookeeper-console')}") as client:
         assert client.exists("/utopia/leader"), "no console stands for election"
+
+
+def test_credential_helpers(node: Node, cluster: Cluster, hosts: Callable[[str], Host]) -> None:
+    """No credential helper of a registry fails"""
+    failure = credential_helpers.failure(cluster, node, hosts, "utopia-console", "/etc/utopia-console/registries.json")
+    assert not failure, failure

@@ -7,8 +7,9 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from testinfra.host import Host
 
-from bootstrap.contracts import mesos_message
+from bootstrap.contracts import credential_helpers, mesos_message
 from bootstrap.contracts.mesos_smoke import NO_NAMES, REACHES, Smoke
 from bootstrap.contracts.node_facts import SECONDS, Facts
 from bootstrap.contracts.older_calls import formerly
@@ -71,7 +72,7 @@ def test_configuration_in_force(
     wanted = component_settings(ROLE)["flags"]
     others = component_settings("docker")["registries"].values()
     has_registry = cluster.with_role("registry") if cluster else found["docker"].endswith("-with-logins")
-    if has_registry or any("user" in entry for entry in others):
+    if has_registry or any("user" in entry or "helper" in entry for entry in others):
         wanted = {**wanted, "docker": "/usr/lib/utopia/docker-with-logins"}  # it calls the one of the setting
     wrong = mesos.differences(wanted, found)
     if "docker_config" in found and "docker_config" not in wanted:
@@ -176,3 +177,9 @@ def test_nothing_is_left(cluster: Cluster, master_port: int, operator: Login, sm
             assert not left, f"still there: {', '.join(sorted(left))}"
             return
     pytest.fail("no leading master could be asked")
+
+
+def test_credential_helpers(node: Node, cluster: Cluster, hosts: Callable[[str], Host]) -> None:
+    """No credential helper of a registry fails"""
+    failure = credential_helpers.failure(cluster, node, hosts, "root", "/etc/mesos/registries/helpers.json")
+    assert not failure, failure

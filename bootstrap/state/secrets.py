@@ -15,13 +15,14 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import accepted_certificates, secrets_key
-from bootstrap.topology import backup, edge_certificates
+from bootstrap.topology import backup, edge_certificates, other_registries
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
 from services.backup.repository.errors import InvalidError
 from utopia import atomic, pem_file, reading_files
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
+_VARIABLE = re.compile(r"""\s*(#.*|[A-Za-z_][A-Za-z0-9_]*=(?!["' ])[^\0]*)?""")  # or a comment, or nothing
 GIVEN = "given-"  # prefix of secrets that the operator supplies; they are never generated
 _SHORTEST = 16  # characters of the password of backups, which anyone with a copy of them can try out
 _BYTES = 32  # random bytes, written as 64 hexadecimal digits, which fit into every file format
@@ -162,6 +163,8 @@ def _misshapen(env: str, name: str, text: str) -> str:
         return f"must be one line of at least {_SHORTEST} characters"
     if name == backup.SSH_KEY and not _is_open_key(text):
         return "must be a private key in OpenSSH's format, without a passphrase"
+    if name.startswith(other_registries.VARIABLES) and not all(map(_VARIABLE.fullmatch, text.splitlines())):
+        return "must be lines of KEY=VALUE, without quotes or `export`"
     try:
         if name == backup.S3_KEYS:
             s3_keys(text)

@@ -1,5 +1,30 @@
 {%- set flags = pillar.settings['mesos-agent'].flags %}
-{%- if pillar.registry or pillar.settings.docker.registries.values() | selectattr('user', 'defined') | list %}
+{%- set helpers = pillar.settings.docker.registries.values() | selectattr('helper', 'defined') | list %}
+{%- if helpers %}
+
+install what runs credential helpers for the mesos agent:
+  file.managed:
+    - name: /usr/lib/utopia/docker-credential-utopia
+    - source: salt://docker/files/credential_helper.py
+    - makedirs: True
+    - mode: '0755'
+
+give the mesos agent the credential helpers of registries:
+  file.managed:
+    - name: /etc/mesos/registries/helpers.json
+    - source: salt://docker/files/registries.json
+    - template: jinja
+    - makedirs: True
+    - mode: '0600'
+    - dir_mode: '0700'
+    - show_changes: False
+{%- else %}
+
+remove the credential helpers of registries from the mesos agent:
+  file.absent:
+    - name: /etc/mesos/registries/helpers.json
+{%- endif %}
+{%- if pillar.registry or helpers or pillar.settings.docker.registries.values() | selectattr('user', 'defined') | list %}
 
 give the mesos agent the logins of registries:
   file.managed:

@@ -7,6 +7,7 @@ import json
 import subprocess
 
 import pytest
+from company_registry import helper
 from more_topologies import with_settings
 
 from bootstrap.base import paths
@@ -17,8 +18,9 @@ LOGINS, WRAPPER = "/etc/mesos/registries", "/usr/lib/utopia/docker-with-logins"
 @pytest.fixture
 def agent(render, minions, tmp_path):
     login = {"user": "platform", "password": "given-registry-company"}
+    cloud = {"helper": "company", "variables": "given-helper-company"}
     settings = {
-        "docker": {"registries": {"a.example:5000": login, "docker.io": {**login, "user": "hub"}}},
+        "docker": {"registries": {"a.example:5000": login, "docker.io": {**login, "user": "hub"}, "b.example": cloud}},
         "mesos-agent": {"flags": {"docker": str(tmp_path / "docker"), "work_dir": str(tmp_path / "work")}},
     }
     answer = render(paths.SALT, {"agent": minions(with_settings(tmp_path, settings))["changed/agent-01"]})["agent"]
@@ -48,3 +50,21 @@ def test_a_pull_gets_the_logins_unless_its_task_has_its_own(agent, tmp_path):
 
     assert [has_logins("pull", home) for home in ("of-the-flag", "work/plain", "work/own")] == [True, True, False]
     assert not has_logins("run", "work/plain")
+
+
+def test_a_pull_reaches_the_helper_of_its_registry(agent, tmp_path):
+    assert json.loads(agent[f"{LOGINS}/config.json"])["credHelpers"] == {"b.example": "utopia"}
+    entry = json.loads(agent[f"{LOGINS}/helpers.json"])["b.example"]
+    assert entry == {"helper": "company", "variables": "secret-of-given-helper-company"}
+    files = {
+        "config.json": agent[f"{LOGINS}/config.json"],
+        "helpers.json": json.dumps({"b.example": helper(tmp_path, """echo '{"Username": "a", "Secret": "b"}'""")}),
+        "docker-credential-utopia": agent["/usr/lib/utopia/docker-credential-utopia"],
+        "docker": "#!/bin/sh\necho b.example | docker-credential-utopia get\n",
+        "wrapper": agent[WRAPPER].replace(LOGINS, str(tmp_path)).replace("/usr/lib/utopia", str(tmp_path)),
+    }
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+        (tmp_path / name).chmod(0o700)
+    answer = subprocess.check_output([tmp_path / "wrapper", "-H", "socket", "pull", "b.example/cart"], env={})
+    assert json.loads(answer)["Secret"] == "b"

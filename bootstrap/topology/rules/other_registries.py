@@ -9,14 +9,16 @@ from typing import Any
 from bootstrap.base import paths
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, Keys, unknown
-from bootstrap.topology.other_registries import COMPONENT, KEY, PREFIX
+from bootstrap.topology.other_registries import COMPONENT, KEY, PREFIX, VARIABLES
 from services.common import pem
 
 _LABEL = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?"
 _HOST = re.compile(rf"(?=.*[.:]){_LABEL}(\.{_LABEL})*(:(?P<port>[1-9][0-9]{{0,4}}))?")  # Docker needs a dot or a port
 _USER = re.compile(r"[!-9;-~]+")  # a colon would end it
 _SECRET = re.compile(rf"{PREFIX}[a-z0-9][a-z0-9-]*")
-_FIELDS = ("user", "password", "ca")
+_VARIABLES = re.compile(rf"{VARIABLES}[a-z0-9][a-z0-9-]*")
+_HELPER = re.compile(r"(?!docker-credential-|utopia$)[a-z0-9][a-z0-9._-]*")
+_FIELDS = ("user", "password", "helper", "variables", "ca")
 _HUB_ALIASES = ("index.docker.io", "registry-1.docker.io")
 
 
@@ -38,14 +40,16 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
             yield from _entry(draft, keys, entry)
         else:
             fix = f"{paths.doc('operate/people.md#other-registries')} has an example"
-            yield draft.finding(keys, None, "needs user and password, or ca, or all three", fix)
+            yield draft.finding(keys, None, "needs user and password, or helper, or ca", fix)
 
 
 def _entry(draft: Draft, keys: Keys, entry: Mapping[Any, Any]) -> Iterator[FileFinding]:
     for key in entry:
         if key not in _FIELDS:
             yield unknown(draft.file, (*keys, str(key)), str(key), _FIELDS, kind="setting", of="a registry")
-    if "user" in entry or "password" in entry:
+    if "helper" in entry or "variables" in entry:
+        yield from _helper(draft, keys, entry)
+    elif "user" in entry or "password" in entry:
         if not _matches(_USER, entry.get("user")):
             fix = "write the name of the login in quotes"
             yield draft.finding((*keys, "user"), None, "must be a text in ASCII, without a colon or space", fix)
@@ -55,6 +59,17 @@ def _entry(draft: Draft, keys: Keys, entry: Mapping[Any, Any]) -> Iterator[FileF
     if "ca" in entry and not pem.is_certificate(entry["ca"]):
         fix = f"{pem.fault(entry['ca'])}; write `ca: |`, and below it the lines of the certificate's PEM file"
         yield draft.finding((*keys, "ca"), None, "must be the text of a CA's certificate", fix)
+
+
+def _helper(draft: Draft, keys: Keys, entry: Mapping[Any, Any]) -> Iterator[FileFinding]:
+    if not _matches(_HELPER, entry.get("helper")):
+        fix = "for the program docker-credential-ecr-login, write ecr-login"
+        yield draft.finding((*keys, "helper"), None, "must be the name of a credential helper", fix)
+    if "variables" in entry and not _matches(_VARIABLES, entry["variables"]):
+        fix = f"write {VARIABLES}NAME, and put lines of KEY=VALUE into secrets/{VARIABLES}NAME of the state folder"
+        yield draft.finding((*keys, "variables"), None, "must be the name of a secret", fix)
+    for key in sorted(entry.keys() & {"user", "password"}):
+        yield draft.finding((*keys, key), None, "cannot be used with a helper, which supplies the login", "remove it")
 
 
 def _matches(pattern: re.Pattern[str], value: object) -> bool:

@@ -17,7 +17,7 @@ import socket
 import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
 import aiohttp
@@ -28,7 +28,7 @@ from yarl import URL
 from services.common import logins
 from services.common.manifests import ACCEPTED
 from services.common.settings import parse, read
-from services.console.platform import authorities
+from services.console.platform import authorities, credential_helpers
 from services.console.platform.image_name import ImageName
 from services.console.settings import Settings
 
@@ -38,6 +38,7 @@ _AT_ONCE = 8
 _ON_HOSTS = "utopia/task"  # `bootstrap` installs it. A public repository of this name would be a stranger's
 _DEFAULT = "docker.io"  # Docker's registry for names without one
 _NAMES_OF_DEFAULT = ("", _DEFAULT, f"index.{_DEFAULT}")
+_IDENTITY_TOKEN = "<token>"  # noqa: S105 - as a helper's user, it means that the password is a refresh token of OAuth
 _PATH = re.compile(r"[a-z0-9][a-z0-9._-]*(/[a-z0-9][a-z0-9._-]*)*")
 _TAG = re.compile(r"\w[\w.-]{0,127}", re.ASCII)
 _DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
@@ -61,6 +62,8 @@ class Access:
     user: str = ""
     password: str = field(default="", repr=False)
     ca: str = ""
+    helper: str = ""  # supplies user and password
+    variables: str = field(default="", repr=False)  # of the helper
 
     @property
     def headers(self) -> dict[str, str]:
@@ -92,7 +95,7 @@ async def documents(settings: Settings, name: ImageName) -> AsyncIterator[Callab
     path = location(name)[1]
     if name.repository == _ON_HOSTS or not _PATH.fullmatch(path):
         raise ValueError("no registry has this repository")
-    base, headers, tls, access = _way(settings, name)
+    base, headers, tls, access = await _way(settings, name)
 
     async def get(kind: str, digest: str) -> Any:
         url = first = URL(f"{base}/{kind}/{digest}")
@@ -131,6 +134,8 @@ async def look_up(settings: Settings, images: Iterable[str]) -> dict[str, Lookup
             found[image] = Lookup(unknown="the console cannot verify the registry's certificate")
         except (aiohttp.ClientError, TimeoutError):
             found[image] = Lookup(unknown="the console cannot reach the registry")
+        except credential_helpers.HelperError as error:
+            found[image] = Lookup(unknown=str(error))
         except ValueError:
             found[image] = Lookup(unknown="the registry's address or token is invalid")
 
@@ -148,7 +153,7 @@ async def is_lost(settings: Settings, image: str) -> bool:
     """Return whether the platform's registry reports that it lacks the image or a layer. An older one does not."""
     if not (is_own(settings, image) and is_queried(settings, image)):
         return False
-    base, headers, tls, _ = _way(settings, ImageName.of(image))
+    base, headers, tls, _ = await _way(settings, ImageName.of(image))
     url = URL(base).with_path("/lacking")
     try:
         async with (
@@ -182,39 +187,51 @@ def location(name: ImageName) -> tuple[str, str]:
     return f"https://{name.registry}", name.path
 
 
-async def _look_up(session: aiohttp.ClientSession, settings: Settings, name: ImageName) -> Lookup:
+async def _look_up(
+    session: aiohttp.ClientSession, settings: Settings, name: ImageName, *, may_renew: bool = True
+) -> Lookup:
     if name.repository == _ON_HOSTS:
         return Lookup(unknown="it is installed on the hosts, and is in no registry")
     path, tag = location(name)[1], name.tag or "latest"
     if not _PATH.fullmatch(path) or not _TAG.fullmatch(tag):  # no registry has it, and it must not become a URL
         return Lookup(missing=True)
-    base, headers, tls, access = _way(settings, name)
+    base, headers, tls, access = await _way(settings, name)
     url = f"{base}/manifests/{name.digest or tag}"
     async with session.head(url, headers=headers, ssl=tls) as answer:
         challenge = answer.headers.get(hdrs.WWW_AUTHENTICATE, "")
     if answer.status == 401 and (login := await _login(session, challenge, path, tls, access)):
         async with session.head(url, headers={**headers, **login}, ssl=tls) as second:
-            return _read(second.status, second.headers, access)
+            answer = second
+    if answer.status in (401, 403) and access.helper and may_renew:  # the login may just have expired
+        credential_helpers.forget(settings.registries_file, _host(name))
+        return await _look_up(session, settings, name, may_renew=False)
     return _read(answer.status, answer.headers, access)
 
 
-def _way(settings: Settings, name: ImageName) -> tuple[str, dict[str, str], ssl.SSLContext, Access]:
+async def _way(settings: Settings, name: ImageName) -> tuple[str, dict[str, str], ssl.SSLContext, Access]:
     """Return the URL of the image's repository, and headers, trust and login for it."""
     base, path = location(name)
     own, headers = settings.images if is_own(settings, str(name)) else None, {"Accept": ACCEPTED}
     if own and own.login_file:
         headers["Authorization"] = aiohttp.encode_basic_auth(*logins.load_first(own.login_file, "images.login_file"))
     url = f"{own.urls[0] if own and own.urls else base}/v2/{path}"
-    access = Access() if own else _access(settings, name)
+    access = Access() if own else await _access(settings, name)
     tls = authorities.trusting(access.ca) if access.ca else _trusting(own.ca if own else "")
     return url, headers, tls, access
 
 
-def _access(settings: Settings, name: ImageName) -> Access:
+async def _access(settings: Settings, name: ImageName) -> Access:
     """Return the entry with exactly the image's host and port, as Docker on the hosts finds it. Raise SettingsError."""
     entries = read(settings.registries_file) if settings.registries_file else {}
-    host = _DEFAULT if name.registry in _NAMES_OF_DEFAULT else name.registry
-    return parse(Access, entries.get(host, {}), settings.registries_file)
+    access = parse(Access, entries.get(_host(name), {}), settings.registries_file)
+    if not access.helper:
+        return access
+    user, password = await credential_helpers.login(settings.registries_file, _host(name))
+    return replace(access, user=user, password=password)
+
+
+def _host(name: ImageName) -> str:
+    return _DEFAULT if name.registry in _NAMES_OF_DEFAULT else name.registry
 
 
 def _read(status: int, headers: Mapping[str, str], access: Access) -> Lookup:
@@ -247,7 +264,12 @@ async def _token(session: aiohttp.ClientSession, challenge: str, path: str, tls:
     if not challenge.lower().startswith("bearer ") or realm.scheme != "https":
         return ""
     query, body = {**given, "scope": f"repository:{path}:pull"}, b""
-    async with session.get(realm, params=query, headers=access.headers, ssl=tls, allow_redirects=False) as answer:
+    if access.user == _IDENTITY_TOKEN:
+        form = {**query, "grant_type": "refresh_token", "refresh_token": access.password, "client_id": "utopia"}
+        request = session.post(realm, data=form, ssl=tls, allow_redirects=False)
+    else:
+        request = session.get(realm, params=query, headers=access.headers, ssl=tls, allow_redirects=False)
+    async with request as answer:
         if answer.status != 200:
             return ""
         while piece := await answer.content.read(_MOST_BYTES - len(body)):

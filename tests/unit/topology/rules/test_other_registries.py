@@ -9,7 +9,9 @@ import pytest
 from more_topologies import with_settings
 from self_signed import certificate
 
+from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config, plan
+from utopia import atomic
 
 LOGIN = {"user": "platform", "password": "given-registry-company"}
 
@@ -26,12 +28,15 @@ def test_all_errors_are_reported_without_their_values(tmp_path: Path) -> None:
         "b.example": {"password": "given-backup-password", "ca": certificate("b.example").decode()},
         "c.example": "a:hunter2",
         "d.example": {"ca": None},
+        "e.example": {"helper": "/bin/hunter2", "variables": {"KEY": "hunter2"}, "user": "a"},
+        "f.example": {"variables": "given-helper-company"},
     }
     findings = [each for each in check(tmp_path, registries).findings if each.severity == "error"]
     assert {"/".join(map(str, each.keys[3:])) for each in findings} == {
         *map(str, list(registries)[:7]),
         *("a.example/user", "a.example/password", "a.example/pasword", "c.example", "d.example/ca"),
         *("b.example/user", "b.example/password", "b.example/ca"),
+        *("e.example/helper", "e.example/variables", "e.example/user", "f.example/helper"),
     }
     assert not [each for each in findings if "hunter2" in str(each) or "PRIVATE" in str(each)]
 
@@ -46,3 +51,10 @@ def test_only_agents_and_consoles_get_a_password(tmp_path: Path) -> None:
     assert cluster
     having = {node for node, names in plan.make(cluster).secrets.items() if LOGIN["password"] in names}
     assert having == {node.name for node in (*cluster.with_role("mesos-agent"), *cluster.with_role("console"))}
+
+
+@pytest.mark.parametrize(("text", "errors"), [("# keys\r\nA=b=c\n\nB=", 0), ("export A=b", 1), ('A="b"', 1), ("b", 1)])
+def test_the_variables_of_a_helper_are_checked(text: str, errors: int) -> None:
+    secrets = Secrets("changed")
+    atomic.write(secrets.path("given-helper-company"), text)
+    assert len(secrets.not_given(["given-helper-company"])) == errors

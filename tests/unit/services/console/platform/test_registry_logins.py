@@ -9,12 +9,14 @@ import aiohttp
 import pytest
 from aiohttp import web
 from aiohttp.test_utils import TestServer
-from company_registry import USER, CompanyRegistry
+from company_registry import USER, CompanyRegistry, helper
 from release_documents import SETTINGS
 from self_signed import certificate
 
-from services.console.platform import registries
+from bootstrap.base import paths
+from services.console.platform import credential_helpers, registries
 from services.console.platform.registries import Lookup
+from services.console.platform.shared import Shared
 
 DIGEST = "sha256:" + "0" * 64
 
@@ -24,6 +26,8 @@ def look_up(tmp_path, monkeypatch):
     monkeypatch.setattr(registries, "_is_local", lambda _host: False)
     for limit in ("SECONDS", "CONNECT_SECONDS"):
         monkeypatch.setattr(registries, limit, 60)
+    monkeypatch.setattr(credential_helpers, "_PROGRAM", str(paths.SALT / "docker/files/credential_helper.py"))
+    monkeypatch.setattr(credential_helpers, "_recent", Shared(3600))
     file = tmp_path / "registries.json"
 
     async def ask(image, entries):
@@ -51,6 +55,24 @@ def test_a_registry_with_a_password(look_up, tmp_path):
         assert "cannot verify" in found(1, entry, "127.0.0.1").unknown
 
 
+@pytest.mark.services
+def test_a_helper_replaces_a_login_that_has_expired(look_up, tmp_path):
+    answer, calls = tmp_path / "answer", tmp_path / "calls"
+    with CompanyRegistry(tmp_path).serving() as registry:
+        digest = registry.push_empty("shop/cart", "1")
+        entries = {registry.host: {**helper(tmp_path, f"echo >>{calls}; cat {answer}"), "ca": registry.ca}}
+
+        def found():
+            return asyncio.run(look_up(f"{registry.host}/shop/cart:1", entries))
+
+        assert "helper gives the console no login" in found().unknown
+        answer.write_text(json.dumps({"Username": USER, "Secret": "expired"}))
+        assert "refuses the platform's login" in found().unknown
+        answer.write_text(json.dumps({"Username": USER, "Secret": registry.password}))
+        calls.unlink()
+        assert (found(), found(), calls.read_text()) == (Lookup(digest), Lookup(digest), "\n")
+
+
 def test_a_login_goes_only_to_the_token_service_of_its_registry(look_up, tmp_path):
     pem, seen, login = tmp_path / "tls.pem", [], aiohttp.encode_basic_auth("a", "b")
     pem.write_bytes(certificate("localhost"))
@@ -62,6 +84,8 @@ def test_a_login_goes_only_to_the_token_service_of_its_registry(look_up, tmp_pat
         seen.extend([request.path] if given == login else [])
         if request.path == "/moved":
             raise web.HTTPTemporaryRedirect("/token")
+        if (form := await request.post()).get("grant_type") == "refresh_token":
+            return web.json_response({"access_token": form["refresh_token"]})
         if request.path == "/token":
             return web.json_response({"token": "good" if given == login else "anonymous"})
         if given == "Bearer good":
@@ -71,12 +95,14 @@ def test_a_login_goes_only_to_the_token_service_of_its_registry(look_up, tmp_pat
 
     async def story():
         app = web.Application()
-        app.add_routes([web.get("/{path:.*}", answer)])
+        app.add_routes([web.get("/{path:.*}", answer), web.post("/token", answer)])
         server = TestServer(app)
         await server.start_server(ssl=tls)
         own, other = f"127.0.0.1:{server.port}", f"localhost:{server.port}"
         entries = {own: {"user": "a", "password": "b", "ca": ca}, other: {"ca": ca}}
+        refreshing = helper(tmp_path, """echo '{"Username": "<token>", "Secret": "good"}'""")
         try:
+            assert await look_up(f"{own}/token", {own: {**refreshing, "ca": ca}}) == Lookup(DIGEST)
             return [await look_up(image, entries) for image in (f"{own}/token", f"{other}/token", f"{own}/moved")]
         finally:
             await server.close()
