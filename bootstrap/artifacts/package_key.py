@@ -5,13 +5,13 @@ The secret key is a 0600 file of the state folder. GnuPG uses a copy in a tempor
 
 from __future__ import annotations
 
-import re
 import subprocess
 import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
+from bootstrap.artifacts import signatures
 from bootstrap.base import engine, file_lock, paths
 from bootstrap.base.errors import ArtifactError
 from bootstrap.base.process import Progress
@@ -70,28 +70,21 @@ class PackageKey:
 
 def fingerprint(public: bytes) -> str:
     """Return the fingerprint of an exported public key."""
-    with _home() as home:
-        _gpg(home, ["--import"], public)
-        listed = _gpg(home, ["--with-colons", "--list-keys"]).decode()
-    found = re.search(r"^fpr:+([0-9A-F]{40,}):", listed, re.MULTILINE)
-    if not found:
-        raise ArtifactError("the file has no OpenPGP key", next_step="it is damaged: create a new mirror")
-    return found[1]
+    try:
+        return signatures.fingerprint(public)
+    except ValueError:
+        raise ArtifactError("the file has no OpenPGP key", next_step="it is damaged: create a new mirror") from None
 
 
 def verified(public: bytes, content: Path, signature: Path) -> bool:
     """Return whether `signature` is valid for `content` and this key."""
-    with _home() as home:
-        _gpg(home, ["--import"], public)
-        return _run(home, ["--verify", str(signature), str(content)], b"").returncode == 0
+    exist = content.is_file() and signature.is_file()
+    return exist and signatures.is_signed(public, content.read_bytes(), signature.read_bytes())
 
 
 def clear_text(public: bytes, signed: Path) -> bytes | None:
     """Return the text of a clear-signed file, or None if this key did not sign it."""
-    with _home() as home:
-        _gpg(home, ["--import"], public)
-        done = _run(home, ["--decrypt", str(signed)], b"")
-        return done.stdout if done.returncode == 0 else None
+    return signatures.clear_text(public, signed.read_bytes()) if signed.is_file() else None
 
 
 @contextmanager
