@@ -1,4 +1,4 @@
-"""Read backups at their destination, with restic on this computer. Nothing is written there, not even a lock."""
+"""Read backups at their destination, with restic here or on another host. Nothing is written there, not even a lock."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
-from bootstrap.backups import Log, service
+from bootstrap.backups import Log, service, via_host
 from bootstrap.base import engine
-from bootstrap.base.errors import BackupError, UsageError
+from bootstrap.base.errors import BackupError, EngineError, UsageError
 from bootstrap.state import shared_files
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
@@ -38,14 +38,13 @@ class Contents:
 
 
 class Source:
-    """The backups that a destination has now. All methods raise OperatorError."""
+    """The backups that a destination has now. `via`: the host that runs restic. All methods raise OperatorError."""
 
-    def __init__(self, access: Access, log: Log) -> None:
+    def __init__(self, access: Access, log: Log, *, via: str = "", env: str = "") -> None:
         self.access, self._log = access, log
         with _translated():
             destination.parse(access.destination)
-            engine.install({"restic": "restic"}, lambda _node, text: log(text), why="it reads the backup")
-            self._catalogue = Catalogue(Restic(access))
+            self._catalogue = Catalogue(via_host.restic(access, env, via) if via else _own_restic(access, log))
 
     def backups(self, env: str) -> list[Manifest]:
         """Return the environment's backups of the platform, the oldest first."""
@@ -114,6 +113,15 @@ class Source:
                 lines=self._catalogue.unreadable[:10],
                 next_step="add the name of a backup to the command; --list shows those that can be read",
             )
+
+
+def _own_restic(access: Access, log: Log) -> Restic:
+    try:
+        engine.install({"restic": "restic"}, lambda _node, text: log(text), why="it reads the backup")
+    except EngineError as error:
+        error.next_step = "install restic; or give `restore` a Debian host that runs it: --via NODE or --via USER@HOST"
+        raise
+    return Restic(access)
 
 
 @contextmanager

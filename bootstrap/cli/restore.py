@@ -24,6 +24,7 @@ _OF_DESTINATION = {
     "ca": "--ca",
     "region": "--region",
     "bucket_lookup": "--bucket-lookup",
+    "via": "--via",
 }
 _OF_INDEX = {"index": "--index", "overwrite": "--overwrite", "only": "--only"}
 
@@ -44,6 +45,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     place.add_argument("--ca", metavar="FILE", help="the CA of the S3 server, if the system does not trust it")
     place.add_argument("--region", metavar="NAME", help="the region of the S3 bucket, if its server does not report it")
     place.add_argument("--bucket-lookup", metavar="STYLE", help="dns for BUCKET.HOST, or path for HOST/BUCKET")
+    place.add_argument("--via", metavar="HOST", help="run restic on this node or USER@HOST, not on this computer")
     index = parser.add_argument_group("snapshots of the log index")
     index.add_argument(
         "--index", action="append", default=[], metavar="PATTERN", help="only these indices (applogs-2026-01-*)"

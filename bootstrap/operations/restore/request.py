@@ -45,6 +45,7 @@ class Options:
     ca: str | None
     region: str | None = None
     bucket_lookup: str | None = None
+    via: str | None = None
 
 
 class Request:
@@ -61,7 +62,8 @@ class Request:
     @cached_property
     def source(self) -> Source:
         """Return the reader of the destination."""
-        return Source(self._access(), lambda text: self.report.progress("backup", text))
+        via = self.args.via or ""
+        return Source(self._access(), lambda text: self.report.progress("backup", text), via=via, env=self.env)
 
     def contents(self, name: str = "") -> Contents:
         """Return the named backup, else the backup `name`, else the newest of any environment with this name."""

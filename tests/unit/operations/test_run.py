@@ -91,7 +91,7 @@ class Lab(FolderNodes):
     def write_ssh_config(self):
         """Folders need none."""
 
-    def source(self, access, _log):
+    def source(self, access, _log, **_where):
         state = shared_files.Snapshot(("1-000000000001",), {})
         contents = Contents(MANIFEST, state, release_record.Record(), {"cluster.yaml": TOPOLOGY.encode()})
         answers = {"choose": MANIFEST, "contents": contents, "verify": None, "data_hosts": {}}
