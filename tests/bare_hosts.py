@@ -1,8 +1,8 @@
 """Run containers as bare Debian 12 hosts, to test installations over SSH.
 
 Nothing of ours is in them: the base file system of packaging/image/base.sh (systemd, sshd, sudo, Python), an account
-that may use sudo, and a host key of each one's own. Their network has no route to anywhere. Only the jump host lets
-the operator in; the others take SSH from the jump host alone.
+that may use sudo, and a host key of each one's own. Their network has no route to anywhere, unless a test asks for
+one. Only the jump host lets the operator in; the others take SSH from the jump host alone.
 """
 
 from __future__ import annotations
@@ -18,17 +18,20 @@ from pathlib import Path
 
 import yaml
 
+from bootstrap.artifacts import apt_sources
 from bootstrap.base import engine, file_lock, paths
 from bootstrap.drivers import image
 from bootstrap.drivers.docker import CGROUP_V2_MARK
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
 from bootstrap.drivers.docker_machine import BOOT, boot_arguments
+from bootstrap.ssh import file_tree
 
 LABEL = "utopia.bare"
 JUMP = "jump-1"
 USER, PASSWORD = "ops", "correct horse battery"  # of disposable hosts that no one else can reach
 AT_ONCE = 4
 BOOT_SECONDS = 120.0
+_FIRST_SOURCES = "/root/sources.list"  # those that the image was built from
 _CONTAINER_SH = paths.CHECKOUT / "packaging" / "image" / "container.sh"
 # What the installer of a distribution does: no packages beyond Debian's, no file of ours.
 _INSTALL = f"""\
@@ -37,7 +40,8 @@ useradd --create-home --shell /bin/bash {USER}
 systemctl disable --quiet ssh.service
 for section in 1 2 3 4 5 6 7 8; do install -d "/usr/share/man/man$section"; done  # the base has no manual pages
 printf 'PasswordAuthentication no\\nUseDNS no\\nMaxStartups 64:30:128\\n' >/etc/ssh/sshd_config.d/site.conf
-rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*
+if [ -e /etc/apt/sources.list ]; then mv /etc/apt/sources.list {_FIRST_SOURCES}; fi
+rm -f /etc/apt/sources.list.d/*
 """
 _FIRST_BOOT = f"""\
 set -eu
@@ -56,12 +60,13 @@ cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub
 
 @dataclass(frozen=True)
 class Bare:
-    """A host to create. `password`: sudo asks for one. `nested`: it runs containers itself."""
+    """A host to create. `password`: sudo asks for one. `nested`: it runs containers itself. `memory`: 4g."""
 
     name: str
     address: str
     password: bool = False
     nested: bool = False
+    memory: str = ""
 
 
 def hosts_of(topology: Path, *, password: Iterable[str] = ()) -> list[Bare]:
@@ -71,26 +76,49 @@ def hosts_of(topology: Path, *, password: Iterable[str] = ()) -> list[Bare]:
 
 
 class BareHosts:
-    """The hosts of one name, on one network without a route. `host_keys`: name -> the key that it will show."""
+    """The hosts of one name, on one network. `host_keys`: name -> the key that it will show."""
 
     def __init__(self, name: str, network: str, jump_address: str, folder: Path) -> None:
         self.name, self.network, self.jump_address, self.folder = name, network, jump_address, folder
         self.key = folder / "operator_key"
         self.host_keys: dict[str, str] = {}
 
-    def make(self, hosts: Iterable[Bare]) -> None:
-        """Create all hosts and the jump host, and wait until they answer."""
+    def make(self, hosts: Iterable[Bare], *, routed: bool = False) -> None:
+        """Create all hosts and the jump host, and wait until they answer. `routed`: they reach what we reach."""
         self.remove()
         engine.ensure(_quiet)
         reference = ensure_image()
         self.folder.mkdir(parents=True, exist_ok=True)
         if not self.key.exists():
             subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.key)], check=True)
-        docker("network", "create", "--internal", f"--label={LABEL}={self.name}", f"--subnet={self.network}", self._net)
+        options = [f"--label={LABEL}={self.name}", f"--subnet={self.network}", *([] if routed else ["--internal"])]
+        docker("network", "create", *options, self._net)
         wanted = [Bare(JUMP, self.jump_address), *hosts]
         with ThreadPoolExecutor(AT_ONCE) as pool:
             keys = pool.map(lambda host: self._boot(host, reference), wanted)
             self.host_keys = {host.name: key for host, key in zip(wanted, keys, strict=True)}
+
+    def add_computer(self, name: str, address: str, *options: str) -> str:
+        """Start a container without systemd in the hosts' network, and return its name. `options`: of Docker."""
+        place = [f"--name={self.container(name)}", f"--network={self._net}", f"--ip={address}"]
+        place += [f"--hostname={name}", f"--label={LABEL}={self.name}"]
+        docker("run", "--detach", *place, *options, ensure_image(), "sleep", "infinity", timeout=120)
+        return self.container(name)
+
+    def give_sources(self, host: str) -> None:
+        """Give a host this machine's sources of Debian, its settings for downloads, and the CAs that it adds."""
+        files = {
+            "/etc/apt/sources.list.d/debian.sources": apt_sources.of_release(apt_sources.release()),
+            "/etc/apt/apt.conf.d/50-site": apt_sources.acquire_options(),
+            "/etc/dpkg/dpkg.cfg.d/disposable": "force-unsafe-io\n",
+        }
+        for path in (*Path("/usr/local/share/ca-certificates").glob("*.crt"), *Path("/etc").glob("pip.conf")):
+            files[str(path)] = path.read_text()
+        script = f"set -eu\n{file_tree.UNPACK}update-ca-certificates\n"
+        if not files["/etc/apt/sources.list.d/debian.sources"]:  # as on Ubuntu
+            script += f"cp {_FIRST_SOURCES} /etc/apt/sources.list"
+        archive = file_tree.pack({path: (text.encode(), 0o644) for path, text in files.items()})
+        docker("exec", "-i", self.container(host), "sh", "-c", script, stdin=archive, timeout=120)
 
     def container(self, host: str) -> str:
         return f"utopia-bare-{self.name}-{host}"
@@ -127,6 +155,7 @@ class BareHosts:
         arguments = [f"--name={name}", f"--hostname={host.name}", f"--network={self._net}", f"--ip={host.address}"]
         arguments += [f"--label={LABEL}={self.name}", *boot_arguments(cgroup_v2=CGROUP_V2_MARK.exists())]
         arguments += ["--volume=/var/lib/docker"] if host.nested else []
+        arguments += [f"--memory={host.memory}", f"--memory-swap={host.memory}"] if host.memory else []
         docker("run", "--detach", *arguments, reference, timeout=120)
         deadline = time.monotonic() + BOOT_SECONDS
         while attempt("exec", name, "systemctl", "is-system-running").out.strip() not in {"running", "degraded"}:
