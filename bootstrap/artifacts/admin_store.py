@@ -75,11 +75,11 @@ class AdminStore:
 
     def ensure(self, names: Sequence[str]) -> dict[str, Artifact]:
         """Return the artifacts when the node has them and Salt's wheels. Their paths are those on the node."""
-        there = self._look()
+        there = self.listing()
         for step in (self._take_served, self._supply, self._build):
             if not there.is_complete(names):
                 step(names, there)
-                there = self._look()
+                there = self.listing()
         if not there.is_complete(names):
             raise ArtifactError(
                 "the admin node lacks files after their build",
@@ -120,7 +120,8 @@ class AdminStore:
                             (draft / PurePosixPath(member.name).name).write_bytes(file.read())
         return wheelhouse.place()
 
-    def _look(self) -> _Listing:
+    def listing(self) -> _Listing:
+        """Return what the node has. It reads every file."""
         script = f"""\
 if (cd {self.wheels} && [ -e STAMP ] && sha256sum --check --status SHA256SUMS) 2>/dev/null; then echo wheels; fi
 [ -d {_CACHE}/store/sha256 ] || exit 0
@@ -183,7 +184,7 @@ find sha256 -type f -exec sha256sum {{}} +
         try:
             self._order([name for name in names if not there.find(name)])
         except ArtifactError as error:
-            there = self._look()
+            there = self.listing()
             rest = [name for name in names if not there.find(name)]
             if not engine.can_build(programs := self._here.programs(rest)):
                 raise

@@ -13,11 +13,12 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from bootstrap import SHIPPED
+import bootstrap
 from bootstrap.artifacts import apt_sources, builders, wheelhouse
 from bootstrap.base import paths
 from bootstrap.base.errors import ArtifactError
 
+_SHIPPED = bootstrap.SHIPPED.relative_to(paths.PACKAGE.parent)
 _PACKAGES = ("artifacts", "base", "topology")
 _LIBRARIES = ("pip", "markdown_it", "mdurl")  # Debian's own pip is too old for build constraints
 
@@ -51,8 +52,8 @@ def pack(order: Mapping[str, Any], base: Mapping[str, Any], work: str) -> bytes:
     """Return the kit. `base`: the settings of that component, whose states have not run on a new node."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w:gz", compresslevel=1, dereference=True) as archive:
-        for name, path in dict(_code()).items():
-            archive.add(path, f"code/{name}")
+        for place, path in dict(_code()).items():
+            archive.add(path, f"code/{place}")
         for name, text in {"order.json": json.dumps(order), **_apt(base, work)}.items():
             member = tarfile.TarInfo(name)
             member.size, member.mode = len(text.encode()), 0o600  # a proxy's address may have a password
@@ -67,7 +68,7 @@ def _code() -> Iterator[tuple[Path, Path]]:
     files += [path for builder in builders.BUILDERS.values() for path in builder.inputs()]
     for path in files:
         name = paths.as_in_checkout(path).relative_to(paths.CHECKOUT)
-        yield (name if name.parts[0] == paths.PACKAGE.name else Path(paths.PACKAGE.name, SHIPPED.name, name)), path
+        yield (name if name.parts[0] == paths.PACKAGE.name else _SHIPPED / name), path
     for library in _LIBRARIES:
         found = importlib.util.find_spec(library)
         if found is None or found.origin is None:

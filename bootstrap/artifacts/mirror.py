@@ -32,7 +32,7 @@ from bootstrap.artifacts import (
 )
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.artifacts.store import Artifact, Store, file_sha256
-from bootstrap.base import paths
+from bootstrap.base import engine, paths
 from bootstrap.base.errors import ArtifactError, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.process import Progress, run
@@ -87,15 +87,16 @@ def make(plan: Plan, target: Path, progress: Progress) -> dict[str, Any]:
 
 
 def _fill(plan: Plan, draft: Path, progress: Progress) -> dict[str, Any]:
-    release = apt_sources.release()
-    if not apt_sources.text(release.codename):
+    if not any(apt_sources.text(each.codename) for each in debian.RELEASES):
         raise ArtifactError(
             f"this machine has no apt sources for {debian.NAMES}, from which the nodes' packages are fetched",
             where=str(apt_sources.ETC_APT),
             next_step="create the mirror on a machine with the Debian release of the nodes",
         )
-    key = PackageKey(plan.env, progress)
+    release = apt_sources.release()
     store = Store(entries=catalogue.chosen(catalogue.load(), plan.cluster.versions))
+    engine.install({**package_key.PROGRAMS, **store.programs(plan.artifacts)}, progress, why="a mirror is made with it")
+    key = PackageKey(plan.env, progress)
     if base_image.NAME in plan.artifacts:  # a closed network cannot build it with newer packages
         base_image.refresh(store, progress, older_than=86400)
     found = store.ensure(list(plan.artifacts), progress)

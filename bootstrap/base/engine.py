@@ -11,7 +11,9 @@ import shutil
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from pathlib import Path
 
 from bootstrap.base import file_lock, paths, temporary
@@ -30,6 +32,7 @@ _APT_GET = Path("/usr/bin/apt-get")
 _APT_SECONDS = 900.0
 _APT_LOCK_SECONDS = 120
 _LISTS_LOCKED = "Could not get lock"  # apt waits for dpkg's lock, but not for the lock of the package lists
+_later: ContextVar[Mapping[str, str]] = ContextVar("programs of later steps")
 
 
 def engine_programs() -> dict[str, str]:
@@ -71,20 +74,32 @@ def install(programs: Mapping[str, str], progress: Progress, *, why: str) -> Non
             _install(packages, progress, why)
 
 
+@contextmanager
+def needed_later(programs: Mapping[str, str]) -> Iterator[None]:
+    """Let a message about missing packages in the block name these too, so that the user installs all at once."""
+    token = _later.set(programs)
+    try:
+        yield
+    finally:
+        _later.reset(token)
+
+
 def can_build(programs: Mapping[str, str]) -> bool:
     """Return whether this computer is like a node, and has these programs or can install them."""
-    is_like_a_node = (sys.platform, platform.machine()) == ("linux", "x86_64") and _has_apt()
+    is_like_a_node = (sys.platform, platform.machine()) == ("linux", "x86_64") and has_apt()
     return is_like_a_node and (not missing_packages(programs) or privilege() is not None)
 
 
-def _has_apt() -> bool:
+def has_apt() -> bool:
+    """Return whether this computer runs Debian, or a system that is based on it."""
     return _APT_GET.exists()
 
 
 def _install(packages: Sequence[str], progress: Progress, why: str) -> None:
-    if not _has_apt():
+    named = sorted({*packages, *missing_packages(_later.get({}))})
+    if not has_apt():
         raise EngineError(
-            f"not installed: {', '.join(packages)}",
+            f"not installed: {', '.join(named)}",
             cause=f"{why}; these are the names of Debian's packages, and this computer has no apt",
             next_step="install them in this system's way. Local machines and new mirrors need Debian or Ubuntu on "
             f"x86_64; existing hosts do not ({paths.doc('start/own-machines.md')})",
@@ -92,9 +107,9 @@ def _install(packages: Sequence[str], progress: Progress, why: str) -> None:
     root = privilege()
     if root is None:
         raise EngineError(
-            f"not installed: {', '.join(packages)}",
+            f"not installed: {', '.join(named)}",
             cause=f"{why}; we are not root and sudo asks for a password",
-            next_step=f"sudo apt-get install --no-install-recommends {' '.join(packages)}",
+            next_step=f"sudo apt-get install --no-install-recommends {' '.join(named)}",
         )
     progress("", f"installing {', '.join(packages)}")
     with not_stopped_early():  # a half installed package would block the next run

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import datetime
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,6 +15,7 @@ from bootstrap.base.report import Report
 if TYPE_CHECKING:
     from bootstrap.artifacts.store import Store
     from bootstrap.topology.catalogue import Entry
+    from bootstrap.topology.plan import Plan
 
 HELP = "List, fetch or verify the files that nodes receive. Create or import a mirror for a closed network"
 _COLUMNS = ("name", "version", "state", "size", "licence", "end_of_life", "file")
@@ -52,13 +53,21 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 def _store(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.artifacts.store import Store
+    from bootstrap.base import engine
     from bootstrap.topology import catalogue
 
-    store = Store()
+    store, on_admin = Store(), None
     if args.action != "verify" and not args.names:
-        args.names, versions = _needed(args.env)
-        store = Store(entries=catalogue.chosen(store.entries, versions))
-    if args.action == "fetch":
+        from bootstrap.topology import config, plan
+
+        made = plan.make(config.load(args.env))
+        args.names, on_admin = list(made.artifacts), made if plan.builds_on_admin(made.cluster) else None
+        store = Store(entries=catalogue.chosen(store.entries, made.cluster.versions))
+    if args.action == "fetch" and on_admin and not engine.can_build(store.programs(args.names)):
+        store = _fill_admin(on_admin, report)
+        entries = catalogue.pick(store.entries, args.names)
+    elif args.action == "fetch":
+        engine.install(store.programs(args.names), _progress(report, "artifacts"), why="the files are made with it")
         found = store.ensure(args.names, _progress(report, "artifacts"))
         entries = catalogue.pick(store.entries, list(found))
     else:
@@ -69,6 +78,8 @@ def _store(args: argparse.Namespace, report: Report) -> ExitStatus:
     )
     for line in _remarks(rows):
         report.line(line)
+    if on_admin and args.action == "list":
+        report.line("these states are of this computer's cache; a run builds nothing that the admin node already has")
     damaged = [row["name"] for row in rows if row["state"] == "damaged"]
     if not damaged:
         if report.as_json:
@@ -138,12 +149,20 @@ def _show(manifest: dict[str, Any], place: Path, report: Report, remarks: list[s
     )
 
 
-def _needed(env: str) -> tuple[list[str], Mapping[str, str]]:
-    """Return the artifacts of an environment, and the releases that it chooses."""
-    from bootstrap.topology import config, plan
+def _fill_admin(made: Plan, report: Report) -> Store:
+    """Run the first phases of `cluster`, for a computer that cannot build. Return what the admin node has then."""
+    from contextlib import closing
 
-    made = plan.make(config.load(env))
-    return list(made.artifacts), made.cluster.versions
+    from bootstrap.artifacts.admin_store import AdminStore
+    from bootstrap.operations.run import run_operation
+    from bootstrap.phases import Context
+    from bootstrap.phases.execute import select
+
+    phases = select(made, only=("machines", "preflight", "artifacts"))
+    if errors := run_operation(Context(made, report.progress), phases, report, sets_up=True).errors:
+        raise errors[0]
+    with closing(Context(made, report.progress)) as context:
+        return AdminStore(made.cluster, context.hosts, _progress(report, "artifacts")).listing()
 
 
 def _row(store: Store, entry: Entry, *, read: bool) -> dict[str, Any]:

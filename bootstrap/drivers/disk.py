@@ -30,13 +30,17 @@ _KEPT = 4  # disks, so that another checkout keeps its own
 _SECONDS = 1800.0
 
 
+def programs() -> dict[str, str]:
+    """Return what a first disk needs besides the engine (program -> package)."""
+    return {**image.programs(), **_PROGRAMS}
+
+
 def ensure(cluster: Cluster, progress: Progress, *, customize: str = "") -> Path:
     """Return the read-only qcow2 file for `cluster`. Build it if it is missing.
 
     The disk has no login. `customize` is a shell script that adds one; it runs as root in the file system.
     """
-    programs = {**image.programs(), **_PROGRAMS}
-    engine.ensure(progress, programs)
+    engine.ensure(progress, programs())
     engine.install(_PROGRAMS, progress, why="the disk of virtual machines is made with it")
     machine = image.ensure(cluster, progress)
     name = f"utopia-disk-{key(machine, customize)}"

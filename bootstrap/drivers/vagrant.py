@@ -6,7 +6,7 @@ import os
 import shlex
 from typing import Any
 
-from bootstrap.base import paths
+from bootstrap.base import engine, paths
 from bootstrap.base.errors import UsageError
 from bootstrap.base.process import Progress
 from bootstrap.drivers import docker, docker_network, docker_refit, libvirt, relay, vagrant_box, vagrant_inputs
@@ -15,7 +15,7 @@ from bootstrap.drivers.docker_cli import inspect, remove_container
 from bootstrap.drivers.docker_machine import Action, container_name
 from bootstrap.drivers.model import Created
 from bootstrap.drivers.qemu_machine import why_emulated
-from bootstrap.drivers.vagrant_cli import Tool, dotfile, dotfile_of_shell, ensure
+from bootstrap.drivers.vagrant_cli import Tool, dotfile, dotfile_of_shell, ensure, programs
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh import known_hosts
 from bootstrap.ssh.host_keys import KnownHosts
@@ -67,7 +67,8 @@ class VagrantContainers(docker.DockerDriver):
         known = self._created_if_well()
         if known:
             return known
-        document = self.prepare(progress)
+        with engine.needed_later(programs("docker")):
+            document = self.prepare(progress)
         changes = {node.name: int(action is not Action.KEEP) for node, action in self._actions()}
         if any(changes.values()):
             ensure(progress, "docker")
@@ -78,7 +79,6 @@ class VagrantContainers(docker.DockerDriver):
     def prepare(self, progress: Progress) -> dict[str, Any]:
         """Prepare engine, image, network and names. Return the data for the Vagrantfile."""
         from bootstrap import preflight
-        from bootstrap.base import engine
         from bootstrap.drivers import image
 
         engine.ensure(progress, image.programs())
@@ -137,7 +137,16 @@ class VagrantVirtualMachines:
 
     def _prepare(self, progress: Progress) -> tuple[dict[str, Any], dict[str, str]]:
         """Also return the states of the machines."""
+        from bootstrap.drivers import disk
+
         document = inputs(self.cluster)
+        needed = programs(self.provider) | (libvirt.PROGRAMS if self.provider == "libvirt" else {})
+        if document["box"] == vagrant_inputs.NO_BOX:
+            needed |= engine.engine_programs() | disk.programs()
+        with engine.needed_later(needed):
+            return self._complete(document, progress)
+
+    def _complete(self, document: dict[str, Any], progress: Progress) -> tuple[dict[str, Any], dict[str, str]]:
         ensure(progress, self.provider)
         states = self._states(_tool(self.cluster, document), progress)
         if new := [node for node in self.cluster.nodes if states.get(node.name, "not_created") == "not_created"]:

@@ -23,6 +23,11 @@ _LIBVIRT = Path("/usr/share/vagrant-plugins/plugins.d/vagrant-libvirt.json")  # 
 _TAIL = 15
 
 
+def programs(provider: str) -> dict[str, str]:
+    """Return Vagrant and the provider's plugin (file -> package)."""
+    return PROGRAMS | ({str(_LIBVIRT): "vagrant-libvirt"} if provider == "libvirt" else {})
+
+
 def ensure(progress: Progress, provider: str) -> None:
     """Install Vagrant and the provider's packages from Debian, or raise EngineError with the next step."""
     engine.install(PROGRAMS, progress, why="driver vagrant makes its machines with it")

@@ -44,8 +44,11 @@ class Facts:
 
 
 def gather(cluster: Cluster, root: Path = Path("/")) -> Facts:
-    """Return the facts of this machine and its engine."""
-    engine = _engine_info() if engines.uses_engine(cluster) else {}
+    """Return the facts of this machine and its engine. Without an engine, it need not run Linux."""
+    cache_free = shutil.disk_usage(paths.cache_dir()).free
+    if not engines.uses_engine(cluster):
+        return Facts(cache_free=cache_free)
+    engine = _engine_info()
     engine_root = engine.get("DockerRootDir", "/var/lib/docker")
     running = _running(cluster) if engine else frozenset()
     return Facts(
@@ -54,7 +57,7 @@ def gather(cluster: Cluster, root: Path = Path("/")) -> Facts:
         inotify_limit=int((root / "proc/sys/fs/inotify/max_user_instances").read_text(encoding="ascii")),
         inotify_used=inotify_used(root / "proc"),
         memory_available=memory_available(root / "proc/meminfo"),
-        cache_free=shutil.disk_usage(paths.cache_dir()).free,
+        cache_free=cache_free,
         engine_root=engine_root,
         engine_free=shutil.disk_usage(engine_root).free if Path(engine_root).is_dir() else None,
         storage_driver=engine.get("Driver", ""),

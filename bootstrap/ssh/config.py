@@ -33,8 +33,8 @@ Host *
 """
 
 
-# A socket's path may have 107 bytes. OpenSSH needs "/", 40 for %C, and 17 while it creates the socket.
-_LONGEST_FOLDER = 107 - 1 - 40 - 17
+# A socket's path may have 103 bytes on macOS. OpenSSH needs "/", 40 for %C, and 17 while it creates the socket.
+_LONGEST_FOLDER = 103 - 1 - 40 - 17
 
 
 def path_of(env: str) -> Path:

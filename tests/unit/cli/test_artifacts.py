@@ -36,3 +36,14 @@ def test_the_list_has_what_the_environment_needs(listed, tmp_path: Path) -> None
 
 def test_a_named_artifact_is_listed_for_any_environment(listed) -> None:
     assert list(listed("marathon", "--env", "prod")) == ["marathon"]
+
+
+def test_fetch_names_all_missing_tools_at_once(tmp_path, monkeypatch, capsys):
+    from bootstrap.base import engine
+
+    monkeypatch.setenv("UTOPIA_CACHE_DIR", str(tmp_path))
+    monkeypatch.delenv("UTOPIA_MIRROR", raising=False)
+    monkeypatch.setattr(engine, "missing_packages", lambda programs: sorted(set(programs.values())))
+    monkeypatch.setattr(engine, "privilege", lambda: None)
+    assert cli.main(["artifacts", "fetch", "--env", "local"]) == 5
+    assert "g++ gcc libc6-dev maven mmdebstrap node-package-json nodejs" in capsys.readouterr().err
