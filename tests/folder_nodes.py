@@ -62,3 +62,19 @@ class FolderNodes:
 
     def close(self) -> None:
         """Close nothing."""
+
+
+class FolderDisks(FolderNodes):
+    """Nodes with a whole /var/lib each, whose commands take and give streams."""
+
+    def moved(self, node: str, text: str) -> str:
+        """Return a script or a path for a node."""
+        return text.replace("/var/lib/", f"{self.folder / node}/")
+
+    def run(self, node: str, command: str, *, stdin: Any = "", **options: Any) -> Result:
+        """Run a command for a node."""
+        words = ["sh", "-c", self.moved(node, command)]
+        done = subprocess.run(words, stdin=stdin or subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        for line in done.stdout.splitlines() if "on_line" in options else ():
+            options["on_line"](line)
+        return Result(node, done.returncode, "" if "on_line" in options else done.stdout, done.stderr)
