@@ -136,7 +136,7 @@ nodes.md#reboot-nodes: operate/nodes.md#reboot-nodes
 nodes.md#remove-a-node: operate/nodes.md#remove-a-node
 nodes.md#replace-a-machine: operate/nodes.md#replace-a-machine
 nodes.md#what-is-refused: operate/nodes.md#what-is-refused
-nodes.md#zookeeper-grow-shrink-replace: operate/nodes.md#zookeeper-grow-shrink-replace
+nodes.md#zookeeper-grow-shrink-replace: operate/nodes.md#grow-and-move-roles
 notifications.md: develop/deploy.md#notifications
 notifications.md#for-operators-allow-receivers: operate/people.md#webhooks
 operations.md: start/own-machines.md

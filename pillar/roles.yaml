@@ -26,6 +26,7 @@ roles:
     units: [salt-master, salt-api, nginx]
     passwords: {salt-api: {gap: your own clients need the new password at once}}
     folders: {artifact-server.root: {has: the files that nodes install, unit: nginx}}
+    carry: {artifact-server: [/var/cache/utopia/build]}  # the run itself sends all else
 
   zookeeper:
     summary: Ensemble that elects leaders and keeps configuration
@@ -95,7 +96,10 @@ roles:
       mesos-operator: {user: operator, gap: your own clients need the new password at once}
       mesos-reader: {user: reader, gap: consoles and exporters cannot read from Mesos}
     folders: {mesos-master.flags.work_dir: {has: the list of agents}}
-    wipe: {mesos: [/etc/mesos], mesos-master: [flags.work_dir/replicated_log]}
+    carry: {mesos-master: [flags.work_dir/replicated_log]}
+    wipe:
+      mesos: [/etc/mesos]
+      mesos-master: [flags.work_dir/replicated_log, /etc/mesos/zk, /etc/mesos/master-credentials.json]
     providers: [mesos]
 
   mesos-agent:
@@ -305,6 +309,7 @@ roles:
     doors: {https: /v2/}
     passwords: {registry-pull: {user: agent}, registry-backup: {user: backup}}
     folders: {utopia-registry.data_dir: {has: the images of all releases, unit: utopia-registry docker-registry}}
+    carry: {utopia-registry: [data_dir]}
     wipe: {utopia-registry: [/etc/utopia-registry]}
 
   log-aggregator:
@@ -394,6 +399,7 @@ roles:
     tls: [prometheus, alertmanager]
     doors: {prometheus: /-/ready, alertmanager: /-/ready}
     passwords: {prometheus-operator: {user: operator, gap: consoles cannot read metrics and alerts}}
+    carry: {prometheus: [/var/lib/prometheus/metrics2], alertmanager: [/var/lib/alertmanager]}
     wipe: {prometheus: [/etc/prometheus], alertmanager: [/etc/alertmanager]}
 
   backup:
@@ -423,4 +429,5 @@ roles:
     tls: [https]
     doors: {https: /v1/status}
     passwords: {backup-operator: {user: operator}}
+    carry: {utopia-backup: [/var/lib/utopia-backup]}
     wipe: {utopia-backup: [/etc/utopia-backup, /var/lib/utopia-backup/topology]}

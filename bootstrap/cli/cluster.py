@@ -18,6 +18,7 @@ from bootstrap.cli import _operation
 from bootstrap.operations import LOG
 
 if TYPE_CHECKING:
+    from bootstrap.phases import Context
     from bootstrap.phases.execute import Outcome
     from bootstrap.topology.config import Checked
     from bootstrap.topology.model import Cluster
@@ -58,7 +59,6 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Execute the plan that `bootstrap plan` prints."""
     from bootstrap.cli import _chosen_nodes, _login
     from bootstrap.cli.verify import known
-    from bootstrap.operations.run import run_operation
     from bootstrap.phases import Context, pinned, switch
     from bootstrap.phases.execute import select
     from bootstrap.topology import config, plan
@@ -84,7 +84,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         accept_change=args.accept_change,
     )
     _announce(args, checked, report)
-    outcome = run_operation(context, phases, report, sets_up=True)
+    outcome = _execute(context, phases, report)
     login = ""
     if made.cluster.lab and made.pillar["console"] and _is_complete(outcome) and not left_out:
         login = _login.ensure(made.cluster)
@@ -95,6 +95,19 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if login:
         report.warning(f"`utopia` could not log in: {login}. The next run tries again.")
     return outcome.status
+
+
+def _execute(context: Context, phases: tuple[Phase, ...], report: Report) -> Outcome:
+    from bootstrap.operations.run import run_operation
+    from bootstrap.state import placement, state_folder
+
+    if not state_folder.belongs_to(context.cluster) or not placement.due(context.cluster, context.accept_change):
+        return run_operation(context, phases, report, sets_up=True)
+    from bootstrap.cli import _fresh
+    from bootstrap.operations.growth import start
+
+    _fresh.ensure(context.cluster, report)  # another operator may have moved the roles, and the lock with them
+    return start.run(context, phases, report)
 
 
 def _refuse_no_work(args: argparse.Namespace, phases: tuple[Phase, ...], left_out: frozenset[str]) -> None:

@@ -22,12 +22,19 @@ def add_arguments(_parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the plan that `bootstrap cluster` runs."""
+    from bootstrap.state import placement, state_folder
     from bootstrap.topology import config, plan
 
     made = plan.make(config.load(args.env))
+    route = placement.route(made.cluster) if state_folder.belongs_to(made.cluster) else None
+    stages = {stage.name: stage.summary for stage in route.stages()} if route else {}
     if report.as_json:
-        report.json(made.as_json())
+        listed = [{"name": name, "summary": summary} for name, summary in stages.items()]
+        report.json(made.as_json() | ({"stages": listed} if listed else {}))
         return ExitStatus.OK
+    if stages:
+        report.table(["stage before the phases", "roles"], list(stages.items()))
+        report.line()
     report.table(
         ["phase", "after", "components", "nodes"],
         [

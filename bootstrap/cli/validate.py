@@ -42,7 +42,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 def _with_pinned(checked: Checked) -> Checked:
     """Add the changes of pinned settings since the last run. They are warnings where only the nodes can decide."""
-    from bootstrap.state import node_records, pinned_values, state_folder
+    from bootstrap.state import node_records, pinned_values, placement, state_folder
     from bootstrap.topology.finding import FileFinding
     from bootstrap.topology.pinned import changes
 
@@ -50,6 +50,7 @@ def _with_pinned(checked: Checked) -> Checked:
     if cluster is None or not state_folder.belongs_to(cluster) or not (given := pinned_values.read(checked.env)):
         return checked
     in_use = bool(node_records.read(checked.env, node_records.AGENTS))
+    route = placement.route(cluster)
     found = [
         FileFinding(
             str(cluster.path),
@@ -59,7 +60,7 @@ def _with_pinned(checked: Checked) -> Checked:
             f"write the old value again, or: {change.way}",
             severity="error" if change.for_life and in_use else "warning",
         )
-        for change in changes.find(given, cluster)
+        for change in changes.find(given, cluster, moving=route.guided if route else ())
     ]
     fix = "keep them and their password until a new backup is whole"
     for warning in pinned_values.warnings(cluster):

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
 
 from bootstrap.base import paths
-from bootstrap.base.errors import ReleaseError
+from bootstrap.base.errors import OperatorError, ReleaseError
 from bootstrap.base.report import Report
 from bootstrap.operations import LOG, address
 from bootstrap.phases import Context, custody, machines, pinned, state_copy, upgrade
 from bootstrap.phases.execute import Outcome, exclusive, execute
-from bootstrap.state import state_folder
+from bootstrap.state import placement, state_folder
 from bootstrap.state.journal import Journal
 from bootstrap.topology import release_record
 from bootstrap.topology.plan import Phase, Plan, builds_on_admin
@@ -44,7 +44,18 @@ def run_operation(
             outcome = execute(plan, phases, context, Journal(folder))
         if sets_up:
             upgrade.finish(context, {phase.name for phase in outcome.phases if not phase.error})
+        if sets_up or context.leaving or context.restores:
+            _record_roles(context, phases, outcome)
     return outcome
+
+
+def _record_roles(context: Context, phases: Sequence[Phase], outcome: Outcome) -> None:
+    """Record where roles were set up, so that a later run can move them."""
+    passed = {phase.name for phase in outcome.phases if not phase.error} & context.cluster.roles.keys()
+    roles = {each.name: context.present(each.nodes) for each in phases if each.kind == "role" and each.name in passed}
+    if placement.add(context.cluster, {role: nodes for role, nodes in roles.items() if nodes}):
+        with suppress(*([OperatorError] if outcome.errors else [])):  # the first error is the one to report
+            context.guard.share_changes()
 
 
 def _guard_change(context: Context) -> None:

@@ -86,6 +86,7 @@ class Context:
         self.accept_switch = tuple(accept_switch)  # roles that may get another provider
         self.accept_change = tuple(accept_change)  # pinned settings that may change without their data
         self.leaving: tuple[str, ...] = ()  # nodes whose machines this run removes or replaces
+        self.moving: tuple[str, ...] = ()  # roles whose data this run takes to their new nodes
         self.focus: frozenset[str] | None = None  # the only phases of roles with work, if phase salt found out
         self.guard = Guard()
         self.artifact_warnings: tuple[str, ...] = ()

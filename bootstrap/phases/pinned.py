@@ -18,11 +18,12 @@ from bootstrap.phases import Context, state_copy
 from bootstrap.phases.live.scheduler import Scheduler
 from bootstrap.salt.files import BIN, PILLAR
 from bootstrap.ssh import known_hosts
-from bootstrap.state import node_records, pinned_values
+from bootstrap.state import node_records, pinned_values, placement
 from bootstrap.topology import ensemble_record
 from bootstrap.topology.pinned import changes
 from bootstrap.topology.pinned.changes import Change, Given
 from bootstrap.topology.pinned.table import SCHEDULER_RAN
+from bootstrap.topology.rules.ensemble_steps import is_one_step
 from utopia.names import some
 
 PAGE = "operate/pinned-settings.md"
@@ -44,6 +45,7 @@ except (FileNotFoundError, ValueError, KeyError):
 
 def check(context: Context) -> None:
     """Raise RefusedError with each change that would leave data behind, and the way to make it."""
+    _refuse_leaps(context)
     _refuse(context, _served(context) or pinned_values.read(context.cluster.env))
 
 
@@ -84,7 +86,25 @@ def _served(context: Context) -> Given | None:
 
 def _changes(context: Context, given: Given) -> list[Change]:
     leaving = {*context.leaving, *node_records.read(context.cluster.env, node_records.REPLACING)}
-    return [each for each in changes.find(given, context.cluster, leaving) if each.name not in context.accept_change]
+    found = changes.find(given, context.cluster, leaving, context.moving)
+    return [each for each in found if each.name not in context.accept_change]
+
+
+def _refuse_leaps(context: Context) -> None:
+    """Refuse a run that would apply at once what `bootstrap cluster` does in stages."""
+    cluster, role = context.cluster, ensemble_record.ROLE
+    if route := placement.route(cluster, context.accept_change):
+        leaps, how = route.leaps, "without --only, --from, --skip and --node"
+    else:
+        is_safe = is_one_step(ensemble_record.read(cluster.env), [node.name for node in cluster.with_role(role)])
+        leaps, how = () if is_safe else (role,), "once with the previous topology, then with this one"
+    if roles := [name for name in leaps if name not in context.moving]:
+        raise RefusedError(
+            f"this run cannot give {some(roles)} other nodes; no node was changed",
+            where=str(cluster.path),
+            cause="that needs stages, which start from the roles that a run of this release has recorded",
+            next_step=f"run bootstrap cluster {how}",
+        )
 
 
 def _refuse(context: Context, given: Given | None) -> None:

@@ -22,7 +22,8 @@ RENEWING = "renewing"  # id: the agent id that is being given up
 REBOOTING = "rebooting"  # boot: the one before the command; at: its last progress (Unix time)
 REPLACING = "replacing"  # no facts: the old machine has left, and the new one is not finished
 PINNED = "pinned"  # see pinned_values.py
-KINDS = (NODES, AGENTS, RENEWING, REBOOTING, REPLACING, PINNED)
+PLACED, MOVING = "placed", "moving"  # see placement.py
+KINDS = (NODES, AGENTS, RENEWING, REBOOTING, REPLACING, PINNED, PLACED, MOVING)
 
 Facts = Mapping[str, Any]
 _lock = threading.Lock()

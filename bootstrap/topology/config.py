@@ -221,6 +221,11 @@ def remember_ids(cluster: Cluster) -> None:
     atomic.write(folder / _REMEMBERED, json.dumps(before | ids, indent=2, sort_keys=True) + "\n")
 
 
+def remembered_ids(env: str) -> dict[str, int]:
+    """Return the recorded ids by node. `check` has reported a damaged file."""
+    return _read_ids(_remembered_file(env))
+
+
 def forget_ids(env: str) -> None:
     """Forget the recorded ids. For environments whose machines and data were removed."""
     (paths.state_dir(env) / _REMEMBERED).unlink(missing_ok=True)

@@ -174,6 +174,7 @@ class Role:
     passwords: Mapping[str, Password] = field(default_factory=dict)
     folders: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     wipe: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    carry: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
     @property
     def before(self) -> tuple[str, ...]:

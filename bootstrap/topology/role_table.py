@@ -17,7 +17,7 @@ _ROW = (  # by the sections of pillar/README.md
     *("summary", "components", "artifacts", "providers", "needs", "after", "beside", "counts", "added", "requires"),
     *("ports", "callers", "connections", "tls", "certificate", "site", "pages"),
     *("health", "probe", "unasked", "restart", "leader", "stop", "worker", "units"),
-    *("secrets", "passwords", "doors", "tree", "recovery", "folders", "wipe"),
+    *("secrets", "passwords", "doors", "tree", "recovery", "folders", "carry", "wipe"),
 )
 _MAJORITY, FORWARDING, _STANDBY = _LEADERS = ("majority", "forwarding", "standby")
 _PROVIDER = ("components", "restart", "secrets", "artifacts", "tls", "with")
@@ -80,6 +80,7 @@ def _role(name: str, fields: Fields) -> Role:
     recovery = _among(fields, "recovery", fields.texts("recovery"), ("stop", "rejoin"), "step")
     if "stop" in recovery and not fields.raw.get("stop"):
         fields.add("stop", None, "is missing", "add the place of the role in the order of stopping")
+    carried = fields.inner("carry")
     return Role(
         name=name,
         summary=fields.text("summary", required="say in a few words what the role is for") or "",
@@ -113,6 +114,7 @@ def _role(name: str, fields: Fields) -> Role:
         passwords=dict(_passwords(fields, doors)),
         folders={key: _record(folders, key, ("has",), ("unit", "overridden_by", "default")) for key in folders.raw},
         wipe=dict(_wipe(fields.inner("wipe"))),
+        carry={component: carried.texts(component) for component in carried.raw},
     )
 
 

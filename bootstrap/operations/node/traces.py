@@ -62,7 +62,7 @@ def forget(context: Operation, phase: Phase) -> PhaseResult:
     if context.order.action == "replace":  # from now on, a machine with this name is the new one
         node_records.update(env, node_records.REPLACING, {name: {} for name in nodes})
     for kind in reversed(node_records.KINDS):
-        if kind != node_records.REPLACING or context.order.action == "remove":
+        if kind not in (node_records.REPLACING, node_records.PLACED) or context.order.action == "remove":
             node_records.update(env, kind, dict.fromkeys(nodes))
     return PhaseResult(changes=changes)
 

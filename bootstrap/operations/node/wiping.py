@@ -18,12 +18,14 @@ from bootstrap.topology import role_table
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Plan
 
+OF_ADMIN = (
+    *("/var/lib/utopia/shared-state", "/srv/utopia/pillar", "/etc/salt/pki/master", "/etc/salt/api-users"),
+    "/etc/utopia/tls",
+)
 # Of every node: the key of its minion, and what Salt keeps of the pillar and of replaced files.
 _EVERYWHERE = (
     *("/etc/salt/pki/minion/minion.pem", "/var/cache/salt", "/var/lib/utopia/last-ready"),
-    # Of a node that once had the role admin.
-    *("/var/lib/utopia/shared-state", "/srv/utopia/pillar", "/etc/salt/pki/master", "/etc/salt/api-users"),
-    "/etc/utopia/tls",
+    *OF_ADMIN,  # it may once have had that role
 )
 # Our units say so in their first line. Timers, sockets and paths come first, because they start services.
 _STOP_UNITS = """\
@@ -36,7 +38,7 @@ for unit in *.timer *.socket *.path *.service; do
 done
 """
 # Tasks outlive their agent, and their containers have the secrets of applications.
-_STOP_TASKS = """\
+STOP_TASKS = """\
 systemctl kill --kill-who=all --signal=KILL mesos-agent 2>/dev/null || true
 if docker info >/dev/null 2>&1; then
     docker ps --all --quiet --filter 'name=^/?(mesos-|utopia-proof$)' | xargs -r docker rm --force --volumes >/dev/null
@@ -46,7 +48,7 @@ fi
 
 def script(plan: Plan, node: Node) -> str:
     """Return the script for a node. It can be repeated."""
-    tasks = _STOP_TASKS if AGENT in node.roles else ""
+    tasks = STOP_TASKS if AGENT in node.roles else ""
     files = doomed(plan.pillar["settings"], plan.node_pillar[node.name]["components"])
     removal = f"rm -rf --one-file-system -- {shlex.join(files)}\n"
     return f"set -e\n{services.leaving(plan.cluster, node)}{_STOP_UNITS}{tasks}{removal}"
@@ -55,11 +57,11 @@ def script(plan: Plan, node: Node) -> str:
 def doomed(settings: Mapping[str, Any], components: Collection[str]) -> list[str]:
     """Return the files and folders that the script deletes."""
     rows = role_table.shipped().values()
-    found = (_path(settings, name, path) for row in rows for name in components for path in row.wipe.get(name, ()))
+    found = (located(settings, name, path) for row in rows for name in components for path in row.wipe.get(name, ()))
     return sorted({*_EVERYWHERE, *found})
 
 
-def _path(settings: Mapping[str, Any], component: str, path: str) -> str:
+def located(settings: Mapping[str, Any], component: str, path: str) -> str:
     """Return an absolute path as it is. In SETTING/NAME, put in the component's setting, which must exist."""
     setting, _, name = path.partition("/")
     folder: Any = reduce(getitem, setting.split("."), settings[component]) if setting else "/"

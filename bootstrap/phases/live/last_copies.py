@@ -34,7 +34,7 @@ class Copy:
 
 def find(context: Context, nodes: Collection[str], *, shards_move: bool = False) -> list[Copy]:
     """Return the last copies on `nodes`. `shards_move`: running members of the index will hand theirs over."""
-    return [*_folders(context, nodes), *_images(context, nodes), *_shards(context, nodes, shards_move)]
+    return [*folders(context, nodes), *_images(context, nodes), *_shards(context, nodes, shards_move)]
 
 
 def refusals(context: Context, copies: Collection[Copy]) -> Iterator[str]:
@@ -73,7 +73,8 @@ def _images(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
             yield Copy(registry.ROLE, what, remedy, "images")
 
 
-def _folders(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
+def folders(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
+    """Yield the `data` folders on `nodes`, also those that no application uses."""
     agents = [node.name for node in context.cluster.with_role(AGENT) if node.name in nodes]
     hosts = {*agents, *(set(nodes) - {node.name for node in context.cluster.nodes})}  # unknown ones may be agents
     used = set(Scheduler(context).with_data(hosts)) if hosts and context.cluster.with_role(marathon.ROLE) else set()

@@ -15,6 +15,7 @@ from bootstrap.topology.pinned.table import NETWORK, PINS, Pin
 
 AGENT = "mesos-agent"
 _REGISTRY, _INDEX, _MASTER = "registry", "elasticsearch", "mesos-master"
+_MOVE = "keep the node in the file, without the role, and let a whole run of `bootstrap cluster` move the data"
 NAMES = (*(pin.key for pin in PINS), "versions", "address", "node-name", ADMIN_ROLE, _REGISTRY, _INDEX, _MASTER, AGENT)
 
 
@@ -77,14 +78,18 @@ def flat(settings: Mapping[str, Any], above: str = "") -> Iterator[tuple[str, An
             yield f"{above}{key}", value
 
 
-def find(given: Given, cluster: Cluster, leaving: Collection[str] = ()) -> list[Change]:
-    """Return all changes. `leaving`: nodes that an operation removes or replaces, with checks of its own."""
+def find(given: Given, cluster: Cluster, leaving: Collection[str] = (), moving: Collection[str] = ()) -> list[Change]:
+    """Return all changes. `leaving`: nodes that an operation removes or replaces, with checks of its own.
+
+    `moving`: roles that take their data along, from the nodes that are still in the topology.
+    """
+    listed = {node.name for node in cluster.nodes}
     staying = Given(given.values, {name: facts for name, facts in given.nodes.items() if name not in leaving})
     return [
         *_of_settings(given, cluster),
         *_of_versions(given, cluster),
         *_of_nodes(staying, cluster),
-        *_of_roles(staying, cluster),
+        *(each for each in _of_roles(staying, cluster) if each.name not in moving or set(each.nodes) - listed),
     ]
 
 
@@ -183,20 +188,20 @@ def _of_roles(given: Given, cluster: Cluster) -> Iterator[Change]:
             continue
         what = f"role {role}: no longer on {', '.join(gone)}"
         if role == ADMIN_ROLE:
-            way = f"keep the name, and give it another machine with `bootstrap node replace {gone[0]}`"
+            way = f"{_MOVE}. If its machine is lost: `bootstrap node replace {gone[0]}`"
             yield Change(role, what, "that node has the lock and the shared state", way)
         elif role == _REGISTRY:
             key = "utopia-registry.data_dir"
             images = f"{given.values.get(key) or wanted(cluster)[key]}/docker/registry/v2/repositories"
             way = (
-                "run `bootstrap backup` with the old file. With the new one, run "
+                f"{_MOVE}. With a backup instead, run "
                 "`bootstrap cluster --accept-change registry --skip verify`, then `bootstrap restore --part images`"
             )
             stored = f"ls {shlex.quote(images)} | grep -qvx base"  # each run pushes the base image
             yield Change(role, what, "that node has the images of all releases", way, gone, stored)
         elif role == AGENT:
-            way = "move them with `utopia data move`, or give them up with `bootstrap node remove`"
+            way = f"{_MOVE}. Or use `utopia data move`, or give them up with `bootstrap node remove`"
             yield Change(role, what, "`data` folders stay on their host", way, gone)
         elif now and (now.isdisjoint(before) or (role == _INDEX and len(gone) > 1)):
-            way = "let members leave with `bootstrap node remove` or `replace`, or use a backup and `bootstrap restore`"
+            way = f"{_MOVE}. For lost members, use `bootstrap node replace`, or a backup and `bootstrap restore`"
             yield Change(role, what, "the other members may not have their data", way, gone, _ran(cluster, role))

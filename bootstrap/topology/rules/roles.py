@@ -42,7 +42,7 @@ def _others(role: Role) -> Iterator[tuple[Keys, str]]:
 
 def _components(role: Role) -> Iterator[tuple[Keys, str]]:
     """Yield every component that the row names, with its place."""
-    for key in ("components", "folders", "wipe"):
+    for key in ("components", "folders", "carry", "wipe"):
         yield from ((("roles", role.name, key), name.partition(".")[0]) for name in getattr(role, key))
     for provider in role.providers:
         keys = ("roles", role.name, "providers", provider.name)

@@ -998,23 +998,14 @@ cases:
 
   - case: one ZooKeeper becomes three at once
     members: [control-1]
-    expect:
-      - 'nodes.control-2.roles: 2 of 3 members would be new, and start without data: they are a majority, and would
-        agree on an empty tree. At the last run there was control-1 (found control-2, control-3); keep the members
-        there were, add control-2 alone, run bootstrap cluster, then the next (docs/operate/nodes.md, ZooKeeper); if
-        their data is gone for good, remove STATE/zookeeper-members.json'
+    expect: []
 
   - case: three ZooKeepers become five at once
     change:
       nodes/control-4: {address: 10.1.0.14, roles: [zookeeper], zookeeper_id: 4}
       nodes/control-5: {address: 10.1.0.15, roles: [zookeeper], zookeeper_id: 5}
     members: [control-1, control-2, control-3]
-    expect:
-      - 'nodes.control-4.roles: 2 of 5 members would be new, and start without data: with one that lags behind they
-        are a majority, and what the others agreed on is lost. At the last run there were control-1, control-2,
-        control-3 (found control-4, control-5); keep the members there were, add control-4 alone, run bootstrap
-        cluster, then the next (docs/operate/nodes.md, ZooKeeper); if their data is gone for good, remove
-        STATE/zookeeper-members.json'
+    expect: []
 
   - case: three ZooKeepers become one at once
     change:
@@ -1023,9 +1014,9 @@ cases:
     members: [control-1, control-2, control-3]
     expect:
       - 'nodes: 2 of 3 members would leave at once: what they alone have agreed on would be lost, and while they run
-        they are a majority of their own (found control-2, control-3); take away one at a time, and run bootstrap
-        cluster between (docs/operate/nodes.md, ZooKeeper); if their data is gone for good, remove
-        STATE/zookeeper-members.json'
+        they are a majority of their own (found control-2, control-3);
+        keep the old nodes in the file, without the role, until bootstrap cluster has moved it (docs/operate/nodes.md);
+        if their data is gone for good, remove STATE/zookeeper-members.json'
 
   - case: the only ZooKeeper becomes another
     change:
@@ -1034,13 +1025,13 @@ cases:
     members: [control-9]
     expect:
       - 'nodes: 1 of 1 member would leave at once: what they alone have agreed on would be lost, and while they run
-        they are a majority of their own (found control-9); add the new one first, run bootstrap cluster, then take
-        this one away (docs/operate/nodes.md, ZooKeeper); if their data is gone for good, remove
-        STATE/zookeeper-members.json'
+        they are a majority of their own (found control-9);
+        keep the old nodes in the file, without the role, until bootstrap cluster has moved it (docs/operate/nodes.md);
+        if their data is gone for good, remove STATE/zookeeper-members.json'
       - 'nodes.control-1.roles: 1 of 1 member would be new, and start without data: they are a majority, and would
-        agree on an empty tree. At the last run there was control-9 (found control-1); keep the members there were,
-        add control-1 alone, run bootstrap cluster, then the next (docs/operate/nodes.md, ZooKeeper); if their data is
-        gone for good, remove STATE/zookeeper-members.json'
+        agree on an empty tree. At the last run there was control-9 (found control-1);
+        keep the old nodes in the file, without the role, until bootstrap cluster has moved it (docs/operate/nodes.md);
+        if their data is gone for good, remove STATE/zookeeper-members.json'
 
   - case: a step from one ZooKeeper to three
     change:

@@ -1,0 +1,1 @@
+"""Move roles between nodes in `bootstrap cluster`. `topology/stages.py` has the order."""

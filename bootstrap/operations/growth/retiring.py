@@ -1,0 +1,79 @@
+"""Stop the services of roles that a node has lost, and delete their secrets. Its other roles are not disturbed."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Collection
+from dataclasses import replace
+
+from bootstrap.base import paths
+from bootstrap.base.errors import MachinesError
+from bootstrap.health.mesos import AGENT
+from bootstrap.operations.node import wiping
+from bootstrap.phases import Context, PhaseResult
+from bootstrap.phases.live import services
+from bootstrap.state import placement
+from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node
+from bootstrap.topology.plan import Phase
+from bootstrap.topology.stages import with_added
+
+_SECONDS = 600.0
+_KINDS = ("timer", "socket", "path", "service")  # those that start services come first
+# A failed run must not bring back the files of before the move, such as a smaller quorum.
+_DISABLE = """\
+for unit in {units}; do
+    if systemctl cat "$unit" >/dev/null 2>&1; then
+        systemctl --quiet disable --now "$unit"
+        if systemctl --quiet is-failed "$unit"; then systemctl reset-failed "$unit"; fi
+    fi
+    rm -f "/var/lib/utopia/restart-needed/${{unit%.service}}" "/var/lib/utopia/last-ready/${{unit%.service}}".*
+done
+"""
+
+
+def stop(context: Context, name: str, roles: Collection[str]) -> None:
+    """Stop the services of `roles` on a node gently. They do not return with a reboot. Raise MachinesError."""
+    cluster, lost = context.cluster, with_added(context.cluster, roles)
+    node = _node(cluster, name)
+    folders = [paths.SALT / component / "files" for component in sorted(_components(cluster, node, lost))]
+    units = [file.name for kind in _KINDS for folder in folders for file in sorted(folder.glob(f"*[!@].{kind}"))]
+    units += cluster.roles[ADMIN_ROLE].units if ADMIN_ROLE in lost else ()
+    script = services.leaving(cluster, replace(node, roles=lost)) + _DISABLE.format(units=shlex.join(units))
+    _run(context, name, script + (wiping.STOP_TASKS if AGENT in lost else ""), f"cannot stop {', '.join(roles)}")
+
+
+def retire(context: Context, phase: Phase) -> PhaseResult:
+    """Remove the former roles of all nodes that answer. A role that no node has now keeps its files."""
+    cluster, settings, changes = context.cluster, context.plan.pillar["settings"], {}
+    for name, roles in placement.surplus(cluster).items():
+        if name in context.absent:
+            continue
+        context.progress(phase.name, f"removing {', '.join(roles)}", node=name)
+        stop(context, name, roles)
+        moved = with_added(cluster, filter(cluster.with_role, roles))
+        files = set(wiping.doomed(settings, _components(cluster, _node(cluster, name), moved)))
+        files -= set(wiping.doomed(settings, context.plan.node_pillar[name]["components"]))
+        files |= set(wiping.OF_ADMIN if ADMIN_ROLE in roles else ())
+        _run(context, name, f"rm -rf --one-file-system -- {shlex.join(sorted(files))}", "cannot delete our secrets")
+        placement.clear(cluster.env, name, roles)
+        changes[name] = len(roles)
+    return PhaseResult(changes=changes)
+
+
+def _components(cluster: Cluster, node: Node, lost: Collection[str]) -> set[str]:
+    """Return the components that a node needs only for the roles `lost`."""
+
+    def of(roles: set[str]) -> set[str]:
+        return {component for role in roles for component in cluster.roles[role].beside_roles(roles).components}
+
+    every = {BASE_ROLE, *node.roles, *lost}
+    return of(every) - of(every - set(lost))
+
+
+def _node(cluster: Cluster, name: str) -> Node:
+    return next(node for node in cluster.nodes if node.name == name)
+
+
+def _run(context: Context, name: str, script: str, what: str) -> None:
+    done = context.hosts.run(name, f"set -e\n{script}", sudo=True, stdin="", timeout=_SECONDS)
+    done.require(MachinesError, what, where=f"node {name}")
