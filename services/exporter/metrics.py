@@ -30,11 +30,12 @@ class Metrics:
         family.add_sample(name, dict(labels or {}), value)
 
     def take(self, others: Metrics) -> None:
-        """Add the metrics of another source."""
+        """Add the metrics of another source. Mesos' master and agent both report their machine: the first counts."""
         for name, family in others._families.items():
             mine = self._families.setdefault(name, family)
             if mine is not family:
-                mine.samples += family.samples
+                known = [sample.labels for sample in mine.samples]
+                mine.samples += [sample for sample in family.samples if sample.labels not in known]
 
     def collect(self) -> Iterable[Metric]:
         """Yield the metrics for prometheus_client."""

@@ -225,3 +225,12 @@ def test_settings(tmp_path) -> None:
     path.write_text(json.dumps(document | {"binds": ""}))
     with pytest.raises(SettingsError, match="binds"):
         load(path)
+
+
+def test_a_series_of_two_sources_appears_once() -> None:
+    master, agent = Metrics(), Metrics()
+    for source, name, value in ((master, "master", 1), (agent, "agent", 2)):
+        source.gauge("mesos_system_load_1min", "", value)
+        source.gauge("up", "", 1, {"part": name})
+    master.take(agent)
+    assert samples(master) == {("mesos_system_load_1min", ""): 1, ("up", "master"): 1, ("up", "agent"): 1}
