@@ -7,7 +7,7 @@ roles:
     components: [base, firewall, node-proof]
     ports: {ssh: 22/tcp}
     callers: {ssh: [operator]}
-    requires: {memory: 512, disk: {/var: 2, /opt: 1}, run: [/opt]}
+    requires: {memory: 512, compact: 300, disk: {/var: 2, /opt: 1}, run: [/opt]}
     units: [salt-minion, utopia-firewall]
 
   admin:
@@ -19,7 +19,7 @@ roles:
     connections: {salt-publish: 1000, salt-return: 1000}
     probe: artifact-server
     secrets: [salt-api]
-    requires: {memory: 1024, disk: {artifact-server.root: 2}}
+    requires: {memory: 1024, compact: 300, disk: {artifact-server.root: 2}}
     pages:
       artifacts: {port: artifacts, scheme: https}
     tls: [salt-api, artifacts]
@@ -44,6 +44,7 @@ roles:
     certificate: ["zookeeper.{domain}"]
     requires:
       memory: 1024
+      compact: 110
       disk: {zookeeper.data_dir: 5, zookeeper.log_dir: 5}
       data: [zookeeper.data_dir, zookeeper.log_dir]
     tls: [secure]
@@ -64,7 +65,7 @@ roles:
     probe: docker
     restart: {container-names: "25%", docker: "10%"}
     artifacts: [task-image]
-    requires: {memory: 256, disk: {/var/lib/docker: 20}, run: [/var/lib/docker], modules: [overlay]}
+    requires: {memory: 256, compact: 60, disk: {/var/lib/docker: 20}, run: [/var/lib/docker], modules: [overlay]}
     worker: true
     units: [containerd]
     unasked: "not visible from outside: bootstrap verify asks the engine"
@@ -82,7 +83,7 @@ roles:
     probe: mesos-master
     restart: {mesos-master: "1"}
     secrets: [zookeeper-mesos, mesos-agent, mesos-framework, mesos-operator, mesos-reader]
-    requires: {memory: 1024, disk: {mesos-master.flags.work_dir: 2}, data: [mesos-master.flags.work_dir]}
+    requires: {memory: 1024, compact: 15, disk: {mesos-master.flags.work_dir: 2}, data: [mesos-master.flags.work_dir]}
     artifacts: [mesos]
     pages:
       state: {port: http, path: /master/state, user: operator, secret: mesos-operator}
@@ -116,6 +117,7 @@ roles:
     certificate: ["agent.{domain}"]
     requires:
       memory: 512
+      compact: 20
       disk: {mesos-agent.flags.work_dir: 10}
       data: [mesos-agent.flags.work_dir]
       run: [mesos-agent.flags.work_dir]
@@ -139,7 +141,7 @@ roles:
     callers: {http: [marathon, ingress, console, backup, operator]}
     probe: marathon
     secrets: [zookeeper-marathon, mesos-framework, marathon-operator]
-    requires: {memory: 1024}
+    requires: {memory: 1024, compact: 55}
     certificate: ["marathon.{domain}"]
     pages:
       apps: {port: http, path: /v2/apps, user: operator, secret: marathon-operator}
@@ -171,7 +173,7 @@ roles:
     probe: ingress
     restart: {haproxy: "1"}
     secrets: [haproxy-stats]
-    requires: {memory: 512}
+    requires: {memory: 512, compact: 60}
     certificate: ["*.{domain}", "{domain}", localhost, hello.localhost]  # clients reject *.localhost
     pages:
       rules: {port: api, path: /api/services, user: operator, secret: router-api}
@@ -232,6 +234,7 @@ roles:
       health: {port: http, scheme: https, path: /_cluster/health, user: operator, secret: elasticsearch-operator}
     requires:
       memory: 2048
+      compact: 520
       disk: {elasticsearch.data_dir: 20}
       data: [elasticsearch.data_dir]
       map_count: 262144
@@ -279,7 +282,7 @@ roles:
     artifacts: [service-wheels, services]
     site: {name: utopia, port: https, health: /health}
     certificate: ["console.{domain}"]
-    requires: {memory: 256}
+    requires: {memory: 256, compact: 60}
     pages:
       console: {port: https, scheme: https, path: /, user: operator, secret: console-operator}
     stop: 30
@@ -301,7 +304,7 @@ roles:
     artifacts: [base-image, service-wheels, services]
     site: {name: registry, port: https, health: /health}
     certificate: ["registry.{domain}"]
-    requires: {memory: 256, disk: {utopia-registry.data_dir: 20}}
+    requires: {memory: 256, compact: 45, disk: {utopia-registry.data_dir: 20}}
     pages:
       images: {port: https, scheme: https, path: /v2/_catalog, user: agent, secret: registry-pull}
     units: [docker-registry]
@@ -336,6 +339,7 @@ roles:
     needs: [elasticsearch]
     after: [log-aggregator]
     probe: logs
+    requires: {compact: 15}
     secrets: [elasticsearch-shipper]
     worker: true
     folders:
@@ -359,6 +363,7 @@ roles:
     ports: {exporter: 9105/tcp}
     callers: {exporter: [alerts, operator]}
     probe: monitoring
+    requires: {compact: 55}
     certificate: ["monitoring.{domain}"]
     tls: [exporter]
     worker: true
@@ -390,6 +395,7 @@ roles:
     ports: {prometheus: 9090/tcp, alertmanager: 9093/tcp}
     callers: {prometheus: [console, operator], alertmanager: [alerts, operator]}
     probe: prometheus
+    requires: {compact: 85}
     restart: {prometheus: "1", alertmanager: "1"}
     secrets: [monitoring-scrape, prometheus-operator]
     certificate: ["prometheus.{domain}"]
@@ -422,7 +428,7 @@ roles:
       - elasticsearch-operator
     artifacts: [service-wheels, services]
     certificate: ["backup.{domain}"]
-    requires: {memory: 512, disk: {/var/lib/utopia-backup: 2}}
+    requires: {memory: 512, compact: 35, disk: {/var/lib/utopia-backup: 2}}
     pages:
       backup: {port: https, scheme: https, path: /v1/status, user: operator, secret: backup-operator}
     added: {by: utopia-backup.destination, to: admin, when: the backup has a destination}

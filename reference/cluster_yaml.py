@@ -99,6 +99,7 @@ def _node(roles: list[str], texts: Descriptions) -> Schema:
         "address": typed(str),
         "roles": _names(roles),
         "zookeeper_id": typed(int),
+        "compact": typed(bool),
         "attributes": typed(dict, additionalProperties=typed(str, float)),
         "resources": record({key: typed(str) if key == "ports" else typed(str, float) for key in resources._RESOURCES}),
     }

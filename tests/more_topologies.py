@@ -54,6 +54,17 @@ def with_backup(folder: Path, settings: Mapping[str, Any] | None = None) -> str:
     return _write(folder, "backed", _production() | {"settings": every})
 
 
+def one_host(folder: Path, **changes: Any) -> str:
+    """Write production with all its roles on admin-1: environment `one`. `changes`: other keys of the file."""
+    document = _production()
+    roles = dict.fromkeys(role for node in document["nodes"].values() for role in node["roles"])
+    nodes = {"admin-1": {"address": "172.30.10.21", "roles": list(roles), "zookeeper_id": 1}}
+    settings = {"artifact-server": {"salt_api_port": 8001}, **changes.pop("settings", {})}
+    return _write(
+        folder, "one", document | {"network": "172.30.10.0/24", "nodes": nodes, "settings": settings} | changes
+    )
+
+
 def with_settings(folder: Path, settings: Mapping[str, Any]) -> str:
     """Write production with these settings: environment `changed`."""
     return _write(folder, "changed", _production() | {"settings": dict(settings)})

@@ -65,6 +65,7 @@ def derive(context: Context, nodes: Sequence[str], repository: Repository | None
             address=address,
             port=port,
             nodes=len(names),
+            compact=admin.compact,
         ),
         tls=salt_files.tls(context.authority.issue(admin.name, dns, [address])),
         minions=minions,

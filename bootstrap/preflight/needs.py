@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from bootstrap.topology import component_settings
+from bootstrap.topology import compact, component_settings
 from bootstrap.topology.firewall import EVERY_NODE, NETWORK
 from bootstrap.topology.model import BASE_ROLE, CALLERS, Cluster, Node, Port, Role, pretends_open_files
 
@@ -49,8 +50,12 @@ def of(cluster: Cluster, node: Node) -> Needs:
         for path, size in role.requires.disk.items():
             place = resolve(cluster, path)
             disk[place] = disk.get(place, 0) + size
+    memory = sum(role.requires.memory for role in roles) + _offered(node)
+    if node.compact:
+        memory = compact.kept(cluster, node) + max(_offered(node), compact.SPARE_MIB)
+        disk = {place: math.ceil(size * compact.DISK_SHARE) for place, size in disk.items()}
     return Needs(
-        memory=sum(role.requires.memory for role in roles) + _offered(node),
+        memory=memory,
         disk=disk,
         data={resolve(cluster, path): role.name for role in roles for path in role.requires.data},
         run=tuple(resolve(cluster, path) for role in roles for path in role.requires.run),

@@ -126,7 +126,7 @@ def accepted_keys(minions: Mapping[str, KeyPair]) -> dict[str, tuple[bytes, int]
 
 
 def master(
-    admin: str, keys: KeyPair, password: str, *, address: str, port: int, nodes: int
+    admin: str, keys: KeyPair, password: str, *, address: str, port: int, nodes: int, compact: bool = False
 ) -> dict[str, tuple[bytes, int]]:
     """Return configuration, keys and units of master and API. A change requires a restart."""
     user = f"{API_USER}:{hashlib.sha512(password.encode()).hexdigest()}\n"
@@ -135,7 +135,7 @@ def master(
         # The name is the master's id, and the mode is Salt's. Otherwise Salt would rename and link a master.pem.
         f"/etc/salt/pki/master/{admin}.pem": (keys.private, 0o400),
         f"/etc/salt/pki/master/{admin}.pub": (keys.public, 0o400),
-        "/etc/salt/master": (_yaml({"id": admin, **_master(address, port, nodes)}), 0o640),
+        "/etc/salt/master": (_yaml({"id": admin, **_master(address, port, _workers(nodes, compact))}), 0o640),
         _USERS: (user.encode(), 0o600),
         "/etc/systemd/system/salt-master.service": (_unit("master"), 0o644),
         "/etc/systemd/system/salt-api.service": (_unit("api"), 0o644),
@@ -172,14 +172,20 @@ def files_hash(files: Files) -> str:
     return total.hexdigest()
 
 
-def _master(address: str, port: int, nodes: int) -> dict[str, Any]:
+def _workers(nodes: int, compact: bool) -> int:
+    if nodes <= 20:
+        return 2 if compact else 3  # each takes 35 MB
+    return min(24, 4 + nodes // 100)
+
+
+def _master(address: str, port: int, workers: int) -> dict[str, Any]:
     return {
         "interface": address,
         "user": "root",
         "pki_dir": "/etc/salt/pki/master",
         "cachedir": "/var/cache/salt/master",
         "auto_accept": False,
-        "worker_threads": 3 if nodes <= 20 else min(24, 4 + nodes // 100),
+        "worker_threads": workers,
         "timeout": 5,
         "gather_job_timeout": 5,
         "keep_jobs_seconds": 3600,

@@ -15,6 +15,7 @@ from bootstrap.base.errors import InvalidTopologyError, UsageError
 from bootstrap.base.events import amount
 from bootstrap.topology import (
     catalogue,
+    compact,
     engines,
     ensemble_record,
     overlay,
@@ -352,8 +353,9 @@ def _nodes(draft: Draft) -> list[Node]:
     for entry in draft.entries:
         attributes = {key: plain(value) for key, value in entry.attributes.items()}
         resources = {key: plain(value) for key, value in entry.resources.items()}
+        small = compact.by_default(entry.roles) if entry.compact is None else entry.compact
         for name, address in zip(entry.names, entry.addresses, strict=True):
-            nodes.append(Node(name, address, entry.roles, entry.zookeeper_id, attributes, resources))
+            nodes.append(Node(name, address, entry.roles, entry.zookeeper_id, attributes, resources, small))
     return nodes
 
 

@@ -28,6 +28,7 @@ class Entry:
     attributes: Mapping[str, Any]
     resources: Mapping[str, Any]
     mistyped_id: bool = False
+    compact: bool | None = None
 
     @property
     def keys(self) -> Keys:

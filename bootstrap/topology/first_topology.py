@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from bootstrap.topology import salt_port
+from bootstrap.topology import compact, salt_port
 from utopia import editor_schema
 
 SCHEMA = Path(__file__).with_name("cluster.schema.json")
@@ -32,7 +32,7 @@ _LAB_SETTINGS = """\
   mesos-agent: {{exec: true}}  # allows `utopia exec`
   haproxy: {{max_connections: 4000}}
   elasticsearch: {{{heap}lab_pretend_open_files: true, config: {{node.store.allow_mmap: false}}}}"""
-_ALL_ROLES = "This host has all roles. To grow, add a line for each new machine."
+_ALL_ROLES = "This host has all roles, and `compact` keeps them small. To grow, add a line for each new machine."
 _TEXT = """\
 {schema}
 ---
@@ -139,6 +139,8 @@ def _nodes(addresses: Mapping[str, Sequence[IPv4Address]]) -> list[str]:
         node: dict[str, Any] = {"address": str(address), "roles": [role for each in groups for role in GROUPS[each]]}
         if "control" in groups:
             node["zookeeper_id"] = addresses["control"].index(address) + 1
+        if compact.by_default(node["roles"]):
+            node["compact"] = True  # so that the sizes stay when roles leave
         if name.endswith("-1"):
             lines.append(f"  # {_ALL_ROLES if len(groups) == len(GROUPS) else _COMMENTS[groups[0]]}")
         lines.append(f"  {name}: {_value(node)}")

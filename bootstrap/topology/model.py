@@ -97,6 +97,7 @@ class Requirements:
     """The needs of a role. Memory in MiB, disk in GiB per path; a path is absolute or the name of a setting.
 
     `data`: folders that must be empty or ours. `run`: folders that contain programs. `swap`: whether it may swap.
+    `compact`: the memory that its default provider uses on a compact node.
     """
 
     memory: int = 0
@@ -107,6 +108,7 @@ class Requirements:
     map_count: int = 0
     open_files: int = 0
     swap: bool = True
+    compact: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -235,6 +237,7 @@ class Node:
     zookeeper_id: int | None = None
     attributes: Mapping[str, str] = field(default_factory=dict)
     resources: Mapping[str, str] = field(default_factory=dict)
+    compact: bool = False
 
 
 @dataclass(frozen=True, slots=True)

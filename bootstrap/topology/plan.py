@@ -12,6 +12,7 @@ from typing import Any
 
 from bootstrap.topology import (
     backup,
+    compact,
     component_settings,
     console,
     edge_address,
@@ -286,9 +287,17 @@ def _ingress(cluster: Cluster) -> dict[str, Any]:
         "edges": [str(node.address) for node in cluster.with_role(sites.INGRESS)],
         "fixed_routes": sites.routes(cluster),
         "redirect_ports": sites.redirect_ports(cluster),
+        "platform_ports": _ports_on_edges(cluster),
         **logins.of_router(cluster),
         **edge_certificates.of(cluster),
     }
+
+
+def _ports_on_edges(cluster: Cluster) -> list[int]:
+    """Return the ports of the edges' other roles. At a boot, HAProxy could take one for an application first."""
+    names = {name for node in cluster.with_role(sites.INGRESS) for name in node.roles} - {sites.INGRESS}
+    ports = {port.number for name in names for port in cluster.roles[name].ports if port.protocol == "tcp"}
+    return sorted(ports | ({registry.STORAGE_PORT} if registry.ROLE in names else set()))
 
 
 def _elasticsearch(cluster: Cluster) -> dict[str, Any]:
@@ -366,6 +375,8 @@ def _node_pillar(
         for node in cluster.nodes
     }
     for node in cluster.nodes:
+        if node.compact:
+            pillars[node.name]["compact"] = compact.pillar(cluster, node)
         if exporters[node.name]:
             pillars[node.name]["monitoring"] = exporters[node.name]
         if server := scraping.of_server(cluster, node, exporters):

@@ -28,7 +28,7 @@ _TOP = (
     "waivers",
     "states",
 )
-_NODE = ("address", "roles", "zookeeper_id", "attributes", "resources")
+_NODE = ("address", "roles", "zookeeper_id", "attributes", "resources", "compact")
 
 
 def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: list[FileFinding]) -> Draft:
@@ -138,6 +138,7 @@ def _entry(key: str, fields: Fields, roles: Mapping[str, Role], everywhere: tupl
         mistyped_id=number is None and fields.raw.get("zookeeper_id") is not None,
         attributes=fields.section("attributes"),
         resources=fields.section("resources"),
+        compact=fields.flag("compact") if "compact" in fields.raw else None,
     )
 
 

@@ -8,6 +8,7 @@ from bootstrap.topology import console, sites
 from bootstrap.topology.model import Cluster
 
 ROLE = "registry"
+STORAGE_PORT = 5001  # of docker-registry, on loopback and without a login
 PULL = {"user": "agent", "secret": "registry-pull"}  # the login of the Mesos agents, which may only pull
 BACKUP = {"user": "backup", "secret": "registry-backup"}  # that of the role backup, which pushes in a restore
 
@@ -29,6 +30,7 @@ def of(cluster: Cluster) -> dict[str, Any]:
         "address": str(cluster.with_role(ROLE)[0].address),
         "port": site.port.number,
         "pull": f"{host}:{site.port.number}",
+        "storage_port": STORAGE_PORT,
         "push": f"127.0.0.1:{outside}" if outside else host,
         "logins": {"zookeeper": console.LOGIN, "pull": PULL, **backup},
     }

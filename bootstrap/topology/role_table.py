@@ -21,7 +21,7 @@ _ROW = (  # by the sections of pillar/README.md
 )
 _MAJORITY, FORWARDING, _STANDBY = _LEADERS = ("majority", "forwarding", "standby")
 _PROVIDER = ("components", "restart", "secrets", "artifacts", "tls", "with")
-_REQUIRES = ("memory", "disk", "data", "run", "modules", "map_count", "open_files", "swap")
+_REQUIRES = ("memory", "disk", "data", "run", "modules", "map_count", "open_files", "swap", "compact")
 _NAME = re.compile(r"[a-z][a-z0-9-]*")
 _PORT = re.compile(r"([0-9]{1,5})/(tcp|udp)")
 _AT_ONCE = re.compile(r"[1-9][0-9]*|([1-9]|[1-9][0-9]|100)%")
@@ -167,6 +167,7 @@ def _requires(own: Fields) -> Requirements:
         map_count=own.whole("map_count") or 0,
         open_files=own.whole("open_files") or 0,
         swap=own.flag("swap") if "swap" in own.raw else True,
+        compact=own.whole("compact") or 0,
     )
 
 

@@ -48,6 +48,9 @@ driver.lab: "For ssh: the hosts are containers with one kernel, whose settings m
 nodes.NAME.address: An IPv4 address in `network`. A range of names needs an equally long range, such as `10.20.1.[1:12]`.
 nodes.NAME.roles: A list of roles. With `[]`, the node has only the base system and the roles in `everywhere`.
 nodes.NAME.zookeeper_id: The number of a node with the role zookeeper. It keeps the number for life.
+nodes.NAME.compact: >-
+  Size the node's services for little memory. By default, only a node with `admin`, `zookeeper`, `mesos-agent` and `ingress`
+  is compact. See docs/start/own-machines.md.
 nodes.NAME.attributes: "Attributes of an agent, such as `{rack: a}`, for `place` of applications."
 nodes.NAME.resources: What an agent offers to applications.
 nodes.NAME.resources.cpus: "Cores. Default: detected by Mesos"

@@ -7,6 +7,7 @@ from pathlib import Path
 PROC = Path("/proc")
 CGROUP_V2 = Path("/sys/fs/cgroup/cgroup.controllers")
 GIGABYTE = 2**30
+_COMPACT_MIB = 4096  # the machine that the sizes in the pillar `compact` are for
 
 
 def cgroup():
@@ -35,6 +36,8 @@ def task_resources(ports, persisted):
     cpus = max(1, os.cpu_count() - 1) if os.cpu_count() > 2 else os.cpu_count()
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     memory -= max(GIGABYTE, memory // 10)
+    if compact := __pillar__.get("compact"):  # a fifth of further memory stays too, most of it for `index_heap`
+        memory = (_memory() - compact["kept"] - max(0, _memory() - _COMPACT_MIB) // 5) * 2**20
     disk = os.statvfs("/var/lib")
     disk = disk.f_blocks * disk.f_frsize * 8 // 10
     return f"cpus:{cpus};mem:{max(256, memory // 2**20)};disk:{disk // 2**20};ports:{ports}"
@@ -66,3 +69,17 @@ def java_heap(share=4, most=4096):
     """Return the heap for a Java service: the machine's memory divided by `share`, from 768m to `most` MB."""
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2**20
     return f"{min(most, max(768, memory // share))}m"
+
+
+def index_heap(least):
+    """Return the MiB of heap for the log index of a compact node: `least`, and an eighth of the memory above 4 GB."""
+    # In steps, because another kernel leaves a little more or less, and a new heap restarts the index.
+    return min(30720, least + max(0, _memory() - _COMPACT_MIB) // 1024 * 128)
+
+
+def _memory():
+    """Return the MiB of this machine. A container sees all memory of its host, but may have a limit."""
+    total = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    files = ("memory.max", f"memory{cgroup()}/memory.limit_in_bytes")
+    limits = (path.read_text(encoding="ascii").strip() for name in files if (path := CGROUP_V2.parent / name).exists())
+    return min([total, *(int(text) for text in limits if text.isdigit())]) // 2**20

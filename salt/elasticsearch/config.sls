@@ -1,4 +1,6 @@
 {%- set elasticsearch = pillar.settings.elasticsearch %}
+{%- set compact = salt['machine.index_heap'](pillar.compact.index_heap) if 'compact' in pillar and not elasticsearch.heap else 0 %}
+{%- set heap = compact ~ 'm' if compact else elasticsearch.heap or salt['machine.java_heap'](2, 30720) %}
 
 # No owner here: members share the snapshot folder, and one that still has its old ids must not take it back.
 create the folders of elasticsearch:
@@ -44,7 +46,7 @@ give elasticsearch its java options:
     - name: /etc/elasticsearch/jvm.options
     - source: salt://elasticsearch/files/jvm.options
     - template: jinja
-    - context: {{ {'elasticsearch': elasticsearch, 'heap': elasticsearch.heap or salt['machine.java_heap'](2, 30720)} | json }}
+    - context: {{ {'elasticsearch': elasticsearch, 'heap': heap, 'small': 0 < compact < 1024} | json }}
 
 configure the log of elasticsearch:
   file.managed:

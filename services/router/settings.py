@@ -119,6 +119,7 @@ class Settings:
     cut_old_connections: bool = False  # `hard_stop_after` after a reload, whichever application caused it
     old_processes_megabytes: int | None = None  # of all replaced processes together; None: a third of the machine's
     redirect_ports: dict[str, int] = field(default_factory=dict)  # behind forwarded ports: HTTP's -> that of HTTPS
+    platform_ports: tuple[int, ...] = ()  # of other services on the edges
 
     @property
     def api_address(self) -> tuple[str, int]:
@@ -129,7 +130,7 @@ class Settings:
     @property
     def reserved_ports(self) -> frozenset[int]:
         """Return the ports that no application can have as a TCP service."""
-        return frozenset({self.http_port, self.https_port, self.stats_port, self.api_address[1]})
+        return frozenset({self.http_port, self.https_port, self.stats_port, self.api_address[1], *self.platform_ports})
 
     @property
     def domain_samples(self) -> dict[str, str]:

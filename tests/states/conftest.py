@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 import salt_venv
-from more_topologies import with_aggregators, with_backup, with_originals
+from more_topologies import one_host, with_aggregators, with_backup, with_originals
 
 from bootstrap.base import paths
 from bootstrap.topology import component_settings, config, plan
@@ -113,7 +113,7 @@ def rendered(render: Render, tmp_path_factory: pytest.TempPathFactory) -> dict[s
     """Return the rendered states of all environments, by "<env>/<node>", and those of the image as "bake"."""
     minions: dict[str, Any] = {"bake": _bake()}
     folder = tmp_path_factory.mktemp("topologies")
-    for env in [*ENVIRONMENTS, with_originals(folder), with_aggregators(folder), with_backup(folder)]:
+    for env in [*ENVIRONMENTS, with_originals(folder), with_aggregators(folder), with_backup(folder), one_host(folder)]:
         minions |= two_of_each_kind(minions_of(env))
     return render(paths.SALT, minions)
 

@@ -36,3 +36,10 @@ def test_rendered_json_is_json(rendered, node):
     for path, text in rendered[node]["files"].items():
         if path.endswith(".json"):
             json.loads(text)
+
+
+def test_the_packet_filter_of_one_host_is_the_golden_one(rendered):
+    """tests/services/firewall sends packets through it."""
+    name = "/etc/utopia/firewall.nft"
+    files = {"one/admin-1": {name: rendered["one/admin-1"]["files"][name]}}
+    assert files == expected(GOLDEN / "one-host", files)

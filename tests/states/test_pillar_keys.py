@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
-from more_topologies import with_backup
+from more_topologies import one_host, with_backup
 
 from bootstrap.base import paths
 
@@ -62,8 +62,9 @@ def known(pillars: list[Mapping[str, Any]], way: tuple[str, ...]) -> bool:
 
 @pytest.fixture(scope="session")
 def pillars(minions, tmp_path_factory):
-    backed = with_backup(tmp_path_factory.mktemp("topologies"))
-    found = [minion["pillar"] for env in ("local", "prod", backed) for minion in minions(env).values()]
+    folder = tmp_path_factory.mktemp("topologies")
+    envs = ("local", "prod", with_backup(folder), one_host(folder))
+    found = [minion["pillar"] for env in envs for minion in minions(env).values()]
     return [*found, _BESIDE]
 
 

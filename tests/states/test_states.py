@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from collections import defaultdict
+from collections import Counter, defaultdict
 from pathlib import Path
 
 import pytest
@@ -33,7 +33,8 @@ def nodes_of(rendered, env):
 
 
 def test_every_environment_compiles(rendered):
-    assert {node.split("/")[0] for node in rendered} == {*ENVIRONMENTS, "originals", "aggregators", "backed", "bake"}
+    others = ("originals", "aggregators", "backed", "one", "bake")
+    assert {node.split("/")[0] for node in rendered} == {*ENVIRONMENTS, *others}
     assert {node: answer["errors"] for node, answer in rendered.items() if answer["errors"]} == {}
 
 
@@ -77,6 +78,11 @@ def test_ids_are_unique_in_the_whole_tree(rendered):
     for _, chunk in all_chunks(rendered):
         homes[chunk["__id__"]].add(chunk["__sls__"])
     assert {name: sorted(sls) for name, sls in homes.items() if len(sls) > 1} == {}
+
+
+def test_no_two_roles_of_one_host_write_the_same_file(rendered):
+    written = Counter(chunk["name"] for chunk in rendered["one/admin-1"]["chunks"] if chunk["fun"] == "managed")
+    assert [path for path, times in written.items() if times > 1] == []
 
 
 def test_ids_are_sentences_that_begin_with_a_verb(rendered):

@@ -38,6 +38,7 @@ DERIVED: Mapping[str, str] = {
     **dict.fromkeys(("utopia-scheduler.config." + key for key in ("certificate", "key", "ca")), _FILE),
     "utopia-router.config.http_port": _TABLE,
     "utopia-router.config.https_port": _TABLE,
+    "utopia-router.config.platform_ports": _TOPOLOGY,
     "utopia-router.config.api_credentials_file": _FILE,
     "utopia-router.config.api_certificate": _FILE,
     "utopia-router.config.api_key": _FILE,

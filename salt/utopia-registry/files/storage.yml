@@ -8,5 +8,5 @@ storage:
   delete: {enabled: true}
   # No cache of layers: the garbage collection deletes files while this program runs.
 http:
-  addr: 127.0.0.1:5001
+  addr: 127.0.0.1:{{ pillar.registry.storage_port }}
   relativeurls: true  # clients use several names and ports

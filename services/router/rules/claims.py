@@ -125,6 +125,9 @@ class Reader:
 
     def _listen(self, port: int, index: int, shape: Shape, address: str) -> list[Claim]:
         low, high = self._settings.tcp_ports
+        if port in self._settings.platform_ports:
+            self._problem("labels", f"port {port} is not available: a service of the platform has it on an edge")
+            return []
         if port in self._settings.reserved_ports or not low <= port <= high:
             self._problem("labels", f"port {port} is not available: {low} to {high} are, but the router's own")
             return []

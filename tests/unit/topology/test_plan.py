@@ -182,6 +182,7 @@ def test_pillar_of_the_cluster(made):
             "edges": [],
             "fixed_routes": {},
             "redirect_ports": {},
+            "platform_ports": [],
             "acme": None,
             "acme_packages": [],
             "logins": {"operator": OPERATOR},

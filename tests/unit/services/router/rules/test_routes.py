@@ -95,9 +95,9 @@ def test_service_ports():
     assert ports(app("/a", {**web, "HAPROXY_0_SSL_CERT": "/a.pem"}, ports=(10001,))) == ([], said)
 
 
-@pytest.mark.parametrize("port", [80, 443, 8000, 8404, 22])
+@pytest.mark.parametrize("port", [80, 443, 8000, 8404, 22, 8080])
 def test_ports_of_the_edge_itself_are_not_given_away(port):
-    made = make(app("/a", {"HAPROXY_0_MODE": "tcp", "HAPROXY_0_PORT": str(port)}))
+    made = make(app("/a", {"HAPROXY_0_MODE": "tcp", "HAPROXY_0_PORT": str(port)}), platform_ports=[8080])
     assert made.wanted.listeners == ()
     assert any(f"port {port} is not available" in message for _, message in messages(made))
 
