@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 
 from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
+from bootstrap.health.mesos import AGENT
 from bootstrap.phases import Context
 from bootstrap.phases.live import index, last_copies, members
 from bootstrap.topology import edge_address, role_table
@@ -39,6 +40,9 @@ def refuse_loss(
             lines += judge(role, every, serving, nodes, for_good=for_good, accepted=accepted)
             if role == index.ROLE and serving and len(every) > 1 and not for_good and role not in accepted:
                 lines += _unserved_shards(context, nodes)
+    if lines and not for_good and len(context.cluster.nodes) == 1:  # one consent is enough for everything
+        remedy = f"it is the only host, so the platform and all applications stop: add --accept-downtime {AGENT}"
+        lines = [] if AGENT in accepted else [remedy]
     if for_good:
         found, given_up = last_copies.find(context, nodes, shards_move=shards_move), {n.removeprefix("/") for n in lost}
         lines += last_copies.refusals(context, [copy for copy in found if copy.name not in given_up])

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from more_topologies import one_host
 
 from bootstrap.base.errors import RefusedError
 from bootstrap.base.process import Result
@@ -79,6 +80,13 @@ def reasons(context: Context, *nodes: str, **options: Any) -> str:
     except RefusedError as error:
         return "\n".join(error.lines)
     return ""
+
+
+def test_the_only_host_needs_one_consent_to_stop(context: Any, tmp_path: Any) -> None:
+    context.cluster = config.load(one_host(tmp_path))
+    (line,) = reasons(context, "admin-1", for_good=False).splitlines()
+    assert reasons(context, "admin-1", for_good=False, accepted=[line.split("--accept-downtime ")[1]]) == ""
+    assert reasons(context, "admin-1", for_good=False, accepted=safety.ROLES) == ""
 
 
 def test_each_last_copy_is_named_and_accepted_by_itself(context: Any) -> None:
