@@ -13,7 +13,7 @@ from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.stages import Route
 
 _ALL = "*"
-_NEW: Facts = {"roles": [], "former": [], "attributes": {}, "resources": {}}
+_NEW: Facts = {"roles": [], "former": [], "attributes": {}, "resources": {}, "compact": False}
 
 
 def route(target: Cluster, unmoved: Collection[str] = ()) -> Route | None:
@@ -25,7 +25,7 @@ def route(target: Cluster, unmoved: Collection[str] = ()) -> Route | None:
     for name, facts in (dict.fromkeys(members, _NEW) | records).items():
         roles = [role for role in facts["roles"] if role != ZOOKEEPER] + [ZOOKEEPER] * (name in members)
         # The topology has the address.
-        sizes = {key: facts[key] for key in ("attributes", "resources")}
+        sizes = {key: facts[key] for key in ("attributes", "resources", "compact")}
         known[name] = Node(name, IPv4Address(0), tuple(roles), ids.get(name), **sizes)
     return Route(target, known, unmoved, {name for name, facts in records.items() if ZOOKEEPER in facts["former"]})
 
@@ -44,7 +44,7 @@ def add(cluster: Cluster, roles: Mapping[str, Collection[str]]) -> bool:
     for node in cluster.nodes:
         own = {role for role in node.roles if role in sole or node.name in roles.get(role, ())}
         if own := {role for role in own if not cluster.roles[role].added}:
-            facts = dict(records.get(node.name, _NEW))
+            facts = {**records.get(node.name, _NEW), "compact": node.compact}
             if "mesos-agent" in own:
                 facts |= {"attributes": dict(node.attributes), "resources": dict(node.resources)}
             now = {"roles": sorted({*facts["roles"], *own}), "former": sorted(set(facts["former"]) - own)}

@@ -147,6 +147,7 @@ class Route:
         roles = tuple(role for role in dict.fromkeys((*node.roles, *had)) if role in had)  # files have this order
         agent = old if _AGENT in roles and _AGENT not in node.roles else node
         number = (node.zookeeper_id or old.zookeeper_id) if ZOOKEEPER in roles else None
+        node = replace(node, compact=node.compact or (old.compact and not set(roles) <= set(node.roles)))
         return replace(node, roles=roles, zookeeper_id=number, attributes=agent.attributes, resources=agent.resources)
 
 

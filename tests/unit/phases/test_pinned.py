@@ -170,7 +170,8 @@ def test_roles_stay_with_their_data(site, monkeypatch):
     assert site.refusal(moved) == ""
     site.write("admin-1", f"{images}/shop/cart")
     assert "role registry: no longer on admin-1" in site.refusal(moved)
-    assert "role elasticsearch" in site.refusal(node("control-2", node("control-3", roles=()), roles=()))
+    rest = ("zookeeper",)
+    assert "role elasticsearch" in site.refusal(node("control-2", node("control-3", roles=rest), roles=rest))
     monkeypatch.setattr(pinned.Scheduler, "__init__", lambda *_: None)
     monkeypatch.setattr(pinned.Scheduler, "with_data", lambda _, hosts: [(h, "a/db") for h in hosts if h == "agent-01"])
     assert "a/db on agent-01" in site.refusal(node("agent-01", roles=()))
