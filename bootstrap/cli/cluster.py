@@ -186,11 +186,20 @@ def next_steps(plan: Plan) -> list[tuple[str, str]]:
     bootstrap = _program("bootstrap")
     return [
         *([(common, f"the address of all edges: point *.{plan.cluster.domain} at it in your DNS")] if common else []),
+        *([] if common else _names_of_one_host(plan.cluster)),
         *([(hello, "the sample application")] if hello else []),
         (f"{bootstrap} status{env}", "what runs, and what needs attention"),
         (f"{bootstrap} nodes{env}", "addresses and logins of all services"),
         *_for_developers(plan),
     ]
+
+
+def _names_of_one_host(cluster: Cluster) -> list[tuple[str, str]]:
+    """Return how the URLs start to work: `init --host` may have chosen a domain that no DNS has."""
+    if cluster.lab or len(cluster.nodes) > 1 or not cluster.with_role("ingress"):
+        return []
+    text = f"the host: point *.{cluster.domain} at it in your DNS, or each name in /etc/hosts"
+    return [(str(cluster.nodes[0].address), text)]
 
 
 def _for_developers(plan: Plan) -> list[tuple[str, str]]:
