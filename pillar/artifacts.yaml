@@ -190,12 +190,15 @@ artifacts:
       - url: https://rubygems.org/downloads/fluent-plugin-concat-2.5.0.gem
 
   # The key that signs the repository of New Relic's agent: provider newrelic of the role monitoring.
+  # The operator's checksum chooses between two files. Debian 13 rejects the one without sha256 in its name.
   newrelic-key:
     version: "1"
-    file: newrelic-infra.gpg
+    file: newrelic-infra-sha256.gpg
     sha256: null
     licence: LicenseRef-none
     end_of_life: null
     sources:
+      - mirror: newrelic/newrelic-infra-sha256.gpg
       - mirror: newrelic/newrelic-infra.gpg
+      - url: https://download.newrelic.com/infrastructure_agent/gpg/newrelic-infra-sha256.gpg
       - url: https://download.newrelic.com/infrastructure_agent/gpg/newrelic-infra.gpg

@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 import hashlib
+import shutil
 import subprocess
 import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 
 
-def build(folder: Path, name: str, version: str, files: Mapping[str, str] | None = None, postinst: str = "") -> Path:
-    """Add a package to the repository in `folder`. Its files below /etc are configuration files."""
+def build(
+    folder: Path, name: str, version: str, files: Mapping[str, str | Path] | None = None, postinst: str = ""
+) -> Path:
+    """Add a package to the repository in `folder`. Its files below /etc are configuration files.
+
+    `files`: the text of each, or a file to copy with its mode.
+    """
     folder.mkdir(parents=True, exist_ok=True)
     package, files = folder / f"{name}_{version}_all.deb", files or {}
     control = f"Package: {name}\nVersion: {version}\nArchitecture: all\nMaintainer: Utopia\nDescription: for tests\n"
@@ -20,11 +26,14 @@ def build(folder: Path, name: str, version: str, files: Mapping[str, str] | None
         for path, text in {**files, **own}.items():
             file = Path(tree, path.lstrip("/"))
             file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_text(text)
+            if isinstance(text, Path):
+                shutil.copy(text, file)
+            else:
+                file.write_text(text)
         for path in (tree, f"{tree}/DEBIAN", f"{tree}/DEBIAN/postinst"):
             Path(path).chmod(0o755)
         subprocess.run(
-            ["dpkg-deb", "--root-owner-group", "-Zgzip", "-b", tree, package], check=True, capture_output=True
+            ["dpkg-deb", "--root-owner-group", "-Zgzip", "-z1", "-b", tree, package], check=True, capture_output=True
         )
     content = package.read_bytes()
     with (folder / "Packages").open("a") as index:

@@ -48,6 +48,7 @@ SECTIONS: Mapping[str, str] = {
     "docker": "test -S /run/docker.sock && docker info --format '{{json .}}'",
     "images": "test -S /run/docker.sock && docker image ls --format '{{.Repository}}:{{.Tag}}'",
     "packet-filter": "/usr/lib/utopia/firewall check && echo in force",
+    "new-relic": "/usr/lib/utopia/newrelic-watch && echo ready",
     "salt": "cd /opt/saltstack/salt/lib/python3*/site-packages && ls -d salt-[0-9]*.dist-info",
     "salt-keys": "cd /etc/salt/pki/master && ls -1d minions*/*",
 }

@@ -10,7 +10,7 @@ import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from bootstrap.base import paths
-from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.contracts.node_facts import SECONDS, Facts
 from bootstrap.health.net import Answer, Login, UnansweredError, get
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
@@ -90,3 +90,9 @@ def test_relays(node: Node, cluster: Cluster, made: Plan, metrics_of_node: Mappi
             assert "elasticsearch_cluster_health_status" in found, "the log index did not answer the exporter"
             members = {labels["name"] for labels, _ in found["elasticsearch_jvm_uptime_seconds"]}
             assert members == {node.name}
+
+
+def test_accepted(cluster: Cluster, facts: Facts) -> None:
+    """A provider that sends its metrics gets them accepted"""
+    if not asked(cluster):
+        assert "ready" in facts.lines("new-relic"), facts.text("new-relic") or "unknown: run `bootstrap cluster`"

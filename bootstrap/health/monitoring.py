@@ -14,7 +14,7 @@ def check(view: View) -> list[Health]:
     """Check every node with the role."""
     nodes = view.cluster.with_role(ROLE)
     if SCRAPE_SECRET not in view.cluster.roles[ROLE].secrets:  # the provider sends its metrics elsewhere
-        why = f"{view.unit(ROLE)} sends its metrics elsewhere: bootstrap verify checks the unit"
+        why = f"{view.unit(ROLE)} sends its metrics elsewhere: bootstrap verify checks that they are accepted"
         return [Health(ROLE, node.name, "unasked", why) for node in nodes]
     try:
         up = alerts.query(view, 'up{job="utopia"}', seconds=view.seconds / 2) if alerts.present(view) else {}

@@ -7,6 +7,8 @@ import re
 from pathlib import Path
 
 _PUBLIC_KEY = 6  # packet with a primary key
+_SIGNATURE = 2  # packet; in version 4, its fourth byte names the hash
+_SHA1 = b"\x02"
 _ARMOUR = re.compile(rb"-----BEGIN PGP PUBLIC KEY BLOCK-----\r?\n(.*?)-----END PGP PUBLIC KEY BLOCK-----", re.DOTALL)
 
 
@@ -25,6 +27,11 @@ def dearmoured(path):
     data = Path(path).read_bytes()
     armoured = _ARMOUR.search(data)
     return _bare(armoured[1]) if armoured else data
+
+
+def has_only_sha1(path):
+    """Return whether all signatures of the key use SHA-1."""
+    return {body[3:4] for tag, body in _packets(dearmoured(path)) if tag == _SIGNATURE} == {_SHA1}
 
 
 def _bare(block):

@@ -350,11 +350,8 @@ def _exporter():
 
 
 def _newrelic():
-    """Return ready if the agent runs without repeated restarts. It manages its connection to the vendor itself."""
-    keys = "ActiveState,SubState,NRestarts"
-    out = __salt__["cmd.run_stdout"](["systemctl", "show", "--property", keys, "newrelic-infra"], python_shell=False)
-    unit = dict(line.split("=", 1) for line in out.splitlines())
-    return _answer(unit.get("SubState") == "running", f"is {unit.get('ActiveState')}")
+    done = __salt__["cmd.run_all"]("/usr/lib/utopia/newrelic-watch", python_shell=True, ignore_retcode=True)
+    return _answer(done["retcode"] == 0, done["stdout"] or done["stderr"])
 
 
 def _monitoring():

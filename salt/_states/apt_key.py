@@ -3,10 +3,11 @@
 from pathlib import Path
 
 
-def pinned(name, source, fingerprint, setting):
+def pinned(name, source, fingerprint, setting, instead_of_sha1=""):
     """Write the key in `source` to the keyring `name`, if it is the expected key and the only one.
 
     `setting`: where operators write the fingerprint, for the message.
+    `instead_of_sha1`: what to supply in place of a key that is bound with SHA-1, on systems whose apt rejects those.
     """
     wanted = fingerprint.replace(" ", "").upper()
     try:
@@ -22,7 +23,12 @@ def pinned(name, source, fingerprint, setting):
         )
     if found != [wanted]:
         return _result(name, False, f"the key has the fingerprint {', '.join(found)}, and {setting} says {wanted}")
-    content = __salt__["openpgp.dearmoured"](source)
+    if instead_of_sha1 and __salt__["openpgp.has_only_sha1"](source):
+        return _result(name, False, f"this Debian release rejects keys bound with SHA-1: supply {instead_of_sha1}")
+    return _trusted(name, __salt__["openpgp.dearmoured"](source), wanted)
+
+
+def _trusted(name, content, wanted):
     keyring = Path(name)
     if keyring.exists() and keyring.read_bytes() == content:
         return _result(name, True, f"trusts {wanted}")

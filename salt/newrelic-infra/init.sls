@@ -1,5 +1,5 @@
 include:
-  - newrelic-infra.repository
   - newrelic-infra.config
+  - newrelic-infra.repository
   - newrelic-infra.integrations
   - newrelic-infra.service

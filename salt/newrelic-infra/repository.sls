@@ -1,5 +1,11 @@
 {%- set newrelic_infra = pillar.settings['newrelic-infra'] %}
 {%- set key = pillar.artifacts.files['newrelic-key'] %}
+{%- set base = pillar.settings.base %}
+{#- apt reads only one of these folders (base/files/apt.conf), and rejects a source that is listed with two keyrings. #}
+{%- set folders = ['/etc/apt/sources.list.d', '/etc/utopia/apt'] %}
+{%- set repository = newrelic_infra.repository.rstrip('/') %}
+{%- set is_listed = base.apt_sources | selectattr('uri', 'in', [repository, repository ~ '/']) | list %}
+{%- set used = none if is_listed else folders[1 if base.apt_sources or base.apt_from_admin else 0] %}
 
 fetch the key of newrelic's repository:
   file.managed:
@@ -15,18 +21,32 @@ trust the key of newrelic's repository:
     - source: /var/cache/utopia/artifacts/{{ key.file }}
     - fingerprint: '{{ newrelic_infra.key_fingerprint }}'
     - setting: newrelic-infra.key_fingerprint
+{%- if grains.oscodename != 'bookworm' %}
+    - instead_of_sha1: newrelic-infra-sha256.gpg as the artifact newrelic-key
+{%- endif %}
     - require:
       - file: fetch the key of newrelic's repository
+{%- for folder in folders if folder != used %}
+
+remove the repository of newrelic from {{ folder }}:
+  file.absent:
+    - name: {{ folder }}/newrelic-infra.sources
+{%- endfor %}
+{%- if used %}
 
 add the repository of newrelic:
   file.managed:
-    - name: /etc/apt/sources.list.d/newrelic-infra.sources
+    - name: {{ used }}/newrelic-infra.sources
     - source: salt://newrelic-infra/files/newrelic-infra.sources
     - template: jinja
     - context: {{ {'agent': newrelic_infra} | json }}
     - require:
       - apt_key: trust the key of newrelic's repository
+    - require_in:
+      - pkg: install newrelic-infra
+{%- endif %}
 
+# The package may start the agent, so its configuration comes first.
 install newrelic-infra:
   pkg.installed:
     - name: newrelic-infra
@@ -36,4 +56,5 @@ install newrelic-infra:
     - refresh: True
     - install_recommends: False
     - require:
-      - file: add the repository of newrelic
+      - file: configure newrelic-infra
+      - file: configure the unit of newrelic-infra

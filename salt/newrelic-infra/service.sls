@@ -1,8 +1,15 @@
+reread the unit of newrelic-infra:
+  units.reread:
+    - name: newrelic-infra
+    - units: [newrelic-infra.service]
+
 mark newrelic-infra for a restart when it runs with old files:
   restart.marked:
     - name: newrelic-infra
     - files:
       - /etc/newrelic-infra.yml
+      - /etc/systemd/system/newrelic-infra.service.d/watch.conf
+      - /usr/lib/utopia/newrelic-watch
       - /var/lib/dpkg/info/newrelic-infra.list
 {%- for name in ['docker', 'zookeeper', 'haproxy', 'elasticsearch'] %}
       - /etc/newrelic-infra/integrations.d/utopia-{{ name }}.yml

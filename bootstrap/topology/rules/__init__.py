@@ -24,6 +24,7 @@ def rules() -> tuple[Rule, ...]:
         log_shipping,
         logins,
         marathon_flags,
+        new_relic,
         nodes,
         other_registries,
         policy,
@@ -77,6 +78,7 @@ def rules() -> tuple[Rule, ...]:
         log_shipping.aggregators,
         log_shipping.package,
         log_shipping.release,
+        new_relic.repository,
         ensembles.spare,
     )
 

@@ -30,7 +30,7 @@ def key(tmp_path):
 @pytest.fixture
 def pinned(load, tmp_path):
     openpgp = load("_modules/openpgp")
-    functions = {"openpgp.fingerprints": openpgp.fingerprints, "openpgp.dearmoured": openpgp.dearmoured}
+    functions = {f"openpgp.{name}": getattr(openpgp, name) for name in ("fingerprints", "dearmoured", "has_only_sha1")}
 
     def run(source, *, test=False, **arguments):
         state = load("_states/apt_key", salt=functions, test=test)
@@ -88,3 +88,13 @@ def test_without_a_fingerprint_the_error_says_what_to_compare(pinned, key, tmp_p
 def test_a_dry_run_changes_nothing(pinned, key, tmp_path):
     assert pinned(key, test=True)["result"] is None
     assert not (tmp_path / "ring.gpg").exists()
+
+
+def test_a_key_bound_with_sha1_is_refused_where_apt_rejects_it(load, pinned, key):
+    assert pinned(key, instead_of_sha1="new.gpg")["result"]
+    signature = b"\x04\x13\x16"  # version, type and algorithm; the hash follows
+    key.write_bytes(load("_modules/openpgp").dearmoured(key).replace(signature + b"\x08", signature + b"\x02"))
+    assert pinned(key)["result"]
+    found = pinned(key, instead_of_sha1="new.gpg")
+    assert not found["result"]
+    assert found["comment"].endswith("SHA-1: supply new.gpg")

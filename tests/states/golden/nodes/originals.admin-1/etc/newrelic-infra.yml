@@ -15,7 +15,8 @@
   },
   "license_key": "secret-of-given-newrelic-license",
   "log": {
-    "level": "info"
+    "level": "debug",
+    "stdout": true
   },
   "status_server_enabled": true,
   "status_server_port": 8003

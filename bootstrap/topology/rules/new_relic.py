@@ -1,0 +1,27 @@
+"""Check that nodes can get New Relic's agent."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from bootstrap.topology.draft import Draft
+from bootstrap.topology.finding import FileFinding
+
+_ROLE, _PROVIDER = "monitoring", "newrelic"
+
+
+def repository(draft: Draft) -> Iterator[FileFinding]:
+    """Report a closed network without a source of the agent: the admin node's packages do not include it."""
+    is_used = _ROLE in draft.roles and any(_ROLE in entry.roles for entry in draft.entries)
+    if not is_used or draft.provider(draft.roles[_ROLE]) != _PROVIDER:
+        return
+    base, agent = draft.settings.get("base"), draft.settings.get("newrelic-infra")
+    is_closed = isinstance(base, Mapping) and base.get("apt_from_admin") is True
+    if is_closed and not (isinstance(agent, Mapping) and agent.get("repository")):
+        yield draft.finding(
+            ("settings", "base", "apt_from_admin"),
+            None,
+            f"the provider {_PROVIDER} needs New Relic's apt repository, and the admin node does not mirror it",
+            "set newrelic-infra.repository to a mirror that the nodes reach, "
+            f"or write providers: {{{_ROLE}: prometheus}}",
+        )
