@@ -37,11 +37,12 @@ def call(method, path, body=None, timeout=None, address=""):
 
     Raise ElasticsearchError with the member's message, or OSError if it is down.
     """
-    secrets = __pillar__["secrets"]
-    status, text = _send(method, path, body, timeout, address, password=secrets[_OPERATOR])
-    if status == http.HTTPStatus.UNAUTHORIZED and f"{_OPERATOR}.other" in secrets:
-        # During a rotation: the member reads its new file of users within 5 s.
-        status, text = _send(method, path, body, timeout, address, password=secrets[f"{_OPERATOR}.other"])
+    current, other = __pillar__["secrets"][_OPERATOR], __pillar__["secrets"].get(f"{_OPERATOR}.other")
+    # During a rotation, the member reads its new file of users within 5 s. That can be between two attempts.
+    for password in (current, other, current) if other else (current,):
+        status, text = _send(method, path, body, timeout, address, password=password)
+        if status != http.HTTPStatus.UNAUTHORIZED:
+            break
     if status == http.HTTPStatus.NOT_FOUND:
         return None
     if status >= http.HTTPStatus.BAD_REQUEST:

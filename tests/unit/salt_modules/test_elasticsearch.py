@@ -40,6 +40,15 @@ def test_a_change_is_waited_for_as_long_as_the_server_itself_does(load, monkeypa
     assert timeout == 3
 
 
+@pytest.mark.parametrize("requests_before", range(3))
+def test_a_call_succeeds_whenever_the_member_reads_its_new_password(load, monkeypatch, requests_before):
+    secrets = {"elasticsearch-operator": "new", "elasticsearch-operator.other": "old"}
+    module = load("_modules/elasticsearch", pillar={"secrets": secrets})
+    valid = iter(["old"] * requests_before)
+    monkeypatch.setattr(module, "_send", lambda *_, password: (200 if password == next(valid, "new") else 401, "[1]"))
+    assert module.call("GET", "/") == [1]
+
+
 MEMBERS = {"elasticsearch": {"members": {"control-2": "10.0.0.2", "control-1": "10.0.0.1"}}}
 FORMING = "FORMING=-Ecluster.initial_master_nodes=control-1,control-2\n"
 
