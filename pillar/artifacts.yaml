@@ -45,7 +45,7 @@ artifacts:
     sources:
       - build: {with: mesos, from: [mesos-binary]}
 
-  # A vendor's package, for who has one in a mirror: no public place offers it any more.
+  # No role uses it. It stays because an operator's artifacts.yaml may name it.
   mesos-vendor:
     version: 1.11.0
     file: mesos_1.11.0_amd64.deb

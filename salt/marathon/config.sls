@@ -1,4 +1,4 @@
-{%- set marathon = pillar.settings.marathon %}
+{%- from 'marathon/link.jinja' import classes, marathon with context %}
 
 create the folder of marathon:
   file.directory:
@@ -16,6 +16,16 @@ give marathon its secret for mesos:
     - require:
       - file: create the folder of marathon
 
+keep passwords out of the log of marathon:
+  file.managed:
+    - name: /etc/marathon/logback.xml
+    - source: salt://marathon/files/logback.xml
+    - mode: '0644'
+    - require:
+      - file: create the folder of marathon
+    - require_in:
+      - file: configure marathon
+
 configure marathon:
   file.managed:
     - name: /etc/marathon/java.args
@@ -24,6 +34,6 @@ configure marathon:
     - user: marathon
     - mode: '0600'
     - show_changes: False
-    - context: {{ {'marathon': marathon, 'heap': marathon.heap or salt['machine.java_heap']()} | json }}
+    - context: {{ {'marathon': marathon, 'link': classes, 'heap': marathon.heap or salt['machine.java_heap']()} | json }}
     - require:
       - file: create the folder of marathon

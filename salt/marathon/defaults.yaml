@@ -1,16 +1,16 @@
 # The provider marathon of the role marathon.
 # `settings: {marathon: {...}}` of an environment overrides these keys.
 open_files: 65536  # limit of open files of the service
-java: /usr/bin/java  # path of Java; the publisher tested 8 and 11; 17 needs the options below
+java: /usr/bin/java  # path of Java 11 or newer, with the module jdk.compiler; 17 needs the options below
 java_options:  # options of the Java runtime
   - --add-opens=java.base/java.lang=ALL-UNNAMED
   - --add-opens=java.base/java.util=ALL-UNNAMED
   - --add-opens=java.base/java.nio=ALL-UNNAMED
 heap: ''  # size of the Java heap, such as 1536m; '': a quarter of the memory, between 768m and 4096m
-# libmesos with its functions for Java, from a vendor's package of Mesos. With an older release than the one that Marathon was
-# built with, Marathon exits with status 109.
+# Optional: a libmesos 1.11 with its functions for Java. On a node that has this file, Marathon uses it instead of our link
+# to Mesos' HTTP API.
 native_library: /usr/lib/libmesos.so
-libprocess_port: 15101  # the port to which the leading master connects
+libprocess_port: 15101  # the port to which the leading master connects, only with `native_library`
 # Flags of Marathon 1.11; true and false are switches. Addresses, port, ZooKeeper and logins come from the topology.
 flags:
   framework_name: marathon  # name under which it registers with Mesos

@@ -1,5 +1,6 @@
 include:
   - marathon.install
+  - marathon.link
   - marathon.config
   - marathon.switch
   - marathon.service

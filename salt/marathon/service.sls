@@ -1,8 +1,4 @@
-{%- set marathon = pillar.settings.marathon %}
-
-check that libmesos exists for marathon:
-  file.exists:
-    - name: {{ marathon.native_library }}
+{%- from 'marathon/link.jinja' import marathon, sources with context %}
 
 write the marathon unit:
   file.managed:
@@ -18,13 +14,16 @@ mark marathon for a restart when it runs with old files:
       - /etc/systemd/system/marathon.service
       - /etc/marathon/java.args
       - /etc/marathon/mesos-secret
+      - /etc/marathon/logback.xml
       - /var/lib/utopia/marathon-release
+{%- for path in sources.values() %}
+      - {{ path }}
+{%- endfor %}
 
 start marathon:
   units.running:
     - name: marathon
     - require:
-      - file: check that libmesos exists for marathon
       - file: write the marathon unit
       - file: configure marathon
       - file: record the release of marathon

@@ -2,6 +2,6 @@
 {{ replace(
   'utopia-scheduler',
   'marathon',
-  after=[{'file': 'check that libmesos exists for marathon'}, {'file': 'configure marathon'}, {'file': 'record the release of marathon'}],
+  after=[{'file': 'configure marathon'}, {'file': 'record the release of marathon'}],
   files=['/etc/utopia-scheduler', '/var/lib/utopia-scheduler/framework-id'],
 ) }}
