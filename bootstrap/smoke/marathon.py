@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 import urllib.parse
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
@@ -13,6 +13,7 @@ from typing import Any
 from bootstrap.base.errors import NotReadyError, RefusedError
 from bootstrap.health.net import Answer, Login, UnansweredError, send
 from bootstrap.health.recovery import Recovery
+from services.common import marathon_status
 
 POLL_SECONDS = 0.2
 LEADER_SECONDS = 30.0  # a new leader needs a few seconds; more on a busy computer
@@ -152,7 +153,8 @@ class Marathon:
     def _send(self, endpoint: str, method: str, path: str, body: Any) -> Answer:
         url = urllib.parse.urlsplit(endpoint)
         address, port = url.hostname or "", url.port or 80
-        return send(method, address, port, path, body=body, login=self.login, ca=self.ca, seconds=_HTTP_SECONDS)
+        answer = send(method, address, port, path, body=body, login=self.login, ca=self.ca, seconds=_HTTP_SECONDS)
+        return replace(answer, status=marathon_status.meant(answer.status, answer.body))
 
 
 _COUNTS = ("tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy")

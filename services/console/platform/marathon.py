@@ -19,6 +19,7 @@ RUNTIME = (  # parts of an answer that are not the definition
 )
 GONE = frozenset(
     {"TASK_KILLING", "TASK_KILLED", "TASK_FAILED", "TASK_FINISHED", "TASK_ERROR", "TASK_LOST", "TASK_GONE"}
+    | {"TASK_DROPPED", "TASK_GONE_BY_OPERATOR"}  # the original lists an ended task until it starts the next one
 )
 _ID = re.compile(r"(/[a-z0-9.-]+)+")
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}")

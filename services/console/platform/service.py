@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 import aiohttp
 import orjson
 
+from services.common import marathon_status
 from services.console.errors import AwayError
 
 SECONDS = 5.0  # for a whole request
@@ -65,7 +66,8 @@ class Service:
                     timeout=aiohttp.ClientTimeout(total=seconds, sock_connect=CONNECT_SECONDS),
                     ssl=self._tls,
                 ) as response:
-                    answer = Answer(response.status, _decoded(await response.read()))
+                    content = await response.read()
+                    answer = Answer(marathon_status.meant(response.status, content), _decoded(content))
             except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:  # it received nothing
                 reason = str(error) or "no connection"
             except (aiohttp.ClientError, TimeoutError) as error:

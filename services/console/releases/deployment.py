@@ -177,8 +177,10 @@ class Deployment:
         app = await evidence.seen(self._console, app)
         scaled_from = job.instances_before if job.kind.scales else None
         before, at = progress.start(journal.progress, scaled_from), time.time()
+        # After an abandoned deployment, the original Marathon scales without replacing the earlier instances.
+        keeps_old = job.kind.scales and self._console.settings.scheduler != scheduler.OURS
         found = progress.look(
-            app,
+            replace(app, config_version="") if keeps_old else app,
             before,
             version=journal.version,
             seconds=progress.elapsed(before, at),
@@ -188,6 +190,8 @@ class Deployment:
             settings=await self._settings(app),
         )
         events = list(found.events)
+        if found.live and any(each.version < app.config_version for each in app.instances):
+            events.append(Event("instances from before the unfinished deployment stay; `utopia restart` replaces them"))
         if not found.live and not found.failed:
             events += await waits.reason(self._console, app, before, found.progress)
         crew = await self._crew.advance()

@@ -99,6 +99,19 @@ def trimmed(document: Any) -> dict[str, Any]:
     return kept
 
 
+def with_last_health(document: dict[str, Any], before: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a trimmed document whose tasks keep their last results of health checks while none of them has any.
+
+    A new leader of the original Marathon has no results of its own checks for some seconds.
+    """
+    key = "healthCheckResults"
+    if not document.get("healthChecks") or any(task.get(key) for task in document["tasks"]):
+        return document
+    last = {str(task.get("id")): {key: task[key]} for task in before.get("tasks", ()) if task.get(key)}
+    tasks = [task | last.get(str(task.get("id")), {}) for task in document["tasks"]]
+    return document | {"tasks": tasks}
+
+
 def app(document: Mapping[str, Any]) -> App:
     """Return the application of a trimmed document. Raises AppError."""
     try:

@@ -165,7 +165,8 @@ class Watcher:
         except view.AppError as error:
             log.warning("Marathon: %s", error)
         else:
-            documents["/" + kept["id"].lstrip("/")] = kept
+            identity = "/" + kept["id"].lstrip("/")
+            documents[identity] = view.with_last_health(kept, self.documents.get(identity, {}))
 
     def _parse(self, before: Mapping[str, Any]) -> None:
         """Parse the documents that differ from `before`. An application that is not understood is not served."""

@@ -158,3 +158,12 @@ SILENT = {"alive": False, "firstSuccess": OLD, "lastFailureCause": f"TCP check{n
 def test_only_a_task_that_was_healthy_is_cut_off(state, second, cut_off):
     found = read(document(task(state=state, healthCheckResults=[PASSED, second]), **CHECKS))
     assert found.tasks[0].cut_off is cut_off
+
+
+def test_tasks_are_served_while_a_new_leader_has_not_checked_them() -> None:
+    def answer(**alive):
+        tasks = [{"id": name, "healthCheckResults": [{"alive": one} for one in each]} for name, each in alive.items()]
+        return view.trimmed({"id": "/web", "healthChecks": [{}], "tasks": tasks})
+
+    before, now = answer(good=[True], sick=[False]), answer(good=[], sick=[], new=[])
+    assert [task.id for task in view.app(view.with_last_health(now, before)).tasks if task.served] == ["good"]
