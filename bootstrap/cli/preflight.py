@@ -26,6 +26,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Check every node, also those that passed earlier."""
     from bootstrap import preflight
     from bootstrap.preflight.inspection import inspect
+    from bootstrap.preflight.operator_files import given_files
     from bootstrap.salt import whose_machines
     from bootstrap.ssh.hosts import Hosts
     from bootstrap.topology import config
@@ -34,6 +35,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     cluster = config.load(args.env)
     whose_machines.refuse(cluster)
     findings = [*preflight.given_secrets(cluster), *preflight.aged_certificates(cluster), *preflight.check(cluster)]
+    findings += given_files(cluster)
     machines = _machines(cluster, report)
     if machines:
         with Hosts(cluster.env, machines) as hosts:

@@ -27,7 +27,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
     if problem := editor_schema.refresh(first_topology.SCHEMA, config.locate(args.env)):
         report.line(f"warning: {problem}")
-    checked = _with_pinned(config.check(args.env))
+    checked = _with_files(_with_pinned(config.check(args.env)))
     if checked.cluster is None:
         for warning in checked.warnings:
             report.line(f"warning: {warning}")
@@ -38,6 +38,23 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.line(f"warning: {warning}")
     report.line(_summary(checked))
     return ExitStatus.OK
+
+
+def _with_files(checked: Checked) -> Checked:
+    """Add a warning for each file that the operator has yet to supply. The default providers need none."""
+    cluster = checked.cluster
+    if cluster is None or all(role.provider == role.default_provider for role in cluster.roles.values()):
+        return checked
+    from bootstrap.preflight.operator_files import given_files
+    from bootstrap.topology.finding import FileFinding
+
+    found = [
+        FileFinding(
+            str(cluster.path), ("providers",), None, each.found.removeprefix("that "), each.fix, severity="warning"
+        )
+        for each in given_files(cluster)
+    ]
+    return replace(checked, findings=(*checked.findings, *found))
 
 
 def _with_pinned(checked: Checked) -> Checked:
