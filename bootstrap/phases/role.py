@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.health import marathon
@@ -19,6 +20,7 @@ from bootstrap.phases.roll import batch_size as batch_size  # noqa: PLC0414 - 0.
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology import ensemble_record
 from bootstrap.topology.plan import Phase
+from bootstrap.topology.sites import INGRESS
 
 LAST_READY = "last-ready"  # states that copy the files of the services before anything changes
 
@@ -28,7 +30,9 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     if phase.name.rpartition(":")[2] == identity.PHASE:  # in a rotation, it has a prefix
         return identity.renewing(context, phase, lambda part: _converged(context, part))
     if phase.name == marathon.ROLE:
-        return switch.around_scheduler(context, lambda: _schedulers(context, phase))
+        return switch.around_scheduler(context, lambda: _schedulers(context, phase), lambda: _edges(context))
+    if phase.name == INGRESS and switch.holds_edges(context):
+        return PhaseResult(warnings=("during a switch to Marathon, the phase marathon updates the edges",))
     result = PhaseResult() if context.settled else _converged(context, phase)
     if phase.role == ensemble_record.ROLE:
         ensemble_record.keep(context.cluster)
@@ -45,6 +49,12 @@ def _schedulers(context: Context, phase: Phase) -> PhaseResult:
         return PhaseResult()
     marks.declare_loss(context)
     return _converged(context, phase)
+
+
+def _edges(context: Context) -> None:
+    for phase in context.plan.phases:
+        if phase.name == INGRESS and (nodes := context.present(phase.nodes)):
+            _converged(context, replace(phase, name=marathon.ROLE, nodes=nodes))
 
 
 def _converged(context: Context, phase: Phase) -> PhaseResult:

@@ -26,6 +26,7 @@ class Handover:
     framework: str = ""
     is_final: bool = False  # the old one lacks some of `apps`, so it is not asked again
     apps: list[dict[str, Any]] = field(default_factory=list, repr=False)  # with their variables
+    earlier: list[str] = field(default_factory=list)  # frameworks that an unfinished switch may have left running
 
 
 def read(env: str) -> Handover | None:

@@ -43,8 +43,19 @@ def begin(context: Context) -> list[str]:
     return lines
 
 
-def around_scheduler(context: Context, converge: Callable[[], PhaseResult]) -> PhaseResult:
-    """Run the phase of the role marathon, with the steps of an unfinished switch before and after it."""
+def holds_edges(context: Context) -> bool:
+    """Return whether the edges must keep their old routes, until the phase marathon has started the new tasks."""
+    row, found = context.cluster.roles[marathon.ROLE], handover.read(context.cluster.env)
+    return found is not None and found.new == row.provider != row.default_provider and found.stage != handover.CANCELLED
+
+
+def around_scheduler(
+    context: Context, converge: Callable[[], PhaseResult], edges: Callable[[], object] = PhaseResult
+) -> PhaseResult:
+    """Run the phase of the role marathon, with the steps of an unfinished switch before and after it.
+
+    `edges` applies the role ingress, which `holds_edges` has put off.
+    """
     found = handover.read(context.cluster.env)
     if found is None:
         return converge()
@@ -56,7 +67,7 @@ def around_scheduler(context: Context, converge: Callable[[], PhaseResult]) -> P
     schedulers.require_all_members(context)
     found = schedulers.prepare(context, found)
     result = converge()
-    return replace(result, warnings=(*result.warnings, *schedulers.finish(context, found)))
+    return replace(result, warnings=(*result.warnings, *schedulers.finish(context, found, edges)))
 
 
 def _leaving(context: Context, role: str) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -26,6 +27,25 @@ def of(app: Mapping[str, Any]) -> Json:
     return {key: value for key, value in app.items() if key not in _DROPPED}
 
 
+def may_run_twice(app: Json) -> bool:
+    """Return whether new instances may start while all old ones run."""
+    volumes = (app.get("container") or {}).get("volumes") or ()
+    return not (
+        {labels.ALONE, labels.STOP_FIRST} & app.get("labels", {}).keys()
+        or app.get("upgradeStrategy", {}).get("maximumOverCapacity") == 0
+        or app.get("requirePorts")
+        or any(each.get("mode") == "RW" for each in volumes)
+    )
+
+
+def _needs_ours(app: Json) -> str:
+    """Return the feature without which the application would start wrongly, or ""."""
+    if app.get("secrets"):
+        return "secrets"
+    setup = json.loads(app.get("env", {}).get(labels.SETUP, "{}"))
+    return "`files`, nor several folders in `data`" if {"files", "folders"} & set(setup) else ""
+
+
 def to_ours(apps: Sequence[Json]) -> list[str]:
     """Return what happens in a switch to utopia-scheduler."""
     return [
@@ -40,8 +60,14 @@ def to_ours(apps: Sequence[Json]) -> list[str]:
 def to_marathon(apps: Sequence[Json]) -> list[str]:
     """Return what happens in a switch to Marathon."""
     return [
-        f"ALL TASKS STOP; {amount(len(apps), 'application')} will be deployed again, and are down until then",
-        *(f"{app['id']} STAYS DOWN: Marathon has no secrets" for app in apps if app.get("secrets")),
+        f"{amount(len(apps), 'application')} will be deployed again; their tasks serve until the new ones do, "
+        "if the agents have capacity for both",
+        *(
+            f"{app['id']} STOPS before it starts again: it must not run twice"
+            for app in apps
+            if not (may_run_twice(app) or _needs_ours(app))
+        ),
+        *(f"{app['id']} STAYS DOWN: Marathon has no {what}" for app in apps if (what := _needs_ours(app))),
         *(f"{app['id']} loses its jobs" for app in apps if labels.JOBS in app.get("labels", {})),
         "secrets, runs and drains end, and do not come back with utopia-scheduler",
         "the API loses TLS, the policy, and all logins but the operator's",
@@ -49,12 +75,14 @@ def to_marathon(apps: Sequence[Json]) -> list[str]:
     ]
 
 
-def give(api: Marathon, apps: Sequence[Json]) -> dict[str, str]:
+def give(api: Marathon, apps: Sequence[Json], *, is_marathon: bool = False) -> dict[str, str]:
     """Create the missing applications. Return the refused ones with the reason. Raise NotReadyError."""
     present = {app["id"] for app in api.ask("GET", "/v2/apps")["apps"]}
     missing = [app for app in apps if app["id"] not in present]
     # Their values stay in the old store, so such an application could never start.
     refused = {app["id"]: "its secrets are not taken over" for app in missing if app.get("secrets")}
+    if is_marathon:
+        refused = {app["id"]: f"it has no {what}" for app in missing if (what := _needs_ours(app))} | refused
     missing = [app for app in missing if app["id"] not in refused]
     for start in range(0, len(missing), AT_ONCE):
         refused |= _give(api, missing[start : start + AT_ONCE])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
@@ -10,11 +11,11 @@ from bootstrap.base import paths
 from bootstrap.base.errors import NotReadyError, RefusedError
 from bootstrap.base.events import amount
 from bootstrap.health import marathon, recovery
-from bootstrap.phases import Context
-from bootstrap.phases.live import marks, masters, scheduler, waiting
+from bootstrap.phases import Context, PhaseResult
+from bootstrap.phases.live import marks, scheduler, waiting
 from bootstrap.phases.live.scheduler import ADOPT_SECONDS
 from bootstrap.phases.live.scheduler import PROVIDER as OURS
-from bootstrap.phases.switch import definitions
+from bootstrap.phases.switch import definitions, overlap
 from bootstrap.state import handover
 from bootstrap.state.handover import Handover
 from bootstrap.topology import trees
@@ -43,7 +44,7 @@ def survey(context: Context, old: str) -> Handover:
         raise
     if earlier and earlier.stage == handover.BEGUN:  # it has not got all applications of the unfinished switch
         apps = {app["id"]: app for app in (*earlier.apps, *found.apps)}
-        return replace(found, apps=list(apps.values()), is_final=True)
+        return replace(found, apps=list(apps.values()), is_final=True, earlier=[*earlier.earlier, earlier.framework])
     return found
 
 
@@ -78,7 +79,7 @@ def prepare(context: Context, found: Handover) -> Handover:
     return _keep(context, replace(latest, stage=handover.PREPARED))
 
 
-def finish(context: Context, found: Handover) -> list[str]:
+def finish(context: Context, found: Handover, edges: Callable[[], object] = PhaseResult) -> list[str]:
     """Give the running new scheduler the applications. Return warnings. It can be repeated."""
     warnings = []
     if found.new == THEIRS:
@@ -86,13 +87,13 @@ def finish(context: Context, found: Handover) -> list[str]:
         with marks.session_of(context, tree) as client:  # an unfinished switch to ours has left one
             client.delete(restore_mark.path(tree), recursive=True)
     if found.stage != handover.CANCELLED:
-        warnings = _hand_over(context, found)
+        warnings = _hand_over(context, found, edges)
     handover.forget(context.cluster.env)
     context.share_state()
     return warnings
 
 
-def _hand_over(context: Context, found: Handover) -> list[str]:
+def _hand_over(context: Context, found: Handover, edges: Callable[[], object]) -> list[str]:
     api, say = scheduler.client(context, found.new), partial(context.progress, marathon.ROLE)
     if found.new == OURS and scheduler.read(context).is_lost:
         scheduler.start_anew(context)  # it continues the old framework, with its tasks
@@ -105,10 +106,21 @@ def _hand_over(context: Context, found: Handover) -> list[str]:
     step = "bootstrap status; then run the same command again"
     waiting.until_nothing(missing, say, seconds=ADOPT_SECONDS, what=f"{found.new} did not take over", next_step=step)
     _keep(context, replace(found, stage=handover.BEGUN))
-    if api.ask("GET", "/v2/info")["frameworkId"] != found.framework:
-        masters.tear_down(context, found.framework)  # first: no application with data may run twice
+    old = {found.framework, *found.earlier} - {api.ask("GET", "/v2/info")["frameworkId"], ""}
     say(f"giving {amount(len(found.apps), 'application')} to {found.new}")
-    refused = definitions.give(api, found.apps)
+    late = []
+    if found.new == THEIRS:
+        definitions.give(api, [app for app in found.apps if definitions.may_run_twice(app)], is_marathon=True)
+        late = overlap.await_tasks(api, say)
+        edges()
+        overlap.await_edges(context, say)
+    overlap.end(context, old, say)  # first: no application with data may run twice
+    refused = definitions.give(api, found.apps, is_marathon=found.new == THEIRS)
+    warnings = [f"{name} LACKED INSTANCES when its old ones stopped; `utopia why` shows its state" for name in late]
+    return [*warnings, *_report(context, found, refused)]
+
+
+def _report(context: Context, found: Handover, refused: dict[str, str]) -> list[str]:
     if not refused:
         return []
     path = paths.state_dir(context.cluster.env) / REFUSED

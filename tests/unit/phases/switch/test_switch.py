@@ -20,7 +20,7 @@ from bootstrap.base.process import Result
 from bootstrap.health.net import Answer, Login, UnansweredError
 from bootstrap.phases import Context, PhaseResult, switch
 from bootstrap.phases.live import marks, masters, members
-from bootstrap.phases.switch import edges, schedulers
+from bootstrap.phases.switch import edges, overlap, schedulers
 from bootstrap.phases.switch.schedulers import OURS, THEIRS
 from bootstrap.smoke import marathon
 from bootstrap.state import handover
@@ -29,7 +29,7 @@ from bootstrap.topology import config, plan
 APPS = {
     "/web": {"id": "/web", "taskKillGracePeriodSeconds": 5},
     "/wrong": {"id": "/wrong", "gpus": 1},
-    "/zoo": {"id": "/zoo", "labels": {"UTOPIA_JOBS": "{}"}},
+    "/zoo": {"id": "/zoo", "labels": {"UTOPIA_JOBS": "{}", "UTOPIA_ALONE": "true"}},
 }
 both_ways = pytest.mark.parametrize(("old", "new"), [(OURS, THEIRS), (THEIRS, OURS)])
 
@@ -52,6 +52,9 @@ class World:
         self.held = self.is_down = False
         self.torn_down: list[str] = []
         self.steps_left = -1
+        self.stopped = False  # the agent has reported the end of the old tasks
+        self.room = 1  # instances of each application that can start
+        self.at_edges: list[tuple[list[str], list[str]]] = []  # applications, and removed frameworks
 
     def step(self) -> None:
         self.steps_left -= 1
@@ -73,7 +76,19 @@ class World:
             assert "/stale" not in self.stores[provider] or (provider == OURS and self.held), "it would start"
             return PhaseResult()
 
-        return [*lines, *switch.around_scheduler(context, converge).warnings]
+        def update_edges() -> None:
+            self.step()
+            assert switch.holds_edges(context)
+            self.at_edges.append((list(self.stores[provider]), list(self.torn_down)))
+
+        lines += switch.around_scheduler(context, converge, update_edges).warnings
+        assert not switch.holds_edges(context)
+        return lines
+
+    def agent(self) -> Iterator[Any]:
+        yield {"frameworks": [{"id": each} for each in self.torn_down]}
+        self.stopped = True
+        yield from itertools.repeat({"frameworks": []})
 
     def run_all(self, command: str, nodes: tuple[str, ...], **_: Any) -> dict[str, Result]:
         out = "".join(name for name in (self.runs, self.router) if f"echo {name};" in command)
@@ -92,14 +107,16 @@ class World:
             if method == "POST":
                 self.held, self.stores[OURS], self.frameworks[OURS] = False, {}, self.frameworks[THEIRS]
             empty = {"message": "", "restoredAt": None, "newer": [], "interrupted": [], "unreadableSecrets": []}
-            return (200, {"state": "loading" if self.held else "whole", **empty}) if self.runs == OURS else (404, {})
+            if self.runs == THEIRS:
+                return 500, {"message": "URI not found"}
+            return 200, {"state": "loading" if self.held else "whole", **empty}
         if path == "/v2/info":
             return 200, {"frameworkId": self.frameworks[self.runs]}
         if self.held and self.runs == OURS:
             return 503, {"store": "loading"}
         if method == "GET":
-            return 200, {"apps": [app | {"version": "1", "tasksRunning": 1} for app in store.values()]}
-        assert self.runs == OURS or self.torn_down, "an application with data would run twice"
+            return 200, {"apps": [app | {"version": "1", "tasksRunning": self.room} for app in store.values()]}
+        assert self.runs == OURS or self.stopped or APPS["/zoo"] not in body, "an application with data would run twice"
         if any(app.get("gpus") for app in body):
             return 422, {"message": "no GPUs"}
         store |= {app["id"]: app for app in body}
@@ -124,6 +141,10 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
     monkeypatch.setattr(members, "living_first", lambda context, role: context.cluster.with_role(role))
     monkeypatch.setattr(members, "operator", lambda *_: Login("operator", "x"))
 
+    monkeypatch.setattr(overlap.waiting, "POLL_SECONDS", 0)
+    monkeypatch.setattr(overlap.ingress, "facts", lambda *_, **__: {"view_fresh": True, "applied": True})
+    monkeypatch.setattr(Context, "secrets", SimpleNamespace(names=list, value=str))
+
     @functools.cache
     def plan_of(scheduler: str, router: str) -> plan.Plan:
         providers = {"providers": {"marathon": scheduler, "ingress": router}}
@@ -135,6 +156,8 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
         monkeypatch.setattr(marks, "session_of", made.session)
         monkeypatch.setattr(marks, "hold", lambda *_: setattr(made, "held", True))
         monkeypatch.setattr(masters, "tear_down", lambda _, framework: made.torn_down.append(framework))
+        states = made.agent()
+        monkeypatch.setattr(overlap.mesos, "read", lambda *_, **__: next(states))
         return made
 
     return make
@@ -198,6 +221,28 @@ def test_going_back_at_any_point_loses_no_application(world: Any, old: str, new:
         assert (made.runs, made.held, list(made.stores[old])) == (old, False, ["/web", "/zoo"]), steps
         assert handover.read("small") is None
     assert steps > 8
+
+
+def test_old_tasks_stop_after_the_edges_have_the_new_ones(world: Any) -> None:
+    made = world(OURS)
+    lines = made.run(THEIRS, "marathon")
+    assert made.at_edges == [(["/web"], [])]
+    assert [line.split()[1] for line in lines if "STOPS" in line or "LACKED" in line] == ["/zoo"]
+
+
+def test_without_capacity_for_both_the_old_tasks_stop_first(world: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(overlap, "PATIENCE_SECONDS", 0)
+    made = world(OURS)
+    made.room = 0
+    assert any(line.startswith("/web LACKED INSTANCES") for line in made.run(THEIRS, "marathon"))
+    assert made.torn_down == ["ours"]
+
+
+def test_an_application_is_not_started_on_the_wrong_folders(world: Any) -> None:
+    made = world(OURS)
+    made.stores[OURS] = {"/db": {"id": "/db", "env": {"UTOPIA_SETUP": '{"folders": ["/a", "/b"]}'}}}
+    assert any("/db STAYS DOWN" in line for line in made.run(THEIRS, "marathon"))
+    assert made.stores[THEIRS] == {}
 
 
 def test_an_application_with_secrets_is_not_started_without_them(world: Any) -> None:
