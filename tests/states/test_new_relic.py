@@ -47,3 +47,12 @@ def test_a_closed_network_needs_a_mirror(tmp_path):
 def test_only_older_releases_get_a_version_of_dockers_api(files, version, key):
     text = files({"newrelic-infra": {"version": version}})["/etc/newrelic-infra/integrations.d/utopia-docker.yml"]
     assert yaml.safe_load(text)["integrations"][0].keys() & {"env", "cli_args"} == {key}
+
+
+@pytest.mark.parametrize("agent", [{}, OWN])
+def test_a_mirror_that_has_the_agent_replaces_only_the_vendor(render, minions, tmp_path, agent):
+    base = {"apt_sources": [{"uri": "https://mirror.example.com/debian", "suites": ["./"]}]}
+    pillar = minions(with_originals(tmp_path, {"base": base, "newrelic-infra": agent}))["originals/agent-01"]["pillar"]
+    answer = render(paths.SALT, {"a": {"pillar": pillar | {"components": ["newrelic-infra"]}}})["a"]
+    assert not answer["errors"]
+    assert ("apt-cache show newrelic-infra" in str(answer)) == (not agent)
