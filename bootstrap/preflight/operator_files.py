@@ -25,13 +25,14 @@ def given_files(cluster: Cluster) -> Iterator[HostFinding]:
         {name for role in cluster.roles.values() if cluster.with_role(role.name) for name in role.artifacts}
     ):
         if lack := _lack(entries[name], Store(entries=entries)):
+            needed = "" if entries[name].sha256 else "`version`, `sha256` and "
             yield HostFinding(
                 WARNING if entries[name].sha256 else ERROR,  # the admin node may have it from an earlier run
                 "",
                 f"that the artifact {name} {lack}",
                 f"{entries[name].file} and its SHA-256",
                 "a chosen provider needs it, and only you can supply it",
-                f"give artifacts.{name} a sha256 and `sources: [{{path: FILE}}]` in your artifacts.yaml: "
+                f"give artifacts.{name} {needed}`sources: [{{path: READABLE_FILE}}]` in your artifacts.yaml: "
                 f"see {paths.doc('operate/providers.md#files-to-supply')}",
                 RULE,
             )

@@ -29,6 +29,9 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         if login.pop(key, None) is not None:
             advice = f"remove it, and put the secret into secrets/{CLIENT_SECRET} of the state folder"
             yield draft.finding((*_KEYS, key), None, "is not set in this file", advice)
+    if login.get("issuer") == "https://accounts.google.com" and not login.keys() & {"members", "groups_claim"}:
+        message = "Google sends no groups, so everyone will be refused"
+        yield draft.finding(_KEYS, None, message, "list each group's addresses under `members`", severity="warning")
     for problem in service.login_problems({**login, "client_secret_file": ""}):
         place, _, message = problem.partition(": ")
         yield draft.finding((*_KEYS, *place.split(".", 2)[1:]), None, message, fix)

@@ -15,9 +15,9 @@ def errors(tmp_path):
     path = tmp_path / "prod" / "cluster.yaml"
     path.parent.mkdir()
 
-    def run(settings):
+    def run(settings, severity="error"):
         path.write_text(settings + yaml.safe_dump(document))
-        return [finding for finding in config.check(str(path)).findings if finding.severity == "error"]
+        return [finding for finding in config.check(str(path)).findings if finding.severity == severity]
 
     return run
 
@@ -41,6 +41,13 @@ settings:
     assert sorted(finding.line for finding in found) == [3, 5, 6, 7, 8, 9, 10, 11]
     assert "secrets/given-login-client-secret" in str(found)
     assert "hidden" not in str(found)
+
+
+@pytest.mark.parametrize("groups", ["", "members: {b: [ops1@example.com]}", "groups_claim: email"])
+def test_google_needs_another_source_of_groups(errors, groups):
+    login = f"issuer: 'https://accounts.google.com', client_id: a, operators: b, {groups}"
+    warnings = errors(f"settings: {{utopia-console: {{login: {{{login}}}}}}}\n", "warning")
+    assert ("Google sends no groups" in str(warnings)) == (not groups)
 
 
 @pytest.mark.parametrize(
