@@ -4,8 +4,18 @@ from __future__ import annotations
 
 import time
 from collections import OrderedDict, deque
+from ipaddress import IPv6Address, IPv6Network
 
 MOST_KEYS = 10_000
+
+
+def counted_as(address: str) -> str:
+    """Return the key of a client. With IPv6 it is the /64, in which a client can take any address."""
+    try:
+        found = IPv6Address(address)
+    except ValueError:
+        return address
+    return str(found.ipv4_mapped or IPv6Network((int(found), 64), strict=False))
 
 
 class Attempts:

@@ -8,7 +8,7 @@ from typing import Any
 from aiohttp import hdrs, web
 
 from services.common.accounts.accounts import TOKEN_SECONDS, Accounts, Login, NameTakenError
-from services.common.accounts.attempts import Attempts
+from services.common.accounts.attempts import Attempts, counted_as
 from services.common.accounts.people import Person, is_name
 from services.common.accounts.robots import Robots
 from services.console import audit
@@ -45,7 +45,7 @@ async def log_in(request: web.Request) -> web.Response:
 
 async def checked(request: web.Request, given: Password, seconds: float = TOKEN_SECONDS) -> Login:
     """Return a new token that is valid for `seconds`. Raise ConsoleError for a wrong password, and for too many."""
-    client, failures, clients = source(request), request.app[FAILURES], request.app[CLIENTS]
+    client, failures, clients = counted_as(source(request)), request.app[FAILURES], request.app[CLIENTS]
     name = given.name if is_name(given.name) else ""  # a person may have typed the password here
     key = f"{name} {client}"
     if wait := max(failures.wait(key), clients.wait(client)):
@@ -59,7 +59,7 @@ async def checked(request: web.Request, given: Password, seconds: float = TOKEN_
         failures.undo(key)
         clients.undo(client)
         raise
-    audit.record(name, "login", "ok" if login else "rejected", source=client)
+    audit.record(name, "login", "ok" if login else "rejected", source=source(request))
     if login is None:
         raise _rejected("the name or the password is wrong", next_step="an operator can send you a new link")
     failures.succeeded(key)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from aiohttp import hdrs, web
 
 from services.common.accounts.accounts import NameTakenError
-from services.common.accounts.attempts import Attempts
+from services.common.accounts.attempts import Attempts, counted_as
 from services.common.accounts.company import CODE_SECONDS, CompanyAccounts
 from services.common.accounts.people import Person
 from services.console import audit
@@ -61,7 +61,7 @@ async def back(request: web.Request) -> web.Response:
     if attempt is None or not state.isascii() or not hmac.compare_digest(state, attempt.state):
         raise refused(f"it did not begin in this browser, or more than {COOKIE_SECONDS // 60} minutes ago", AGAIN)
     client, refusals = source(request), request.app[REFUSALS]
-    if refusals.wait(client):
+    if refusals.wait(counted_as(client)):
         what, step = "too many refused logins", "try again in 10 minutes"
         raise ConsoleError(what, status=Exit.NO_PERMISSION, http=429, next_steps=(step,))
     answer = await _audited(request, attempt)
@@ -84,7 +84,7 @@ async def _audited(request: web.Request, attempt: Attempt) -> web.Response:
         answer = await _admit(request, attempt, subject, person)
     except ConsoleError as error:
         if error.status == Exit.NO_PERMISSION:
-            request.app[REFUSALS].failed(client)
+            request.app[REFUSALS].failed(counted_as(client))
         audit.record(name, ACTION, "rejected", source=client, cause=error.cause or error.what)
         raise
     audit.record(name, ACTION, "ok", source=client, teams=list(person.teams), operator=person.operator)
