@@ -6,3 +6,4 @@ max_connections: 20000  # most client connections of one edge
 hard_stop_after: 600  # seconds for a replaced process's connections; utopia-router applies it only with cut_old_connections
 stats_port: 8404  # port of the statistics, on loopback
 certificates: /etc/haproxy/tls  # each *.pem there is used for the host names in it; edge.pem is written by Salt
+ipv6: true  # also answer on the edge's IPv6 addresses, at the ports of HTTP and HTTPS
