@@ -127,6 +127,12 @@ class BareHosts:
         """Run a command as root, without SSH, and return its output."""
         return docker("exec", self.container(host), "sh", "-c", command)
 
+    def move(self, host: str, address: str) -> None:
+        """Give a running host another address in its network."""
+        length = self.network.partition("/")[2]
+        change = f"ip -4 address flush dev eth0 && ip address add {address}/{length} dev eth0"
+        self.run(host, f'routes=$(ip route show default); {change} && {{ [ -z "$routes" ] || ip route add $routes; }}')
+
     def driver(self, *, password_file: Path | None = None, password_hosts: Iterable[str] = ()) -> dict[str, object]:
         """Return the `driver` section of a topology for these hosts, with the fingerprints of their keys."""
         from bootstrap.ssh import known_hosts

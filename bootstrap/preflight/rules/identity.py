@@ -27,15 +27,17 @@ def address(subject: Subject) -> Iterator[HostFinding]:
 def names(subject: Subject) -> Iterator[HostFinding]:
     """Report wrong names. Mesos and Marathon register with the address of their own name."""
     wanted = str(subject.node.address)
+    # Our own hosts file has the former address of a node that has moved, and the run corrects it.
+    is_ours = subject.trusts_us and subject.facts.hostname == subject.node.name
     for name, found in subject.facts.forward.items():
         if any(text.startswith("127.") for text in found):
             yield subject.warning(
                 f"{name} resolves to {', '.join(found)}",
                 wanted,
                 "what registers with its own name would be known as loopback to the others",
-                "the run corrects /etc/hosts. If cloud-init writes that file at boot, set `manage_etc_hosts: false`",
+                "nothing to do: the run corrects /etc/hosts, and so does each boot",
             )
-        elif found and wanted not in found and name != subject.facts.hostname:
+        elif found and wanted not in found and name != subject.facts.hostname and not is_ours:
             yield subject.error(
                 f"{name} resolves to {', '.join(found)}",
                 wanted,

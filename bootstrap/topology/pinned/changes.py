@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from bootstrap.topology import catalogue, component_settings
+from bootstrap.topology import catalogue, component_settings, parts
 from bootstrap.topology.model import ADMIN_ROLE, CREATING_DRIVERS, Cluster
 from bootstrap.topology.pinned.table import NETWORK, PINS, Pin
 
@@ -162,13 +162,7 @@ def _of_nodes(given: Given, cluster: Cluster) -> Iterator[Change]:
     newcomers = {address: name for name, address in addresses.items() if name not in given.nodes}
     for name, facts in sorted(given.nodes.items()):
         if name in addresses and addresses[name] != facts["address"]:
-            yield Change(
-                "address",
-                f"address of {name}: {facts['address']} -> {addresses[name]}",
-                "ensembles, running instances and releases with `uses` know nodes by their addresses",
-                f"give that address to a bare machine, and run `bootstrap node replace {name}`. "
-                "For all nodes at once, take a backup and run `bootstrap restore` on bare machines",
-            )
+            yield _of_address(cluster, name, facts, addresses[name])
         elif name not in addresses and (heir := newcomers.get(facts["address"])):
             yield Change(
                 "node-name",
@@ -177,6 +171,24 @@ def _of_nodes(given: Given, cluster: Cluster) -> Iterator[Change]:
                 f"with the old name in the file, run `bootstrap node remove {name}`, then add a bare {heir}. "
                 "If the topology cannot do without it, take a backup and run `bootstrap restore` on bare machines",
             )
+
+
+def _of_address(cluster: Cluster, name: str, facts: Mapping[str, Any], new: str) -> Change:
+    """Return the change. Stored data knows an agent only by its name, so the same machine may move."""
+    what = f"address of {name}: {facts['address']} -> {new}"
+    why = "ensembles and releases with `uses` know servers by their addresses"
+    replace = f"give that address to a bare machine, and run `bootstrap node replace {name}`"
+    restore = "For all nodes at once, take a backup and run `bootstrap restore` on bare machines"
+    if name not in {node.name for node in parts.existing(cluster).nodes}:
+        return Change("address", what, "a machine that we create keeps its address", f"{replace}. {restore}")
+    if all(role in cluster.roles and cluster.roles[role].worker for role in facts["roles"]):
+        why = "another machine there would lack the node's tasks and `data` folders"
+        way = f"give that address to the present machine, and run `bootstrap cluster`. Or {replace}"
+        another = f"! grep -Eqsx {shlex.quote(f'id: [^a-z0-9]?{name}[^a-z0-9]?')} /etc/salt/minion"  # YAML may quote it
+        return Change("address", what, why, way, (name,), another)
+    uses = ", then deploy the applications with `uses` again" if "ingress" in facts["roles"] else ""
+    move = f"take a backup, move only this server, and run `bootstrap cluster --accept-change address`{uses}"
+    return Change("address", what, why, f"{move}. Or {replace}. {restore}")
 
 
 def _of_roles(given: Given, cluster: Cluster) -> Iterator[Change]:

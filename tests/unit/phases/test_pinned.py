@@ -163,6 +163,16 @@ def test_addresses_and_names(site):
     assert site.refusal(node("control-1", address=IPv4Address("10.20.0.99"))) == ""
 
 
+def test_an_agent_gets_a_new_address_only_as_the_same_machine(site):
+    moved = node("agent-01", address=IPv4Address("10.20.0.99"))
+    assert "another machine" in site.refusal(moved)
+    for name, refused in (("agent-011", True), ("agent-01", False)):
+        site.write("agent-01", "/etc/salt/minion", files._yaml(files._minion(name, "10.20.0.10", 3)))
+        assert bool(site.refusal(moved)) == refused
+    assert "keeps its address" in site.refusal(replace(moved, driver="docker", driver_settings={}))
+    assert "--accept-change address" in site.refusal(node("edge-2", address=IPv4Address("10.20.0.99")))
+
+
 def test_roles_stay_with_their_data(site, monkeypatch):
     moved = node("edge-1", node("admin-1", roles=("admin",)), roles=("ingress", "registry"))
     images = "/var/lib/docker-registry/docker/registry/v2/repositories"
