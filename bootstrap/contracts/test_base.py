@@ -41,6 +41,7 @@ SERVICE_USERS = {
 SERVICE_USERS |= {"prometheus", "utopia-exporter", "elasticsearch-exporter", "utopia-console", "docker-registry"}
 # Ports of the edge that applications may use for TCP services.
 SERVICES_FROM = 10000
+_LLMNR = 5355  # of systemd-resolved, which belongs to the host
 
 
 def test_units(facts: Facts) -> None:
@@ -73,6 +74,7 @@ def test_ports(
     }
     agent, edge = "mesos-agent" in node.roles, "ingress" in node.roles
     allowed |= firewall.opened_ports(cluster) | {firewall.PROOF_PORT, firewall.PROOF_CONTAINER_PORT}
+    allowed.add(_LLMNR)
     # Without our filter, no setting lists the fixed ports of applications in the host's network.
     tasks_from = TASKS_FROM if node.name in firewall.filtered(cluster) else 0
     strange = sorted(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -42,6 +42,22 @@ class Listener:
 
 
 @dataclass(frozen=True, slots=True)
+class Owner:
+    """What the host's owner has set up (owner_probe.py). `settings`: kind, file, key and value of each.
+
+    `daemon`: Docker's settings, which may have passwords; None if they cannot be read. `engine`: {} unless it runs.
+    """
+
+    files: Sequence[str] = ()
+    units: Sequence[str] = ()
+    settings: Sequence[Sequence[str]] = ()
+    routed: Sequence[str] = ()
+    updates: str = ""
+    daemon: Mapping[str, Any] | None = field(default_factory=dict, repr=False)
+    engine: Mapping[str, Any] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
 class NodeFacts:
     """The facts of one node. `clock`: earliest and latest possible offset to the operator's machine, in seconds.
 
@@ -78,6 +94,7 @@ class NodeFacts:
     reached: Mapping[str, str] = field(default_factory=dict)
     failed: Mapping[str, str] = field(default_factory=dict)
     clock: tuple[float, float] = (0.0, 0.0)
+    owner: Owner = field(default_factory=Owner)
 
 
 def read(document: Mapping[str, Any], clock: tuple[float, float]) -> NodeFacts:
@@ -148,5 +165,6 @@ _PARTS: Mapping[str, Mapping[str, Any]] = {
         "since": _item("since"),
         "tried_until": _item("tried_until"),
     },
+    "owner": {"owner": lambda values: Owner(**values)},
     "reached": {"reached": dict},
 }

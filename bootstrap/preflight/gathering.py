@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from bootstrap.base.errors import OperatorError, UnreachableError
-from bootstrap.preflight import facts, needs
+from bootstrap.preflight import facts, needs, shared
 from bootstrap.preflight.facts import NodeFacts
 from bootstrap.preflight.needs import Way
 from bootstrap.preflight.rules.system import PACKAGES
@@ -42,7 +42,7 @@ def gather(
     `listen`: open unused ports for some `seconds`, so that others can try them.
     """
     orders = _orders(cluster, nodes, ways, min(seconds, _MOST_SECONDS) if listen else 0.0)
-    source = PROBE.read_text(encoding="utf-8")
+    source = _source()
     ready = hosts.each(nodes, hosts.become_root)  # so that all probes start at the same time
 
     def ask(node: str) -> NodeFacts:
@@ -57,6 +57,10 @@ def gather(
         return facts.read(document, (document["ended"] - after, document["time"] - before))
 
     return hosts.each(nodes, ask)
+
+
+def _source() -> str:
+    return "".join(file.read_text(encoding="utf-8") for file in (PROBE.with_name("owner_probe.py"), PROBE))
 
 
 def _orders(cluster: Cluster, nodes: Sequence[str], ways: Iterable[Way], seconds: float) -> dict[str, dict[str, Any]]:
@@ -85,6 +89,7 @@ def _static(cluster: Cluster, node: Node) -> dict[str, Any]:
         "address": str(node.address),
         "modules": list(wanted.modules),
         "packages": list(PACKAGES),
+        "shared": shared.of(cluster, node),
     }
 
 

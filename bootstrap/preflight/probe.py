@@ -166,7 +166,7 @@ def listening(running: Processes) -> list[Facts]:
                 {
                     "port": int(port, 16),
                     "protocol": name[:3],
-                    "loopback": host == "0100007F"
+                    "loopback": bool(re.fullmatch("(0{16}FFFF0000)?.{6}7F", host))
                     or (host.endswith("01000000") and host.startswith("0000000000000000")),
                     "pid": pid,
                     "process": comm,
@@ -340,6 +340,8 @@ def main() -> None:
         "docker": docker_version,
         "trusted_master": trusted_master,
     }
+    if "owner" in globals():  # of owner_probe.py
+        parts["owner"] = lambda: globals()["owner"](ORDER.get("shared", {}), noteworthy(running))
     for name, part in parts.items():
         try:
             facts[name] = part()

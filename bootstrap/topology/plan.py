@@ -377,6 +377,8 @@ def _node_pillar(
     for node in cluster.nodes:
         if node.compact:
             pillars[node.name]["compact"] = compact.pillar(cluster, node)
+        if "host-name" in cluster.waivers:  # the owner's consent
+            pillars[node.name]["rename"] = True
         if exporters[node.name]:
             pillars[node.name]["monitoring"] = exporters[node.name]
         if server := scraping.of_server(cluster, node, exporters):

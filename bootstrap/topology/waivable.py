@@ -10,6 +10,7 @@ NEVER_WAIVED: Mapping[str, str] = {
     "foreign-salt": "a machine has one master",
     "foreign-data": "third-party data is never taken over and never deleted",
     "foreign-service": "third-party data is never taken over and never deleted",
+    "docker-storage": "the containers and images of the host's owner would vanish",
     "same-machine": "a machine cannot be two nodes",
     "address": "services bind to the address of the topology",
     "published-ports": "two programs cannot have one port",
@@ -20,6 +21,7 @@ WAIVABLE = (
     *("answers", "operating-system", "architecture", "init", "cgroups", "memory", "disk-room", "mount-options"),
     *("ports-free", "names", "reverse-names", "map-count", "open-files", "swap", "kernel-modules", "docker-version"),
     *("clock", "reachability", "artifact-server"),
+    *("host-name", "own-files", "own-settings", "own-network", "own-docker", "automatic-updates"),
     # rules about the operator's machine
     *("cache-room", "engine-room", "storage-driver", "edge-files", "inotify"),
 )

@@ -1,10 +1,12 @@
 """Read facts about this machine that configuration needs and grains do not have."""
 
 import os
+import re
 import socket
 from pathlib import Path
 
 PROC = Path("/proc")
+ETC = Path("/etc")
 CGROUP_V2 = Path("/sys/fs/cgroup/cgroup.controllers")
 GIGABYTE = 2**30
 _COMPACT_MIB = 4096  # the machine that the sizes in the pillar `compact` are for
@@ -83,3 +85,16 @@ def _memory():
     files = ("memory.max", f"memory{cgroup()}/memory.limit_in_bytes")
     limits = (path.read_text(encoding="ascii").strip() for name in files if (path := CGROUP_V2.parent / name).exists())
     return min([total, *(int(text) for text in limits if text.isdigit())]) // 2**20
+
+
+def time_servers():
+    """Return the owner's servers of another time daemon. Installing chrony removes it, but not its files."""
+    found = []
+    for pattern in ("systemd/timesyncd.conf", "systemd/timesyncd.conf.d/*.conf", "ntp.conf", "*ntp*/ntp*.conf"):
+        for file in filter(Path.is_file, sorted(ETC.glob(pattern))):
+            text = file.read_text(encoding="utf-8", errors="replace")
+            for several, one in re.findall(r"^[ \t]*(?:NTP *=(.*)|(?:servers?|pool)[ \t]+(\S+))", text, re.MULTILINE):
+                found += (several or one).split()
+    # chrony has Debian's pool already, and 127.127.x.x are ntpd's names for local clocks.
+    usable = re.compile(r"(?!127\.127\.|.*\.debian\.pool\.ntp\.org$)\w[\w.:-]*")
+    return list(filter(usable.fullmatch, found))

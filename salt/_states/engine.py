@@ -5,6 +5,16 @@ from pathlib import Path
 NETWORK = "/usr/lib/utopia/docker-network"
 
 
+def shared(name):
+    """Record which keys of daemon.json are ours. Fail if the owner's cannot be read. This is never a change."""
+    ret = {"name": name, "result": True, "comment": "the owner's settings stay", "changes": {}}
+    if fault := __salt__["docker_settings.fault"]():
+        return {**ret, "result": False, "comment": f"{fault}, so your settings cannot be kept; correct or remove it"}
+    if not __opts__["test"]:
+        __salt__["docker_settings.claim"]()
+    return ret
+
+
 def loaded(name, archive):
     """Load the file `archive` (from `docker save`), unless the engine has the image `name`."""
     ret = {"name": name, "result": True, "comment": "the engine holds it", "changes": {}}

@@ -1,6 +1,7 @@
 """Check a machine before anything is installed on it."""
 
 import shutil
+import socket
 from pathlib import Path
 
 KERNEL = Path("/proc/sys")
@@ -13,6 +14,12 @@ def named(name, address):
     result = (None if __opts__["test"] else False) if faults else True
     comment = "; ".join(faults) or f"{name} is {address}"
     return {"name": name, "result": result, "comment": comment, "changes": {}}
+
+
+def renamed(name):
+    """Give the machine the host name `name`, now and in /etc/hostname. hostnamectl would need D-Bus."""
+    fault = "" if (found := socket.gethostname()) == name else f"the machine calls itself {found}"
+    return _repaired(name, fault, ["sh", "-c", 'echo "$0" >/etc/hostname && hostname "$0"', name])
 
 
 def without_swap(name):

@@ -1,11 +1,11 @@
 include:
+  - base.originals
   - base.apt
   - base.install
   - base.names
   - base.config
-{%- if pillar.node.lab %}
-  - base.lab
-{%- else %}
+  - base.boot
+{%- if not pillar.node.lab %}
   - base.kernel
 {%- endif %}
 {%- if 'edge-address' not in pillar.node.roles %}

@@ -15,11 +15,6 @@ apply the kernel settings of the host:
     - require:
       - file: write the kernel settings of the host
 
-# Releases up to 0.2.0 gave Vagrant's virtual machines this unit of base.lab. It would restore an outdated file.
-keep the hosts file at boot:
-  file.absent:
-    - name: /etc/systemd/system/sysinit.target.wants/utopia-hosts.service
-
 switch swap off:
   machine.without_swap:
     - name: swap

@@ -1,4 +1,6 @@
-{%- set docker = pillar.settings.docker %}
+record which settings of docker are ours:
+  engine.shared:
+    - name: docker
 
 configure docker:
   file.managed:
@@ -6,7 +8,11 @@ configure docker:
     - source: salt://docker/files/daemon.json
     - template: jinja
     - makedirs: True
-    - context: {{ {'docker': docker, 'names': pillar.settings['container-names']} | json }}
+{%- if salt['docker_settings.owners']() %}
+    - show_changes: False  # the owner's settings may have the password of a proxy
+{%- endif %}
+    - require:
+      - engine: record which settings of docker are ours
 {%- if pillar.registry %}
 
 let docker trust the registry:

@@ -12,4 +12,4 @@ install what checks the network of docker:
     - template: jinja
     - makedirs: True
     - mode: '0755'
-    - context: {{ {'config': pillar.settings.docker.config} | json }}
+    - context: {{ {'config': dict(salt['docker_settings.merged']() | dictsort | selectattr(0, 'in', ['bridge', 'iptables', 'ip-masq']))} | json }}

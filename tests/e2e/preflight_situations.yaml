@@ -75,6 +75,21 @@ batches:
 
   - batch: ports and names
     situations:
+      - what: a port of the owner
+        node: agent-1
+        make: listener 5432
+        undo: quiet 5432
+        expect: [own-network, error, 5432/tcp of python3]
+      - what: a setting of the owner's Docker
+        node: agent-1
+        make: mkdir -p /etc/docker; echo '{"log-driver":"local","mtu":1400}' >/etc/docker/daemon.json
+        undo: rm /etc/docker/daemon.json
+        expect: [own-docker, error, '(log-driver: "local" -> "json-file")']
+      - what: the owner's web server
+        node: admin-1
+        make: mkdir -p /etc/nginx; echo 'events {}' >/etc/nginx/nginx.conf
+        undo: rm -r /etc/nginx
+        expect: [own-files, error, /etc/nginx/nginx.conf]
       - what: the edge's port
         node: edge-1
         make: listener 80

@@ -40,6 +40,7 @@ NAME = f"bare-{NUMBER}"
 ARCHIVE, OLDER = "elasticsearch-small", "8.19.20"
 JOINERS = ("agent-01", "edge-1")  # of the log index, when it grows
 INDEX = "applogs-grown"
+OWN_DOCKER = {"data-root": "/var/lib/docker/own", "max-concurrent-downloads": 2}
 NOWHERE = "http://127.0.0.1:9"  # nothing is fetched from there
 
 
@@ -88,6 +89,7 @@ def closed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Closed]:
     password.chmod(0o600)
     hosts.make(hosts_of(spec, password=[ASKS_FOR_PASSWORD]))
     assert hosts.run("control-1", "apt-get --quiet --quiet update 2>&1; apt-cache policy nginx-light") == ""
+    hosts.run("agent-01", f"mkdir -p /etc/docker; echo '{json.dumps(OWN_DOCKER)}' >/etc/docker/daemon.json")
     driver = hosts.driver(password_file=password, password_hosts=[ASKS_FOR_PASSWORD])
     topology["settings"] = {**topology["settings"], "base": {"apt_from_admin": True}}
     spec.write_text(yaml.safe_dump({"driver": {**driver, "lab": True}, **topology}, sort_keys=False))
@@ -156,6 +158,29 @@ def converged(closed: Closed, mirror: dict[str, Any]) -> dict[str, Any]:
 
 def test_production_in_small_converges_and_verifies(converged: dict[str, Any]) -> None:
     assert {"smoke", "verify"} <= {phase["name"] for phase in converged["phases"]}
+
+
+@pytest.mark.usefixtures("converged")
+def test_the_settings_of_the_owner_stay(closed: Closed) -> None:
+    assert closed.hosts.run("agent-01", "docker info -f '{{.DockerRootDir}}'").strip() == OWN_DOCKER["data-root"]
+    assert (
+        json.loads(closed.hosts.run("agent-01", "cat /var/lib/utopia/originals/etc/docker/daemon.json")) == OWN_DOCKER
+    )
+
+
+@pytest.mark.usefixtures("converged")
+def test_the_edge_listens_on_ipv6(closed: Closed) -> None:
+    assert ("[::]:443" in closed.hosts.run("edge-1", "ss -Hltn")) == Path("/proc/net/if_inet6").exists()
+
+
+@pytest.mark.usefixtures("converged")
+def test_an_agent_gets_a_new_address(closed: Closed) -> None:
+    address = f"172.30.{NUMBER}.99"
+    closed.hosts.move("agent-01", address)
+    closed.change(lambda topology: topology["nodes"]["agent-01"].update(address=address))
+    closed.offline["no_proxy"] += f",{address}"
+    closed.run("cluster").expect()
+    assert closed.hosts.run("edge-1", "getent hosts agent-01").split()[0] == address
 
 
 @pytest.mark.usefixtures("converged")

@@ -151,6 +151,9 @@ def test_rewritten_hosts_file(agent):
     assert OWN_LINE in on_node(NODE, "cat /etc/hosts").splitlines()
     assert agent.repair("base") == 0
     wait_for("the engine has read the file again", lambda: not agent.prove(), within=30)
+    on_node(NODE, f"echo '{OWN_LINE}' >/etc/hosts; hostname other; systemctl restart utopia-hosts-late")  # as at boot
+    assert OWN_LINE in on_node(NODE, "cat /etc/hosts").splitlines()
+    assert agent.repair("base") == 0
     on_node(NODE, "cat /etc/utopia/hosts >/etc/hosts")
 
 

@@ -60,6 +60,10 @@ class Tree:
         self.state = self.highstate.state
         self.state.functions["machine.cgroup"] = lambda: CGROUP
         self.state.functions["hosts_file.others"] = list
+        self.state.functions["machine.time_servers"] = list
+        if Path(salt_folder, "_modules").exists():
+            docker = sys.modules[self.state.functions["docker_settings.merged"].__module__]
+            docker.FILE = docker.CLAIMED = Path(root, "missing")
         self.state.functions["file.find"] = lambda *_, **__: []
         self.state.functions["machine.java_heap"] = lambda *_: HEAP
         self.state.functions["machine.task_resources"] = lambda ports, persisted: MEASURED

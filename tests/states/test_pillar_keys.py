@@ -26,6 +26,7 @@ _BESIDE = {
     "step": "",
     "absent": [],
     "undo": [],
+    "rename": True,  # only with the waiver host-name
     "_errors": [],
     "roles": {},  # only with a role whose row has `health`
 }

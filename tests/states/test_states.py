@@ -165,7 +165,7 @@ def test_a_unit_that_changes_is_read_again(rendered):
         chunks = answer["chunks"]
         marked = {path for c in chunks if c["fun"] == "marked" for path in c["files"]}
         known = {f"/etc/systemd/system/{unit}" for c in chunks if c["fun"] == "reread" for unit in c["units"]}
-        known |= {"/etc/systemd/system/utopia-hosts.service"}  # once per boot
+        known |= {f"/etc/systemd/system/utopia-hosts{when}.service" for when in ("", "-late")}  # once per boot
         known |= {"/etc/systemd/system/utopia-data@.service"}  # for each connection
         written = {c["name"] for c in chunks if c["fun"] == "managed" and c["name"].startswith("/etc/systemd/system/")}
         written = {path for path in written if path in marked or path.partition(".d/")[0] not in known}

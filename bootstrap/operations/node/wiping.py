@@ -26,12 +26,13 @@ OF_ADMIN = (
 _EVERYWHERE = (
     *("/etc/salt/pki/minion/minion.pem", "/var/cache/salt", "/var/lib/utopia/last-ready"),
     *OF_ADMIN,  # it may once have had that role
+    "/etc/cloud/cloud.cfg.d/60-utopia.cfg",  # copies of this machine need host keys of their own
 )
 # Our units say so in their first line. Timers, sockets and paths come first, because they start services.
 _STOP_UNITS = """\
 cd /etc/systemd/system
 for unit in *.timer *.socket *.path *.service; do
-    case $unit in *@.service | utopia-firewall.service | utopia-hosts.service) continue ;; esac
+    case $unit in *@.service | utopia-firewall.service) continue ;; esac
     if [ -f "$unit" ] && head -n 1 "$unit" | grep -qi '^# managed by \\(Salt\\|bootstrap\\) - edit'; then
         systemctl --quiet disable --now "$unit"
     fi

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 
 from bootstrap.preflight.finding import HostFinding
-from bootstrap.preflight.rules import capacity, foreign, identity, network, system
+from bootstrap.preflight.rules import capacity, foreign, guest, identity, network, own_docker, system
 from bootstrap.preflight.subject import Fleet, Subject
 
 NodeRule = Callable[[Subject], Iterator[HostFinding]]
@@ -32,6 +32,13 @@ NODE: Mapping[str, NodeRule] = {
     "foreign-salt": foreign.foreign_salt,
     "foreign-data": foreign.foreign_data,
     "foreign-service": foreign.foreign_service,
+    "host-name": guest.host_name,
+    "own-files": guest.own_files,
+    "own-settings": guest.own_settings,
+    "own-network": guest.own_network,
+    "own-docker": own_docker.changes,
+    "docker-storage": own_docker.storage,
+    "automatic-updates": guest.automatic_updates,
 }
 FLEET: Mapping[str, FleetRule] = {
     "clock": identity.clock,

@@ -103,12 +103,13 @@ def open_files(subject: Subject) -> Iterator[HostFinding]:
 
 def swap(subject: Subject) -> Iterator[HostFinding]:
     """Report swap. A heap that is swapped out can stop a service for minutes."""
-    if subject.facts.swap and not subject.needs.swap:
+    goes_off = not (subject.lab or subject.trusts_us)
+    if subject.facts.swap and (goes_off or not subject.needs.swap):
         fix = "switch swap off on the machine that hosts the containers" if subject.lab else "nothing to do: it is"
         yield subject.warning(
             f"{subject.facts.swap >> 20} MiB of swap",
             "none",
-            "a heap that is swapped out makes a member of the index seem dead",
+            "a heap that is swapped out makes its service seem dead",
             fix if subject.lab else f"{fix} switched off by the host baseline; make sure that memory suffices without",
         )
 

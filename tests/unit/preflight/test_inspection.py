@@ -94,7 +94,7 @@ def test_the_probe_reports_connections_from_another_address(address, answer):
 
 def test_the_probe_says_everything_there_is_a_field_for():
     script = "ORDER = {'paths': ['/var/lib/none/at/all'], 'address': '127.0.0.1', 'packages': ['dpkg']}\n"
-    done = run(["sh", "-c", gathering._COMMAND], stdin=(script + gathering.PROBE.read_text()).encode())
+    done = run(["sh", "-c", gathering._COMMAND], stdin=(script + gathering._source()).encode())
     document = json.loads(done.out)
     assert document["failed"] == {}
     from bootstrap.preflight import facts

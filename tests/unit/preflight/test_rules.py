@@ -7,7 +7,7 @@ from preflight_situations import CLUSTER, judged
 
 from bootstrap.preflight import rules
 from bootstrap.preflight.cgroups import Cgroups
-from bootstrap.preflight.facts import Listener, Place
+from bootstrap.preflight.facts import Listener, Owner, Place
 from bootstrap.preflight.inspection import HOST
 from bootstrap.topology import parts
 from bootstrap.topology import waivable as names
@@ -21,6 +21,10 @@ def places(**others):
     """Return all places of control-1 except some."""
     base = {path: Place() for path in ("/var", "/opt", ZK, ZK_LOG, MASTER, ES)}
     return {"places": base | {path.replace("__", "/").replace("_", "-"): place for path, place in others.items()}}
+
+
+def owner(node, **facts):
+    return {node: {"owner": Owner(**facts)}}
 
 
 def at(node, path, **place):
@@ -118,6 +122,21 @@ SAID = [
      "artifact-server", "error", "agent-1", "agent-1 cannot reach 10.1.0.10:8443", "open it in the firewalls"),
     ({"agent-1": {"reached": {"10.1.0.11:5050": "open from 10.1.0.99"}}},
      "source-address", "error", "agent-1", "connections to 10.1.0.11 leave from 10.1.0.99", "ip route get 10.1.0.11"),
+    ({"agent-1": {"hostname": "debian"}}, "host-name", "error", "agent-1", "debian", "rename the host"),
+    (owner("admin-1", files=["/etc/nginx/nginx.conf"]), "own-files", "error", "admin-1", "nginx.conf", "originals"),
+    (owner("admin-1", units=["nginx.service"]), "own-files", "error", "admin-1", "running nginx", "disable --now"),
+    (owner("agent-1", settings=[("sysctl", "/etc/sysctl.conf", "vm.swappiness", "60")]),
+     "own-settings", "error", "agent-1", "vm.swappiness = 60 in /etc/sysctl.conf", "settings.base"),
+    (listens("agent-1", 2181, "java", 7), "own-network", "error", "agent-1", "2181/tcp of java", "{ports: 2181,"),
+    (listens("control-1", 53, "named", 7, protocol="udp"), "own-network", "error", "control-1", "53/udp", "udp}"),
+    (owner("agent-1", routed=["wg0"]), "own-network", "error", "agent-1", "wg0", "forward: [wg0]"),
+    (owner("agent-1", daemon={"log-driver": "splunk", "log-opts": {"splunk-token": "private"}, "mtu": 1400}),
+     "own-docker", "error", "agent-1", '(log-driver: "splunk" -> "json-file"; log-opts.splunk-token: removed)', "waiv"),
+    (owner("agent-1", engine={"containers": ["wiki"]}), "own-docker", "error", "agent-1", "wiki", "stop them"),
+    (owner("agent-1", engine={"images": 2}), "own-docker", "error", "agent-1", "2 images", "images.keep"),
+    (owner("agent-1", daemon=None), "docker-storage", "error", "agent-1", "not a JSON object", "correct"),
+    (owner("agent-1", updates="reboots"), "automatic-updates", "warning", "agent-1", "and reboots", "upgrade"),
+    ({"admin-1": {"swap": GIB}}, "swap", "warning", "admin-1", "1024 MiB", "switched off"),
 ]  # fmt: skip
 
 
@@ -152,11 +171,14 @@ def test_every_rule_may_be_named_in_a_waiver_or_not_at_all():
 
 QUIET = [
     listens("edge-9", 2181),
-    listens("agent-1", 2181, "java", 7),  # a port of none of its roles
+    listens("agent-1", 2222, "sshd", 7),
+    listens("agent-1", 68, "dhclient", 7, protocol="udp"),
+    owner("agent-1", daemon={"data-root": "/srv/docker", "bip": "10.9.0.1/24", "log-opts": {"max-size": "10m"}}),
+    owner("agent-1", settings=[("sysctl", "/etc/sysctl.conf", "vm.swappiness", value) for value in ("60", "1")]),
     listens("control-1", 2181, "java", 7, protocol="udp"),
     {"admin-1": {"cgroups": Cgroups()}},  # runs no tasks
     {"agent-1": {"cgroups": Cgroups(v2=frozenset({"cpu", "memory", "pids", "io"}), freezer=True)}},
-    {"admin-1": {"swap": GIB, "open_files": 1024, "map_count": 65530}},  # no index
+    {"admin-1": {"open_files": 1024, "map_count": 65530}},  # no index
     {"control-1": {"forward": {NAME: ()}, "reverse": ()}},  # no DNS at all: the hosts file will have them
     {"agent-1": {"clock": (-3.0, 3.0)}},  # slow to answer proves nothing
     {"admin-1": {"clock": (0.0, 3.0)}, "control-1": {"clock": (0.0, 3.0)}},  # nor does it for the others
@@ -176,6 +198,9 @@ def test_what_is_no_obstacle_is_not_told(changes):
 
 
 OURS = [
+    {"agent-1": {"forward": {"agent-1.prod.example": ("10.1.0.99",)}}},  # its former address, in our hosts file
+    owner("agent-1", engine={"containers": ["mesos-1"], "images": 3}),
+    owner("admin-1", units=["nginx.service"]),
     listens("control-1", 2181, "java", 7),
     at("control-1", ZK, exists=True, entries=("myid", "version-2")),
     at("control-1", ES, exists=True, entries=("nodes",), device="8:2", free=2 * GIB),
@@ -214,8 +239,8 @@ def test_disks_are_added_up_per_file_system():
 def test_one_machine_cannot_be_two_nodes():
     twin = {"machine_id": "m", "boot_id": "b", "hostname": "h", "addresses": frozenset({"10.1.0.10", "10.1.0.21"})}
     found = judged({"admin-1": twin, "agent-1": twin})
-    assert [(one.rule, one.severity) for one in found] == [("same-machine", "error")]
-    assert "they are one machine" in found[0].why
+    assert [(one.rule, one.severity) for one in found if one.rule != "host-name"] == [("same-machine", "error")]
+    assert "they are one machine" in found[-1].why
 
 
 def test_without_cgroups_no_hierarchy_is_needed():
@@ -273,3 +298,12 @@ def test_a_virtual_machine_of_vagrant_needs_the_memory_of_its_roles(provider):
 @pytest.mark.parametrize(("free", "severity"), [(15 * GIB, "warning"), (GIB // 2, "error")])
 def test_a_box_with_a_small_disk_works(free, severity):
     assert boxed("libvirt", at("control-1", ES, device="8:2", free=free)) == [("disk-room", severity)]
+
+
+def test_no_waiver_lets_the_images_of_the_owner_vanish():
+    found = judged(owner("agent-1", engine={"images": 1, "storage-driver": "btrfs", "data-root": "/srv/docker"}))
+    assert [one.found for one in found if one.rule in names.NEVER_WAIVED] == ["Docker with the storage-driver btrfs"]
+
+
+def test_a_host_whose_owners_files_are_unknown_is_not_set_up():
+    assert [one.rule for one in judged({"agent-1": {"failed": {"owner": "OSError"}}})] == ["answers", "own-files"]

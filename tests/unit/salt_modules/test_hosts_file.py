@@ -1,6 +1,7 @@
 """The hosts file is shared with the machine's owner."""
 
 import random
+from types import SimpleNamespace
 
 import jinja2
 import pytest
@@ -46,3 +47,15 @@ def test_a_line_that_misleads_keeps_its_other_names(written):
     result = written("127.0.1.1 n1.corp N1\n")
     assert result.splitlines()[-2:] == ["# replaced by the platform's names: 127.0.1.1 n1.corp N1", "127.0.1.1 n1.corp"]
     assert written(result) == result
+
+
+def test_a_boot_restores_what_a_run_would_write(load, written, tmp_path):
+    module, names = load("_modules/hosts_file"), []
+    module.socket = SimpleNamespace(gethostname=lambda: "cloud", sethostname=names.append)
+    module.FILE, module.OURS, module.NAME = (tmp_path / name for name in ("hosts", "ours", "hostname"))
+    module.OURS.write_text(written(""))
+    for text in ("", "\n".join(["127.0.1.1 n1.corp n1", "127.0.0.1 localhost x", *OWN]), written(OWN[0], nodes=3)):
+        wanted = written(text)
+        module._restore("n1", "lab")
+        assert module.FILE.read_text() == wanted
+    assert (names[0], module.NAME.read_text()) == ("n1", "n1\n")

@@ -106,3 +106,12 @@ def test_kernel_settings_are_loaded_only_if_they_differ(load, tmp_path):
     assert (state.tuned("file", {"net.range": "1 9"})["changes"], ran) == ({}, [])
     assert state.tuned("file", {"net.range": "2 9"})["changes"]
     assert ran == [["sysctl", "--quiet", "--load", "file"]]
+
+
+def test_the_time_servers_of_the_owner_stay(load, tmp_path):
+    module = load("_modules/machine")
+    module.ETC = tmp_path
+    (tmp_path / "systemd").mkdir()
+    (tmp_path / "systemd/timesyncd.conf").write_text("#NTP=no\nNTP=\nNTP=a.corp fd00::1\nFallbackNTP=no\n")
+    (tmp_path / "ntp.conf").write_text("pool 0.debian.pool.ntp.org\nserver 127.127.1.0\nserver b.corp iburst\n")
+    assert module.time_servers() == ["a.corp", "fd00::1", "b.corp"]

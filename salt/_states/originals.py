@@ -1,0 +1,64 @@
+"""Keep copies of the files of the host's owner, before states replace or edit them."""
+
+import filecmp
+import itertools
+import shutil
+from pathlib import Path
+
+UNITS = Path("/etc/systemd/system")
+_OURS = b"managed by Salt"
+
+
+def kept(name, shared):
+    """Copy into the folder `name` what the entries `shared` of base/shared.yaml list. This is never a change."""
+    ret = {"name": name, "result": True, "changes": {}}
+    if __opts__["test"]:
+        return {**ret, "comment": "nothing is copied in a dry run"}
+    store = Path(name)
+    try:
+        store.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
+        store.mkdir(mode=0o700, exist_ok=True)  # they may have the owner's passwords
+        for entry in shared:
+            for file in _due(store, entry):
+                _copy(file, _place(store, file))
+    except OSError as error:
+        return {**ret, "result": False, "comment": f"nothing is replaced without a copy: {error}"}
+    return {**ret, "comment": "the owner's files are copied"}
+
+
+def _due(store, entry):
+    """Yield the files to copy. Once we write into a folder, it has our secrets. So only the first run copies it."""
+    files = [*map(Path, entry.get("replaced", ())), *(UNITS / f"{unit}.service" for unit in entry.get("units", ()))]
+    seen = store / ".seen"
+    before = seen.read_text(encoding="utf-8").splitlines() if seen.exists() else []
+    new = [path for path in (*entry.get("merged", ()), entry.get("folder")) if path and path not in before]
+    for path in map(Path, new):
+        inside = [path, *path.rglob("*")]
+        if not any(map(_is_ours, inside)):
+            files += inside
+    yield from (file for file in files if file.is_file() and not _is_ours(file))
+    if new:
+        seen.write_text("".join(f"{path}\n" for path in (*before, *new)), encoding="utf-8")
+
+
+def _is_ours(file):
+    if not file.is_file():
+        return False
+    with file.open("rb") as content:
+        return _OURS in content.read(200)
+
+
+def _place(store, file):
+    return store / file.relative_to("/")
+
+
+def _copy(file, first):
+    """Copy to `first`. Other contents go to FIRST.1 and so on, so that no copy is ever lost."""
+    for number in itertools.count():
+        copy = Path(f"{first}.{number}") if number else first
+        if not copy.exists():
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            Path(shutil.copy2(file, f"{copy}.partial")).replace(copy)
+            return
+        if filecmp.cmp(file, copy, shallow=False):
+            return
