@@ -40,7 +40,7 @@ add the repository of newrelic:
     - source: salt://newrelic-infra/files/newrelic-infra.sources
     - template: jinja
     - context: {{ {'agent': newrelic_infra} | json }}
-{%- if base.apt_sources and not repository %}
+{%- if base.apt_sources and repository.startswith('https://download.newrelic.com/') %}
     # A mirror that has the agent is enough. Its nodes may not reach the vendor.
     - unless: test ! -e {{ used }}/newrelic-infra.sources && apt-cache show newrelic-infra
 {%- endif %}
