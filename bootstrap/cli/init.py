@@ -83,7 +83,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     _take_host(args)
     _ask(args)
     answers = _answers(args, path.parent)
-    text = first_topology.text(answers)
+    text = first_topology.text(answers) + (first_topology.RENAMING if args.host else "")
     warnings = _validate(args.name, text)
     _create(path, text)
     if problem := editor_schema.refresh(first_topology.SCHEMA, path):
@@ -97,6 +97,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.line(f"warning: {warning}")
     report.line(f"created {os.path.relpath(path)}: {amount(len(names), 'node')} in {answers.network}")
     if args.host:
+        report.line(f"the host will be renamed to {next(iter(names.values()))}, unless you rename its node in the file")
         report.line(f"applications will be at NAME.{answers.domain}; the domain cannot change after the first run")
     report.line(f"next: {next_step}")
     return ExitStatus.OK

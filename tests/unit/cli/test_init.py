@@ -54,6 +54,7 @@ def test_one_host_needs_no_other_value_and_has_all_roles(host, user, network):
     assert [set(node.roles) for node in one.nodes] == [{role for node in many.nodes for role in node.roles}]
     assert (one.driver_settings["user"], str(one.network), one.domain) == (user, network, "one.internal")
     assert [each.port("admin", "salt-api") for each in (one, many)] == [8001, 8000]
+    assert [list(each.waivers) for each in (one, many)] == [["host-name"], []]
     assert "*.one.internal" in dict(next_steps(plan.make(one)))[str(one.nodes[0].address)]
 
 
