@@ -10,6 +10,16 @@ roles:
     requires: {memory: 512, compact: 300, disk: {/var: 2, /opt: 1}, run: [/opt]}
     units: [salt-minion, utopia-firewall]
 
+  wireguard:
+    summary: Encrypts the traffic between the nodes
+    components: [wireguard]
+    ports: {even-keys: 61820/udp, odd-keys: 61821/udp, echo: 843/udp}  # echo answers only inside the tunnel
+    callers: {even-keys: [nodes], odd-keys: [nodes], echo: [network]}
+    added: {by: wireguard.enabled, to: base, when: the traffic between nodes is encrypted}
+    worker: true
+    units: [utopia-wireguard]
+    unasked: "the node has no current proof"
+
   admin:
     summary: Salt master and API, and the server of artifacts
     components: [artifact-server]

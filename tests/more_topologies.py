@@ -46,11 +46,12 @@ def with_aggregators(folder: Path, settings: Mapping[str, Any] | None = None) ->
 def with_backup(folder: Path, settings: Mapping[str, Any] | None = None) -> str:
     """Write production with a destination for backups: environment `backed`. `settings`: those of utopia-backup.
 
-    Its edges use ACME and have a common address, so that one more environment covers these optional parts.
+    It also has ACME, a common address and WireGuard, so that one more environment covers these optional parts.
     """
     own = settings or {"destination": "s3:https://s3.example.com/backups/prod", "log_index": True}
     router = {"acme": {"server": "https://acme.example.com/directory"}}
     every = {"utopia-backup": dict(own), "utopia-router": router, "edge-address": {"address": "10.20.0.30"}}
+    every["wireguard"] = {"enabled": True}
     return _write(folder, "backed", _production() | {"settings": every})
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import socket
 import struct
 import subprocess
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from typing import IO, NamedTuple
 
@@ -23,7 +25,8 @@ while wire in select.select([wire, sys.stdin], [], [])[0]:
     sys.stdout.buffer.write(struct.pack("!I", len(frame)) + frame)
 print("dropped", struct.unpack("II", wire.getsockopt(263, 6, 8))[1], file=sys.stderr)  # PACKET_STATISTICS
 """
-_ETHERNET, _IPV4, _TCP = 14, b"\x08\x00", 6
+_ETHERNET, _IPV4, _TCP, _UDP, _VRRP = 14, b"\x08\x00", 6, 17, 112
+_WIREGUARD = [bytes([kind, 0, 0, 0]) for kind in (1, 2, 3, 4)]  # how its messages start
 
 
 class Stream(NamedTuple):
@@ -37,27 +40,55 @@ class Stream(NamedTuple):
 def captured(nodes: Sequence[str]) -> Iterator[list[Stream]]:
     """Yield a list. After the block, it has what each side of each connection sent. Fail if packets were missed."""
     streams: list[Stream] = []
+    with recorded([["docker", "exec", "-i", container(NAME, node)] for node in nodes]) as frames:
+        yield streams
+    streams += [stream for of_node in frames for stream in _streams(of_node)]
+
+
+@contextmanager
+def recorded(machines: Sequence[Sequence[str]]) -> Iterator[list[list[bytes]]]:
+    """Yield a list. After the block, it has the frames of each machine. `machines`: the words that enter one."""
+    frames: list[list[bytes]] = []
     with ExitStack() as stack:
         recorders = []
-        for node in nodes:
+        for words in machines:
             file = stack.enter_context(tempfile.TemporaryFile())
-            command = ["docker", "exec", "-i", container(NAME, node), "python3", "-c", _RECORDER]
+            command = [*words, "python3", "-c", _RECORDER]
             process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=file, stderr=subprocess.PIPE)
             recorders.append((stack.enter_context(process), file))
         for process, _ in recorders:
             assert process.stderr.readline() == b"ready\n"
-        yield streams
+        yield frames
         for process, file in recorders:
             assert process.communicate(timeout=120)[1] == b"dropped 0\n"
             file.seek(0)
-            streams += _streams(file)
+            frames.append(list(_frames(file)))
 
 
-def _streams(file: IO[bytes]) -> list[Stream]:
+def between(frames: Iterable[bytes], addresses: Collection[str]) -> Counter[str]:
+    """Count the kinds of packets to these addresses: from one of them, or from a container's own address."""
+    kinds: Counter[str] = Counter()
+    for packet in (frame[_ETHERNET:] for frame in frames if frame[12:14] == _IPV4):
+        source, target = socket.inet_ntoa(packet[12:16]), socket.inet_ntoa(packet[16:20])
+        if target in addresses and (source in addresses or source.startswith("172.17.")):
+            content = packet[(packet[0] & 15) * 4 :]
+            port = min(struct.unpack("!HH", content[:4]))
+            if packet[9] == _UDP and port in (61820, 61821) and content[8:12] in _WIREGUARD:
+                kinds["WireGuard"] += 1
+            else:
+                kinds["VRRP" if packet[9] == _VRRP else f"protocol {packet[9]}, port {port}, {source} > {target}"] += 1
+    return kinds
+
+
+def _frames(file: IO[bytes]) -> Iterator[bytes]:
+    while size := file.read(4):
+        yield file.read(struct.unpack("!I", size)[0])
+
+
+def _streams(frames: Iterable[bytes]) -> list[Stream]:
     """Join the segments of each connection, so that a text is also found across two packets."""
     parts: dict[bytes, list[bytes]] = {}
-    while size := file.read(4):
-        frame = file.read(struct.unpack("!I", size)[0])
+    for frame in frames:
         packet, connection, content = frame[_ETHERNET:], b"", frame
         if frame[12:14] == _IPV4 and packet[9] == _TCP:
             segment = packet[(packet[0] & 15) * 4 :]

@@ -30,6 +30,7 @@ jobs:
           - mesos-agent
           - mesos-master
           - monitoring
+          - wireguard
           - zookeeper
     steps:
       - uses: actions/checkout@v5

@@ -65,6 +65,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="ROLE=NAME",
         help="another program for a role, such as logs=fluentd; repeatable",
     )
+    add("--wireguard", action="store_true", help="encrypt all traffic between the nodes")
     add("--no-production", action="store_true", help="write production: false")
     add("--lab", action="store_true", help="the hosts are disposable containers; implies --no-production")
 
@@ -152,6 +153,17 @@ def _ask(args: argparse.Namespace) -> None:
         )
     if asks and not any(pair.startswith("logs=") for pair in args.provider):
         _ask_shipper(args)
+    if asks and not args.wireguard:
+        _ask_encryption(args)
+
+
+def _ask_encryption(args: argparse.Namespace) -> None:
+    complaint = ""
+    while answer := terminal.typed(f"{complaint}encrypt the traffic between the nodes with WireGuard? [y/N]: "):
+        if answer.lower() in ("y", "yes", "n", "no"):
+            args.wireguard = answer.lower().startswith("y")
+            return
+        complaint = f"{answer!r} is neither yes nor no\n"
 
 
 def _ask_shipper(args: argparse.Namespace) -> None:
@@ -179,7 +191,9 @@ def _answers(args: argparse.Namespace, folder: Path) -> Answers:
     if not network:
         raise _invalid(["--network: is needed, because the addresses are not in one private /16"])
     production = not (args.no_production or args.lab)
-    return first_topology.Answers(args.name, addresses, args.domain, str(network), production, driver, providers)
+    return first_topology.Answers(
+        args.name, addresses, args.domain, str(network), production, driver, providers, args.wireguard
+    )
 
 
 def _providers(given: list[str], problems: list[str]) -> dict[str, str]:

@@ -73,7 +73,7 @@ def _show(made: Plan, args: argparse.Namespace, names: tuple[str, ...], outcome:
         done = f"the new key {key} protects {', '.join(note for each in outcome.phases for note in each.result.notes)}"
     failed = "the rotation is not complete"
     status = _operation.show(outcome, report, done=done, failed=failed, key=key, names=names, stage=stage or None)
-    if outcome.errors:
+    if outcome.errors or names == (rotation.WIREGUARD_KEYS,):  # these keys are in no backup
         return status
     logged_out = made.cluster.lab and made.pillar["console"] and {rotation.CA, _login.PASSWORD} & set(names)
     if logged_out and (problem := _login.ensure(made.cluster)):

@@ -8,6 +8,7 @@ from __future__ import annotations
 from bootstrap.contracts.node_facts import Facts, closed, not_running, run_by_root
 from bootstrap.topology.model import Cluster, Node, Role
 from bootstrap.topology.scraping import EXPORTER_ROLE, SCRAPE_SECRET
+from bootstrap.topology.wireguard import TUNNELS
 
 # They start containers or open ports below 1024. dnsmasq and HAProxy's workers then take their own users.
 # The backup service saves the state folder, which has the key of root on every node.
@@ -30,7 +31,7 @@ def test_users(facts: Facts, role: Role) -> None:
 def test_ports(facts: Facts, role: Role, node: Node, cluster: Cluster) -> None:
     """Its ports are open"""
     sends = role.name == EXPORTER_ROLE and SCRAPE_SECRET not in role.secrets  # to its vendor: there is no port to query
-    unused = {LEADER_ONLY.get(role.name)}
+    unused = {LEADER_ONLY.get(role.name), *TUNNELS}
     if len(cluster.with_role(role.name)) == 1:  # a single ZooKeeper does not listen for other members
         unused |= {port for port, callers in role.callers.items() if callers == (role.name,)}
     wrong = closed(facts, str(node.address), [port for port in role.ports if not sends and port.name not in unused])

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from bootstrap.health import proof
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import open_ports
+from bootstrap.topology import wireguard
 from bootstrap.topology.model import Node
 from services.common.node_proof import Proof
 
@@ -44,11 +45,18 @@ def _allow_sockets() -> None:
 
 
 def _judge(view: View, node: Node, result: Proof) -> list[Health]:
+    problems = dict(result.problems)
+    unencrypted = problems.pop("encryption", "" if result.encrypted else "its encryption is not set up")
+
     def finding(role: str, fine: str) -> Health:
-        wrong = "; ".join(why for step, why in result.problems.items() if (step in _OF_ANY_NODE) == (role == ROLE))
+        wrong = "; ".join(why for step, why in problems.items() if (step in _OF_ANY_NODE) == (role == ROLE))
         return Health(role, node.name, "failed", wrong, view.converge) if wrong else Health(role, node.name, "ok", fine)
 
     found = [finding(ROLE, "SSH")]
+    if wireguard.ROLE in node.roles and unencrypted and result.failing is not None:
+        found.append(Health(wireguard.ROLE, node.name, "failed", unencrypted, view.converge))
+    elif wireguard.ROLE in node.roles and result.failing is not None:
+        found.append(Health(wireguard.ROLE, node.name, "ok", "encrypted"))
     if _AGENT in node.roles and result.failing is not None:
         found.append(finding(_ENGINE, "; ".join(["a test container works", *result.unproven.values()])))
     return found

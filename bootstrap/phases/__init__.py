@@ -37,6 +37,11 @@ class PhaseResult:
     notes: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()
 
+    def after(self, changes: Mapping[str, int]) -> PhaseResult:
+        """Return the result with the changes of an earlier step of the same phase."""
+        total = {node: self.changes.get(node, 0) + changes.get(node, 0) for node in (*self.changes, *changes)}
+        return PhaseResult(total, self.notes, self.warnings)
+
 
 class Guard:
     """What a run does about the environment's lock and shared state. This one does nothing; see `custody`."""

@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.health import marathon
-from bootstrap.phases import Context, PhaseResult, role_states, role_undo, switch
+from bootstrap.phases import Context, PhaseResult, role_states, role_undo, switch, wireguard
 from bootstrap.phases.live import identity, marks
 from bootstrap.phases.role_restart import Restart
 from bootstrap.phases.roll import batch_size as batch_size  # noqa: PLC0414 - 0.2.0 has it here
@@ -21,6 +21,7 @@ from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology import ensemble_record
 from bootstrap.topology.plan import Phase
 from bootstrap.topology.sites import INGRESS
+from bootstrap.topology.wireguard import ROLE as _WIREGUARD
 
 LAST_READY = "last-ready"  # states that copy the files of the services before anything changes
 
@@ -34,6 +35,8 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     if phase.name == INGRESS and switch.holds_edges(context):
         return PhaseResult(warnings=("during a switch to Marathon, the phase marathon updates the edges",))
     result = PhaseResult() if context.settled else _converged(context, phase)
+    if phase.role == _WIREGUARD:
+        return wireguard.join(context, phase).after(result.changes)
     if phase.role == ensemble_record.ROLE:
         ensemble_record.keep(context.cluster)
     return result

@@ -16,7 +16,7 @@ from typing import Any
 from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError, all_or_raise
 from bootstrap.base.process import Result
-from bootstrap.phases import Context, PhaseResult, focus, key_record, salt_wanted, switch, upgrade
+from bootstrap.phases import Context, PhaseResult, focus, key_record, salt_wanted, switch, upgrade, wireguard
 from bootstrap.phases.salt_wanted import Wanted
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import install as salt_install
@@ -43,7 +43,8 @@ _RELOAD_NGINX = "if systemctl is-active -q nginx; then systemctl reload nginx; f
 
 def run(context: Context, phase: Phase) -> PhaseResult:
     """Return when all minions answer. Raise SaltError or UnreachableError."""
-    return _Bootstrap(context, phase).run()
+    tunnels = wireguard.prepare(context, phase)
+    return _Bootstrap(context, phase).run().after(tunnels.changes)
 
 
 class _Bootstrap:

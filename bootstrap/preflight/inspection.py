@@ -12,6 +12,7 @@ from bootstrap.preflight import gathering, needs, record, rules
 from bootstrap.preflight.facts import NodeFacts
 from bootstrap.preflight.finding import ERROR, HostFinding, waived
 from bootstrap.preflight.subject import Fleet, Subject
+from bootstrap.state import node_records
 from bootstrap.topology import parts
 from bootstrap.topology.model import Cluster, Machine
 
@@ -39,7 +40,9 @@ class Inspection:
 def inspect(cluster: Cluster, hosts: Hosts, machines: Sequence[Machine], nodes: Sequence[str]) -> Inspection:
     """Check `nodes`, all at once. Change nothing."""
     asked = set(nodes)
-    ways = [way for way in needs.ways(cluster) if way.source in asked]
+    # A broken tunnel must not stop the run that repairs it. `verify` tries the tunnels.
+    tunnels = node_records.read(cluster.env, node_records.TUNNELS).keys()
+    ways = [way for way in needs.ways(cluster) if way.source in asked and tunnels.isdisjoint((way.source, way.target))]
     exact = len(nodes) <= _LISTENING_AT_ONCE
     listen = exact and any(way.target in asked for way in ways)
     answers = gathering.gather(cluster, hosts, nodes, ways, listen=listen)

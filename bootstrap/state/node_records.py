@@ -23,7 +23,8 @@ REBOOTING = "rebooting"  # boot: the one before the command; at: its last progre
 REPLACING = "replacing"  # no facts: the old machine has left, and the new one is not finished
 PINNED = "pinned"  # see pinned_values.py
 PLACED, MOVING = "placed", "moving"  # see placement.py
-KINDS = (NODES, AGENTS, RENEWING, REBOOTING, REPLACING, PINNED, PLACED, MOVING)
+TUNNELS = "tunnels"  # see phases/wireguard/members.py
+KINDS = (NODES, AGENTS, RENEWING, REBOOTING, REPLACING, PINNED, TUNNELS, PLACED, MOVING)
 
 Facts = Mapping[str, Any]
 _lock = threading.Lock()

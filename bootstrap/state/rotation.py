@@ -26,6 +26,7 @@ from utopia import atomic
 
 OFFER, SWITCH, RETIRE = STAGES = ("offer", "switch", "retire")
 CA, CERTIFICATES, SALT_KEYS, SSH_KEY = "ca", "certificates", "salt-keys", "ssh-key"
+WIREGUARD_KEYS = "wireguard-keys"
 _FILE = "rotation.json"
 
 
@@ -45,7 +46,7 @@ class Record:
     @property
     def passwords(self) -> tuple[str, ...]:
         """Return the names that are passwords."""
-        others = (CA, CERTIFICATES, SALT_KEYS, SSH_KEY)
+        others = (CA, CERTIFICATES, SALT_KEYS, SSH_KEY, WIREGUARD_KEYS)
         return tuple(name for name in self.names if name not in others and passwords.is_password(name))
 
 
@@ -117,6 +118,12 @@ def enter(env: str, stage: str, renew_salt_keys: Callable[[], None]) -> None:
         if SALT_KEYS in record.names:
             renew_salt_keys()
     _write(env, replace(record, entered=True))
+
+
+def note(env: str, name: str) -> None:
+    """Record that keys which only the nodes have are new."""
+    record = read(env)
+    _write(env, replace(record, rotated={**record.rotated, name: time.time()}))
 
 
 def finish(env: str) -> None:

@@ -50,7 +50,7 @@ driver:
 # Applications are served at <name>.<domain>. Point *.<domain> at the nodes with the role ingress.
 domain: {domain}
 
-# Contains all nodes. Keep it private: it can reach the Salt master, and some connections are not encrypted.
+# Contains all nodes. Keep it private: it can reach the Salt master, and read what is not encrypted.
 network: {network}
 
 # true asks before destructive commands, and warns about nodes without a spare.
@@ -66,6 +66,7 @@ nodes:
 {nodes}
 
 # Settings that differ from the defaults, such as zookeeper: {{heap: 2g}}
+# wireguard: {{enabled: true}} encrypts all traffic between the nodes.
 {settings}
 
 # Your own Salt states, such as motd: {{roles: [ingress]}} for ../states/motd/init.sls
@@ -84,6 +85,7 @@ class Answers:
     production: bool
     driver: Mapping[str, Any]
     providers: Mapping[str, str] = field(default_factory=dict)
+    wireguard: bool = False
 
 
 def text(answers: Answers) -> str:
@@ -130,6 +132,8 @@ def _settings(answers: Answers) -> str:
     lines = []
     if set(answers.addresses["admin"]) & set(answers.addresses["edge"]):
         lines.append(f"  {salt_port.BESIDE_EDGE}  # the edge on the admin node has port 8000")
+    if answers.wireguard:
+        lines.append("  wireguard: {enabled: true}")
     if answers.driver.get("lab"):
         lines.append(_LAB_SETTINGS.format(heap="heap: 512m, " if len(node_names(answers.addresses)) > 1 else ""))
     return "\n".join(["settings:", *lines]) if lines else "settings: {}"

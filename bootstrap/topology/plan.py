@@ -25,6 +25,7 @@ from bootstrap.topology import (
     scraping,
     sites,
     trees,
+    wireguard,
 )
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, OWN_STATES, Cluster, Node, Role
 from bootstrap.topology.older import names as older_names
@@ -179,6 +180,8 @@ def _phases(cluster: Cluster, used: tuple[Role, ...]) -> tuple[Phase, ...]:
         phases.append(Phase(role.name, "role", needs or (ready,), nodes, role.name, components))
         if role.name == BASE_ROLE and ready != BASE_ROLE:
             phases.append(Phase(ready, ready, (BASE_ROLE,), filtered))
+        if role.name == wireguard.ROLE:  # its row follows that of base, so no service starts without encryption
+            ready = role.name
         phases += _additions(cluster, role)
     awaited = {need for phase in phases for need in phase.needs}
     last = tuple(phase.name for phase in phases if phase.name not in awaited)

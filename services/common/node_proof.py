@@ -16,11 +16,13 @@ class Proof:
     """Reasons by the name of their step. `unproven`: left out, for a cause on another node.
 
     `failing`: the problems that harm new instances, or None while the node has no current result.
+    `encrypted`: it has proven that its traffic with other nodes is.
     """
 
     problems: Mapping[str, str]
     unproven: Mapping[str, str]
     failing: Mapping[str, str] | None
+    encrypted: bool = False
 
 
 def parse(body: bytes) -> Proof:
@@ -31,7 +33,8 @@ def parse(body: bytes) -> Proof:
         document = None
     match document:
         case {"problems": dict(problems), "unproven": dict(unproven), "failing": dict() | None as failing}:
-            return Proof(_plain(problems), _plain(unproven), None if failing is None else _plain(failing))
+            encrypted = document.get("encrypted") is True
+            return Proof(_plain(problems), _plain(unproven), None if failing is None else _plain(failing), encrypted)
     raise ValueError("the answer is no proof")
 
 

@@ -14,7 +14,8 @@ from typing import Any
 
 from bootstrap.health.mesos import AGENT
 from bootstrap.phases.live import services
-from bootstrap.topology import role_table
+from bootstrap.phases.wireguard.nodes import REMOVE
+from bootstrap.topology import role_table, wireguard
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Plan
 
@@ -50,9 +51,10 @@ fi
 def script(plan: Plan, node: Node) -> str:
     """Return the script for a node. It can be repeated."""
     tasks = STOP_TASKS if AGENT in node.roles else ""
+    tunnel = REMOVE if wireguard.ROLE in node.roles else ""
     files = doomed(plan.pillar["settings"], plan.node_pillar[node.name]["components"])
     removal = f"rm -rf --one-file-system -- {shlex.join(files)}\n"
-    return f"set -e\n{services.leaving(plan.cluster, node)}{_STOP_UNITS}{tasks}{removal}"
+    return f"set -e\n{services.leaving(plan.cluster, node)}{_STOP_UNITS}{tasks}{tunnel}{removal}"
 
 
 def doomed(settings: Mapping[str, Any], components: Collection[str]) -> list[str]:

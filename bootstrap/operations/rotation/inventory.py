@@ -41,6 +41,8 @@ def of(plan: Plan) -> Iterator[Item]:
 def _times(env: str, name: str, record: rotation.Record) -> tuple[float | None, float | None]:
     if name in (CA, CERTIFICATES):
         return min(certificates.lifetimes(env, of_ca=name == CA), default=None) or (None, None)
+    if name == rotation.WIREGUARD_KEYS:
+        return record.rotated.get(name), None
     path = paths.state_path(env) / _FILES.get(name, f"secrets/{name}")
     if not path.exists():
         return None, None

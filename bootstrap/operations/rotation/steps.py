@@ -10,10 +10,10 @@ from bootstrap.operations import steps
 from bootstrap.operations.rotation import access, check, finish, key_rotation, ssh_key, table
 from bootstrap.operations.rotation.check import RotationPhase
 from bootstrap.operations.rotation.stage import run as enter
-from bootstrap.phases import Context
+from bootstrap.phases import Context, wireguard
 from bootstrap.phases.execute import select
 from bootstrap.state import secrets_key
-from bootstrap.state.rotation import CA, CERTIFICATES, OFFER, RETIRE, SSH_KEY, STAGES, SWITCH, Record
+from bootstrap.state.rotation import CA, CERTIFICATES, OFFER, RETIRE, SSH_KEY, STAGES, SWITCH, WIREGUARD_KEYS, Record
 from bootstrap.topology import logins, scraping, trees
 from bootstrap.topology.model import BASE_ROLE
 from bootstrap.topology.plan import Phase, Plan, in_turn
@@ -26,6 +26,7 @@ _ENTER = {
     RETIRE: steps.Step(RETIRE, enter, "servers will accept only the new values"),
 }
 _SSH_KEY = steps.Step(SSH_KEY, ssh_key.run, "add a new key, try it, remove the old one")
+_WIREGUARD = steps.Step(WIREGUARD_KEYS, wireguard.rotate, "open a second tunnel, try it, use it, close the old one")
 _FINISH = steps.Step("finish", finish.run, "try the old values, then delete them")
 # A gap lasts from the change of a server to that of the console, which waits for the role marathon.
 _AFTER_MARATHON = ("elasticsearch", scraping.EXPORTER_ROLE)
@@ -57,6 +58,8 @@ def phases(plan: Plan, words: Sequence[str], record: Record, until: str = "") ->
         return in_turn(*turns)
     if secrets_key.NAME in names:
         turns += [replace(each, name=f"{secrets_key.NAME}:{each.name}") for each in key_rotation.phases(plan)]
+    if WIREGUARD_KEYS in names:
+        turns.append(_WIREGUARD.on(everyone))
     if SSH_KEY in names:
         turns.append(_SSH_KEY.on(everyone, kind="rotation.ssh_key"))
     return in_turn(*turns, _FINISH.on(everyone, kind="rotation.finish") if staged else ())

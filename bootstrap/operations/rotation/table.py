@@ -8,9 +8,9 @@ from dataclasses import replace
 from bootstrap.base import paths
 from bootstrap.base.errors import UsageError
 from bootstrap.state import secrets_key
-from bootstrap.state.rotation import CA, CERTIFICATES, SALT_KEYS, SSH_KEY
+from bootstrap.state.rotation import CA, CERTIFICATES, SALT_KEYS, SSH_KEY, WIREGUARD_KEYS
 from bootstrap.state.secrets import GIVEN, is_password
-from bootstrap.topology import backup, logins, role_table, trees
+from bootstrap.topology import backup, logins, role_table, trees, wireguard
 from bootstrap.topology.model import Cluster, Password, Role
 from bootstrap.topology.model import Door as Door  # noqa: PLC0414 - released under this path
 from bootstrap.topology.plan import Plan
@@ -18,7 +18,7 @@ from utopia.suggestions import nearest
 
 ALL, PASSWORDS, KEYS = "all", "passwords", "keys"
 EXECUTOR_KEY, SALT_API, CONSOLE = "mesos-executor-key", "salt-api", "console-operator"
-ALONE = frozenset({secrets_key.NAME, SSH_KEY})  # these have stages of their own
+ALONE = frozenset({secrets_key.NAME, SSH_KEY, WIREGUARD_KEYS})  # these have stages of their own
 _SHARED_KEY = "fluentd-shared-key"
 
 
@@ -44,7 +44,7 @@ def password(name: str) -> Password:
 def groups(plan: Plan) -> dict[str, tuple[str, ...]]:
     """Return group -> the names that can be rotated in this environment."""
     used, obstacles = secrets_of(plan), _obstacles(plan)
-    keys = (*([secrets_key.NAME] if secrets_key.NAME in used else []), SALT_KEYS, SSH_KEY)
+    keys = (*([secrets_key.NAME] if secrets_key.NAME in used else []), SALT_KEYS, SSH_KEY, WIREGUARD_KEYS)
     found = {PASSWORDS: tuple(filter(is_password, used)), CERTIFICATES: (CERTIFICATES,), CA: (CA,), KEYS: keys}
     return {group: tuple(name for name in names if name not in obstacles) for group, names in found.items()}
 
@@ -94,6 +94,8 @@ def _obstacles(plan: Plan) -> dict[str, str]:
     found[secrets_key.OF_AGENT] = f"it is derived from {secrets_key.NAME}; rotate that"
     if plan.pillar["logs"]["aggregators"] and not cluster.with_role("log-aggregator"):
         found[_SHARED_KEY] = "third-party aggregators share it, and would reject a new one"
+    if not wireguard.is_on(cluster):
+        found[WIREGUARD_KEYS] = "the setting wireguard.enabled is off"
     if cluster.driver == "vagrant":
         found[SSH_KEY] = "Vagrant puts the key into its machines itself; create them again for a new one"
     return found

@@ -19,6 +19,7 @@ PLAIN = frozenset(
     {
         *("ssh", "chrony", "cron", "nginx", "salt-master", "salt-api", "salt-minion"),
         *("systemd-journald", "systemd-timesyncd", "systemd-udevd", "unattended-upgrades"),
+        "utopia-wireguard",  # its tunnel stays
         "edge-address-watch",  # another edge takes the address
     }
 )

@@ -35,6 +35,7 @@ def rules() -> tuple[Rule, ...]:
         versions,
         waivers,
         webhooks,
+        wireguard,
     )
 
     return (
@@ -74,6 +75,7 @@ def rules() -> tuple[Rule, ...]:
         logins.logins,
         policy.policy,
         firewall.exceptions,
+        wireguard.settings,
         bridge.overlap,
         log_shipping.aggregators,
         log_shipping.package,

@@ -30,6 +30,7 @@ class Settings:
     image: str = ""
     archive: str = ""
     root: str = "/"
+    encrypted: bool = False
 
     @classmethod
     def read(cls, path: str) -> "Settings":
@@ -51,6 +52,7 @@ class Findings:
 
     problems: dict[str, str] = field(default_factory=dict)
     unproven: dict[str, str] = field(default_factory=dict)
+    encrypted: bool = False
 
     @contextmanager
     def step(self, name: str, failure: str) -> Iterator[None]:
@@ -68,6 +70,10 @@ def run(settings: Settings, found: Findings) -> None:
     if settings.filtered:
         with found.step("filter", "its packet filter is off"):
             call(settings.path("/usr/lib/utopia/firewall"), "present")
+    if settings.encrypted:
+        with found.step("encryption", "its encryption does not work"):
+            call(settings.path("/usr/lib/utopia/wireguard/control.py"), "check")
+            found.encrypted = True
     with found.step("hosts", "its names are wrong"):
         _hosts(settings)
     with found.step("resolver", "/etc/resolv.conf has changed"):

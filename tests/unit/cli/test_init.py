@@ -110,14 +110,14 @@ def test_bad_values_write_nothing(folder, capsys, name, values, expected):
 
 
 def test_questions_repeat_after_a_bad_address(monkeypatch):
-    answers = iter(["10.20.0", *VALUES.values(), ""])
+    answers = iter(["10.20.0", *VALUES.values(), "", ""])
     monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
     assert cli.main(["init", "stage"]) == 0
     assert len(config.load("stage").nodes) == 5
 
 
 def test_fluentd_is_offered_and_needs_no_file(monkeypatch):
-    answers = iter([*VALUES.values(), "fluent", "Fluentd"])
+    answers = iter([*VALUES.values(), "fluent", "Fluentd", ""])
     monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
     assert [cli.main(["init", "asked"]), init("given", "--provider=logs=fluentd"), init("plain")] == [0, 0, 0]
     plans = [plan.make(config.load(name)) for name in ("asked", "given", "plain")]
@@ -137,6 +137,13 @@ def test_a_wrong_provider_is_reported(folder, capsys, given, said):
     assert init("stage", *(f"--provider={each}" for each in given)) == 2
     assert said in capsys.readouterr().err
     assert not (folder / "stage").exists()
+
+
+def test_encryption_is_offered(monkeypatch):
+    answers = iter([*VALUES.values(), "", "maybe", "Yes"])
+    monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
+    assert [cli.main(["init", "asked"]), init("given", "--wireguard", "--lab"), init("plain")] == [0, 0, 0]
+    assert [len(config.load(name).with_role("wireguard")) for name in ("asked", "given", "plain")] == [5, 5, 0]
 
 
 def test_it_never_overwrites():

@@ -119,6 +119,8 @@ utopia-scheduler: >-
   config.advertise_port
 utopia-services: >-
   packages folder kept logins
+wireguard: >-
+  enabled mtu packages
 zookeeper: >-
   packages heap open_top java_options config.tickTime config.initLimit config.syncLimit config.serverCnxnFactory
   config.ssl.clientAuth config.maxClientCnxns config.autopurge.snapRetainCount config.autopurge.purgeInterval

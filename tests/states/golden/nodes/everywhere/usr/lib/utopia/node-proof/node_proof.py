@@ -32,7 +32,7 @@ CONFIRM_SECONDS = 1  # before a new problem is tried again
 STALE_SECONDS = 115  # so that a round that hangs is also reported within two minutes
 FRESH_SECONDS = 290  # that a request waits for its round: the first pull may be slow
 RETRY_SECONDS = (3, 30)  # while there is a problem: at first, and at last
-_HARMLESS = ("filter", "hosts")  # steps without which an application still works
+_HARMLESS = ("filter", "hosts", "encryption")  # steps without which an application still works
 # The second one is missing until an upgrade reaches the role docker.
 _AGENT_FILES = ("/etc/systemd/system/mesos-agent.service", "/usr/lib/utopia/docker-network")
 
@@ -98,7 +98,8 @@ class Prover:
         if age >= STALE_SECONDS:
             problems["proof"] = f"its proof has not finished for {age:.0f} s"
         failing = None if "proof" in problems else {k: v for k, v in problems.items() if k not in _HARMLESS}
-        return {"age": round(age, 1), "problems": problems, "unproven": found.unproven, "failing": failing}
+        result = {"age": round(age, 1), "problems": problems, "unproven": found.unproven, "failing": failing}
+        return result | ({"encrypted": True} if found.encrypted else {})
 
 
 class Server(socketserver.ThreadingTCPServer):

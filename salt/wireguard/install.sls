@@ -1,0 +1,4 @@
+install WireGuard:
+  pkg.installed:
+    - pkgs: {{ pillar.settings.wireguard.packages | json }}
+    - install_recommends: False
