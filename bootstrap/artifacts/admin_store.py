@@ -30,6 +30,7 @@ from bootstrap.ssh.hosts import Hosts
 from bootstrap.topology import catalogue
 from bootstrap.topology.catalogue import Entry
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster
+from bootstrap.topology.plan import Plan, builds_on_admin
 
 _CACHE = "/var/cache/utopia/build"
 _WORK = "/opt/utopia-build"  # builds run programs there, and preflight has checked that /opt allows that
@@ -37,6 +38,19 @@ _SERVED = "/srv/utopia/artifacts/sha256"
 _COPY_SECONDS = 1800
 _BUILD_SECONDS = 3600
 _MESSAGE = re.compile(r'\{"(progress|error)": .*\}')
+
+
+def is_needed(plan: Plan) -> bool:
+    """Return whether the admin node must build, because this computer cannot."""
+    if not builds_on_admin(plan.cluster):
+        return False
+    here = Store(entries=catalogue.chosen(catalogue.load(), plan.cluster.versions))
+    return not engine.can_build(here.programs(plan.artifacts))
+
+
+def exists(hosts: Hosts, admin: str) -> bool:
+    """Return whether the admin node has a store."""
+    return hosts.run(admin, f"test -d {_CACHE}/store", sudo=True, stdin="").ok
 
 
 class _Listing(Store):

@@ -79,7 +79,7 @@ def _store(args: argparse.Namespace, report: Report) -> ExitStatus:
     for line in _remarks(rows):
         report.line(line)
     if on_admin and args.action == "list":
-        report.line("these states are of this computer's cache; a run builds nothing that the admin node already has")
+        report.line("these states are of this computer's cache; a run also uses what the admin node has built")
     damaged = [row["name"] for row in rows if row["state"] == "damaged"]
     if not damaged:
         if report.as_json:

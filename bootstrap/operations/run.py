@@ -7,6 +7,7 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
 
+from bootstrap.artifacts import admin_store
 from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, ReleaseError
 from bootstrap.base.report import Report
@@ -16,7 +17,7 @@ from bootstrap.phases.execute import Outcome, exclusive, execute
 from bootstrap.state import placement, state_folder
 from bootstrap.state.journal import Journal
 from bootstrap.topology import release_record
-from bootstrap.topology.plan import Phase, Plan, builds_on_admin
+from bootstrap.topology.plan import Phase, Plan
 
 
 def run_operation(
@@ -76,7 +77,7 @@ def _guard_setup(context: Context, phases: Sequence[Phase]) -> None:
     if context.changes_nodes or "machines" in kinds:
         pinned.check_early(context)
     state_folder.claim(context.cluster)
-    if (kinds - {"artifacts"} or (kinds and builds_on_admin(context.cluster))) and "machines" not in kinds:
+    if "machines" not in kinds and (kinds - {"artifacts"} or (kinds and admin_store.is_needed(context.plan))):
         machines.enter(context)
     upgrade.check_choice(context, phases)
 

@@ -170,11 +170,20 @@ class Context:
     def admin_store(self) -> AdminStore | None:
         """Return the store on the admin node, or None if the artifacts are those of this computer."""
         from bootstrap.artifacts.admin_store import AdminStore
+
+        return AdminStore(self.cluster, self.hosts, self.progress_of("artifacts")) if self._uses_admin_store else None
+
+    @cached_property
+    def _uses_admin_store(self) -> bool:
+        """Return whether this computer cannot build, or the admin node has built for another one."""
+        from bootstrap.artifacts import admin_store
         from bootstrap.topology.plan import builds_on_admin
 
-        if not builds_on_admin(self.cluster) or self.cluster.with_role(ADMIN_ROLE)[0].name in self.dead:
-            return None  # `diff` also works without the admin node
-        return AdminStore(self.cluster, self.hosts, self.progress_of("artifacts"))
+        admin = self.cluster.with_role(ADMIN_ROLE)[0].name
+        if not builds_on_admin(self.cluster) or admin in self.dead:
+            return False  # `diff` also works without the admin node
+        # A run of `--only artifacts` has no connection, and needs no machines.
+        return admin_store.is_needed(self.plan) or (self._hosts is not None and admin_store.exists(self.hosts, admin))
 
     def artifact_file(self, name: str) -> Path:
         """Return an artifact as a file on this computer."""

@@ -18,7 +18,6 @@ from bootstrap.preflight.finding import HostFinding, waived
 from bootstrap.preflight.host_facts import Facts, gather
 from bootstrap.topology import engines, parts
 from bootstrap.topology.model import Cluster
-from bootstrap.topology.plan import builds_on_admin
 
 GIB = 1 << 30
 CACHE_GIB = 2  # Python packages, artifacts, and the base archive while the image is built
@@ -52,8 +51,8 @@ def require(cluster: Cluster, facts: Facts | None = None) -> None:
         )
 
 
-def _cache_room(cluster: Cluster, facts: Facts) -> Iterator[HostFinding]:
-    if facts.cache_free < CACHE_GIB * GIB and not builds_on_admin(cluster):
+def _cache_room(_cluster: Cluster, facts: Facts) -> Iterator[HostFinding]:
+    if facts.cache_free < CACHE_GIB * GIB:
         yield HostFinding(
             "error",
             "",

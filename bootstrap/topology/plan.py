@@ -33,7 +33,7 @@ from bootstrap.topology.older import names as older_names
 # These run before the roles, one after another; `verify` runs after all roles.
 _FIRST = ("machines", "artifacts", "preflight", "salt")
 _FIRST_ON_ADMIN = ("machines", "preflight", "artifacts", "salt")  # a build changes the node, so it is checked first
-_BUILDING_ON_ADMIN: tuple[str, ...] = ()  # drivers; the others need the files here, for the image of their machines
+_BUILDING_ON_ADMIN: tuple[str, ...] = ("ssh",)  # drivers; the others need the files here, for their machine image
 _MASTER = "mesos-master"
 _MARATHON = "marathon"
 _AGENT = "mesos-agent"
@@ -359,7 +359,7 @@ def is_closed(cluster: Cluster) -> bool:
 
 
 def builds_on_admin(cluster: Cluster) -> bool:
-    """Return whether the admin node builds and keeps the artifacts. In a closed network, a mirror has them all."""
+    """Return whether the admin node may build and keep the artifacts. In a closed network, a mirror has them."""
     return cluster.driver in _BUILDING_ON_ADMIN and not is_closed(cluster)
 
 

@@ -16,9 +16,10 @@ from bootstrap.artifacts.store import Store, file_sha256
 from bootstrap.base import engine
 from bootstrap.base.errors import ArtifactError
 from bootstrap.base.process import Result
+from bootstrap.phases import Context
 from bootstrap.salt import master
 from bootstrap.ssh.hosts import Hosts
-from bootstrap.topology import catalogue, config
+from bootstrap.topology import catalogue, config, plan
 from bootstrap.topology.catalogue import Source
 
 BUILT, SUPPLIED = "open-files", "bamboo"
@@ -132,3 +133,24 @@ def test_builds_use_the_mirror_and_the_proxy_of_the_topology(tmp_path: Path, mon
     monkeypatch.setattr(apt_sources, "of_release", lambda _release: sources)
     monkeypatch.setattr(apt_sources, "acquire_options", (tmp_path / "apt/apt.conf").read_text)
     assert apt_sources.proxies() == {"http": "http://p.example"}
+
+
+def test_a_computer_that_can_build_uses_only_a_store_that_exists(node: Node, monkeypatch) -> None:
+    made = plan.make(config.load("prod"))
+
+    def uses_it(*, can_build: bool) -> bool:
+        monkeypatch.setattr(engine, "can_build", lambda _programs: can_build)
+        context = Context(made, print)
+        context._hosts = node
+        return context.admin_store is not None
+
+    assert (uses_it(can_build=True), uses_it(can_build=False)) == (False, True)
+    node.store().ensure([SUPPLIED])
+    assert uses_it(can_build=True)
+
+
+def test_only_existing_hosts_with_a_route_build_and_only_after_preflight() -> None:
+    cluster = config.load("prod")
+    assert [phase.name for phase in plan.make(cluster).phases[:3]] == ["machines", "preflight", "artifacts"]
+    assert not plan.builds_on_admin(replace(cluster, settings={"base": {"apt_from_admin": True}}))
+    assert not plan.builds_on_admin(config.load("local"))
