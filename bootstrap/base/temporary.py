@@ -91,15 +91,14 @@ def _remove(folder: Path) -> bool:
     with suppress(OSError):
         folder.rmdir()
         return True
+    import shutil
     import subprocess
-
-    from bootstrap.base import engine
 
     # Programs that a killed run has started may still write. They cannot find the folder under its new name.
     old = folder.with_suffix(".old")
     with suppress(FileNotFoundError):  # a new attempt
         folder.rename(old)
     # An image that is being built may have mounts of this machine's own folders. `rm` leaves them alone.
-    words = ["rm", "-rf", *(["--one-file-system"] if engine.has_apt() else []), str(old)]  # else no image is built
+    words = ["rm", "-rf", *(["--one-file-system"] if shutil.which("apt-get") else []), str(old)]  # only GNU has it
     subprocess.run(words, capture_output=True, check=False)
     return not old.exists()
