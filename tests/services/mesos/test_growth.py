@@ -14,19 +14,20 @@ from waiting import eventually
 from bootstrap.operations.growth import carrying, retiring
 from bootstrap.phases import Context
 from bootstrap.phases.live import members
-from bootstrap.topology import config, plan
+from bootstrap.topology import config, plan, release_record
 from bootstrap.topology.model import Node
 from bootstrap.topology.stages import Route
 
 pytestmark = pytest.mark.nightly
 
 ROLE, SECONDS = "mesos-master", 300
+SMALL = config.load("small", anew=release_record.Record())
 ADDRESSES = {f"n{number}": f"127.44.4.{number}" for number in range(1, 5)}
 
 
 def context_of(*masters):
     nodes = [Node(name, IPv4Address(address), (ROLE,) * (name in masters)) for name, address in ADDRESSES.items()]
-    cluster = replace(config.load("small"), nodes=(Node("admin", IPv4Address("127.44.4.9"), ("admin",)), *nodes))
+    cluster = replace(SMALL, nodes=(Node("admin", IPv4Address("127.44.4.9"), ("admin",)), *nodes))
     return Context(plan.make(cluster), lambda *_, **__: None)
 
 
@@ -48,6 +49,7 @@ def weights(context, role):
 def test_one_master_becomes_three_others_and_one_again(installed, zookeeper, make_process, tmp_path, monkeypatch):
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
     monkeypatch.setattr(Context, "hosts", FolderDisks(tmp_path))
+    monkeypatch.setattr(members, "operator", lambda *_: None)  # these masters need no login
     running = {}
     monkeypatch.setattr(retiring, "stop", lambda _context, name, _roles: running[name].end())
 

@@ -24,12 +24,13 @@ from bootstrap.operations.growth import plans, retiring
 from bootstrap.phases import Context, role
 from bootstrap.salt.api import Answers
 from bootstrap.salt.returns import FailedState, NodeReturn
-from bootstrap.topology import config, plan
+from bootstrap.topology import config, plan, release_record
 from bootstrap.topology.model import Node
 from bootstrap.topology.stages import Route
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
 
+SMALL = config.load("small", anew=release_record.Record())
 NODES = {f"n{n}": Node(f"n{n}", IPv4Address(f"127.44.3.{n}"), ("zookeeper",), n) for n in range(1, 5)}
 ZOO_CFG = jinja2.Template((paths.SALT / "zookeeper/files/zoo.cfg").read_text())
 DEFERRED = FailedState("wait", "zookeeper.service", "readiness.wait", "left to the roll")
@@ -111,7 +112,7 @@ def servers(tmp_path, monkeypatch):
 
 def topology(*members):
     nodes = (node if name in members else Node(name, node.address, ()) for name, node in NODES.items())
-    return replace(config.load("small"), nodes=(Node("admin", IPv4Address("127.44.3.9"), ("admin",)), *nodes))
+    return replace(SMALL, nodes=(Node("admin", IPv4Address("127.44.3.9"), ("admin",)), *nodes))
 
 
 def test_one_member_becomes_three_others_and_one_again(servers):
