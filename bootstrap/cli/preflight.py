@@ -25,8 +25,8 @@ def add_arguments(_parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Check every node, also those that passed earlier."""
     from bootstrap import preflight
+    from bootstrap.artifacts.operator_files import given_files
     from bootstrap.preflight.inspection import inspect
-    from bootstrap.preflight.operator_files import given_files
     from bootstrap.salt import whose_machines
     from bootstrap.ssh.hosts import Hosts
     from bootstrap.topology import config

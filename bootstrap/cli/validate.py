@@ -45,7 +45,7 @@ def _with_files(checked: Checked) -> Checked:
     cluster = checked.cluster
     if cluster is None or all(role.provider == role.default_provider for role in cluster.roles.values()):
         return checked
-    from bootstrap.preflight.operator_files import given_files
+    from bootstrap.artifacts.operator_files import given_files
     from bootstrap.topology.finding import FileFinding
 
     found = [

@@ -6,16 +6,15 @@ from collections.abc import Collection
 from functools import cache
 from typing import Any
 
-import yaml
-
 from bootstrap.base import paths
+from bootstrap.topology import pure_yaml
 from bootstrap.topology.model import BASE_ROLE, Cluster, Node
 
 
 @cache
 def table() -> dict[str, dict[str, Any]]:
     """Return the entry of each component."""
-    return dict(yaml.safe_load((paths.SALT / "base/shared.yaml").read_text(encoding="utf-8")))
+    return dict(pure_yaml.values((paths.SALT / "base/shared.yaml").read_text(encoding="utf-8")))
 
 
 def of(cluster: Cluster, node: Node, without: Collection[str] = ()) -> dict[str, Any]:

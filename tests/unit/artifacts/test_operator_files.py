@@ -6,7 +6,7 @@ import pytest
 from lab import changed_copy
 
 from bootstrap import cli
-from bootstrap.preflight.operator_files import given_files
+from bootstrap.artifacts.operator_files import given_files
 from bootstrap.topology import catalogue, config
 
 
