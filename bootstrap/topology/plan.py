@@ -373,7 +373,7 @@ def _node_pillar(
 ) -> dict[str, dict[str, Any]]:
     exporters = {node.name: scraping.of_node(cluster, node, kinds[node.roles][1]) for node in cluster.nodes}
     in_lab = parts.in_lab(cluster)
-    pillars = {
+    pillars: dict[str, dict[str, Any]] = {
         node.name: {"node": _node(node, lab=node.name in in_lab), "components": kinds[node.roles][0]}
         for node in cluster.nodes
     }
