@@ -13,6 +13,8 @@ from typing import Any
 
 from waiting import eventually
 
+from services.common import marathon_status
+
 Json = dict[str, Any]
 IMAGE = "utopia/task:1"
 # Serves a page with its version and task, and a POST. It exits at once on SIGTERM, which PID 1 ignores by default.
@@ -69,7 +71,7 @@ class MarathonApi:
                 continue
             finally:
                 connection.close()
-            if response.status in (502, 503, 504):
+            if marathon_status.meant(response.status, text.encode()) in (502, 503, 504):
                 errors.append(f"{name}: HTTP {response.status} {text[:200]}")
                 continue
             if not 200 <= response.status < 300:

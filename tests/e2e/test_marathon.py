@@ -147,10 +147,11 @@ def test_a_release_that_crashes_is_rolled_back(env: BackupLab) -> None:
     shows("one")
 
 
-def test_scaling_ends_an_unfinished_deployment(env: BackupLab) -> None:
+def test_scaling_is_refused_until_a_deployment_is_finished(env: BackupLab) -> None:
     deploy(env, "--no-rollback", **web("three") | {"command": ["false"]}, fails=True)
-    assert "`utopia restart` replaces them" in utopia(env, "scale", "1")
+    assert "unfinished deployment" in utopia(env, "scale", "1", fails=True)
     deploy(env, **web("one"))
+    utopia(env, "scale", "3")
     utopia(env, "scale", "2")
 
 
@@ -187,4 +188,5 @@ def test_no_password_or_variable_is_in_a_log(env: BackupLab) -> None:
 def test_the_switch_back_loses_no_request(env: BackupLab) -> None:
     switch(env, "utopia-scheduler")
     deploy(env, **web("five"))
+    utopia(env, "restart")
     shows("five")

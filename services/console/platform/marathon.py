@@ -151,7 +151,7 @@ async def scale(marathon: Service, app_id: str, instances: int) -> Sent:
 
 async def restart(marathon: Service, app_id: str) -> Sent:
     """Replace all instances. Raise RejectedError and AwayError."""
-    return await _change(marathon, "POST", f"{_path(app_id)}/restart")
+    return await _change(marathon, "POST", f"{_path(app_id)}/restart", {})  # the original requires the type JSON
 
 
 async def restore(marathon: Service, app_id: str, moment: str) -> Sent:

@@ -104,9 +104,19 @@ class Deployment:
             await self._record.end(
                 documents.NOT_STARTED, ends.not_started(Exit.INVALID, what, "", ["run the command again"])
             )
+        elif app and self._scales_blindly(app):
+            what = f"{job.app} cannot be scaled while instances from before an unfinished deployment run"
+            cause = "the original Marathon would not replace them, and may stop the healthy ones"
+            steps = ["first run `utopia rollback`, `utopia deploy` or `utopia restart`"]
+            await self._record.end(documents.NOT_STARTED, ends.not_started(Exit.INVALID, what, cause, steps))
         else:
             await self._record.save(step=SENDING)
             await self._send(app)
+
+    def _scales_blindly(self, app: App) -> bool:
+        if self._console.settings.scheduler == scheduler.OURS or not (self.job.kind.scales and self.job.instances):
+            return False
+        return any(each.running and each.version < app.config_version for each in app.instances)
 
     async def _sent(self, app: App | None) -> Sent | None:
         """Return what was sent already, perhaps by another console that stopped before it could store this."""
@@ -177,10 +187,8 @@ class Deployment:
         app = await evidence.seen(self._console, app)
         scaled_from = job.instances_before if job.kind.scales else None
         before, at = progress.start(journal.progress, scaled_from), time.time()
-        # After an abandoned deployment, the original Marathon scales without replacing the earlier instances.
-        keeps_old = job.kind.scales and self._console.settings.scheduler != scheduler.OURS
         found = progress.look(
-            replace(app, config_version="") if keeps_old else app,
+            app,
             before,
             version=journal.version,
             seconds=progress.elapsed(before, at),
@@ -190,8 +198,6 @@ class Deployment:
             settings=await self._settings(app),
         )
         events = list(found.events)
-        if found.live and any(each.version < app.config_version for each in app.instances):
-            events.append(Event("instances from before the unfinished deployment stay; `utopia restart` replaces them"))
         if not found.live and not found.failed:
             events += await waits.reason(self._console, app, before, found.progress)
         crew = await self._crew.advance()
