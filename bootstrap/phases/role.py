@@ -33,7 +33,7 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     if phase.name == marathon.ROLE:
         return switch.around_scheduler(context, lambda: _schedulers(context, phase), lambda: _edges(context))
     if phase.name == INGRESS and switch.holds_edges(context):
-        return PhaseResult(warnings=("during a switch to Marathon, the phase marathon updates the edges",))
+        return PhaseResult(warnings=("during a switch of the scheduler, the phase marathon updates the edges",))
     result = PhaseResult() if context.settled else _converged(context, phase)
     if phase.role == _WIREGUARD:
         return wireguard.join(context, phase).after(result.changes)

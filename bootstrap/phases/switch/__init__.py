@@ -44,9 +44,9 @@ def begin(context: Context) -> list[str]:
 
 
 def holds_edges(context: Context) -> bool:
-    """Return whether the edges must keep their old routes, until the phase marathon has started the new tasks."""
+    """Return whether the edges must keep their old routes, until the phase marathon has prepared the new scheduler."""
     row, found = context.cluster.roles[marathon.ROLE], handover.read(context.cluster.env)
-    return found is not None and found.new == row.provider != row.default_provider and found.stage != handover.CANCELLED
+    return found is not None and found.new == row.provider and found.stage != handover.CANCELLED
 
 
 def around_scheduler(

@@ -50,7 +50,7 @@ def await_edges(context: Context, say: Say) -> None:
         partial(_blind, context),
         say,
         seconds=_EDGE_SECONDS,
-        what="the edges did not read Marathon",
+        what="the edges did not read the scheduler",
     )
 
 

@@ -112,8 +112,8 @@ def _hand_over(context: Context, found: Handover, edges: Callable[[], object]) -
     if found.new == THEIRS:
         definitions.give(api, [app for app in found.apps if definitions.may_run_twice(app)], is_marathon=True)
         late = overlap.await_tasks(api, say)
-        edges()
-        overlap.await_edges(context, say)
+    edges()  # they must read the new scheduler before any old task stops
+    overlap.await_edges(context, say)
     overlap.end(context, old, say)  # first: no application with data may run twice
     refused = definitions.give(api, found.apps, is_marathon=found.new == THEIRS)
     warnings = [f"{name} LACKED INSTANCES when its old ones stopped; `utopia why` shows its state" for name in late]

@@ -230,6 +230,12 @@ def test_old_tasks_stop_after_the_edges_have_the_new_ones(world: Any) -> None:
     assert [line.split()[1] for line in lines if "STOPS" in line or "LACKED" in line] == ["/zoo"]
 
 
+def test_our_scheduler_replaces_no_task_before_the_edges_read_it(world: Any) -> None:
+    made = world(THEIRS)
+    made.run(OURS, "marathon")
+    assert made.at_edges == [([], [])]
+
+
 def test_without_capacity_for_both_the_old_tasks_stop_first(world: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(overlap, "PATIENCE_SECONDS", 0)
     made = world(OURS)
