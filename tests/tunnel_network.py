@@ -104,7 +104,8 @@ class Site:
     def start(self, node: str) -> None:
         """Start a machine with an empty disk."""
         words = ["ip", "netns", "exec", self.network.name(node), "unshare", "--pid", "--fork", "sh", "-ec"]
-        process = subprocess.Popen([*words, _BOOT, _SYSTEMCTL], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        words += [_BOOT, _SYSTEMCTL]
+        process = subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
         assert process.stdout.readline() == b"ready\n"
         self._machines[node] = process
 
