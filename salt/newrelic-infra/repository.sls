@@ -49,16 +49,3 @@ add the repository of newrelic:
     - require_in:
       - pkg: install newrelic-infra
 {%- endif %}
-
-# The package may start the agent, so its configuration comes first.
-install newrelic-infra:
-  pkg.installed:
-    - name: newrelic-infra
-{%- if newrelic_infra.version %}
-    - version: {{ newrelic_infra.version | json }}
-{%- endif %}
-    - refresh: True
-    - install_recommends: False
-    - require:
-      - file: configure newrelic-infra
-      - file: configure the unit of newrelic-infra
