@@ -5,7 +5,7 @@ QUICK  := not release and not nightly
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-developers e2e-tasks e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-roll bench-proof bench-node bench-first-run destroy clean
+.PHONY: help cluster test check lint reference docs site unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-roll bench-proof bench-node bench-first-run destroy clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -104,16 +104,8 @@ machines: .venv/ready  ## the machines of ENV with everything that they need, bu
 
 e2e: e2e-local e2e-installed e2e-others  ## the cluster itself: converge, verify, break, recover
 
-# These tests break nothing, so both groups share the running cluster.
-OF_developers := $(patsubst %,tests/e2e/test_%.py,utopia exec logs names)
-OF_tasks      := $(patsubst %,tests/e2e/test_%.py,task_kinds tenants applications)
-
 e2e-local: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "local and $(QUICK)" $(addprefix --ignore=,$(OF_developers) $(OF_tasks)) tests/e2e
-	@UTOPIA_E2E_RUNNING=1 $(MAKE) --no-print-directory --jobs=2 --keep-going --output-sync e2e-developers e2e-tasks
-
-e2e-developers e2e-tasks: e2e-%: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "local and $(QUICK)" $(OF_$*)
+	@$(BIN)/python -m pytest -v --durations=25 -m "local and $(QUICK)" tests/e2e
 
 e2e-installed: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_installed.py

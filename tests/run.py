@@ -42,29 +42,29 @@ CHECK: tuple[Lane, ...] = (
 # Long lanes first, so that all workers end at about the same time. Tests of services mostly wait, so there are more
 # workers than processors. An idle cluster needs processor time too, so `local` starts after the parts that compute.
 # Two clusters at once are too slow for the limits of their services.
-BESIDE_GUEST: Lane = ("unit-bootstrap", "states", "releases")
 BEFORE_LOCAL: tuple[Lane, ...] = (
     ("e2e-installed",),
-    ("programs", "services-others"),
-    ("machines", "guest-disks", "e2e-others"),
-    *(lane for lane in CHECK if lane[0] not in BESIDE_GUEST),
+    ("machines", "guest-disks"),
+    ("e2e-others", "programs"),
+    *CHECK,
     ("site",),
 )
 WITH_LOCAL: tuple[Lane, ...] = (
     ("e2e-local",),
+    ("services-others",),
     ("services-console",),
     ("services-router",),
     ("services-agents",),
     ("services-scheduler",),
 )
-# A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs one whole processor.
-GUESTS: tuple[Lane, ...] = (("guest",), BESIDE_GUEST)
+# A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs all processors.
+GUESTS: tuple[Lane, ...] = (("guest",),)
 # `local` comes last, because it stays.
 RELEASE: tuple[Lane, ...] = (("release-others", "release-local"),)
 NIGHTLY: tuple[Lane, ...] = (("nightly-services", "nightly-others", "nightly-local", "nightly-guests"),)
 STAGES = {
     "check": (Stage(CHECK, 4),),
-    "test": (Stage(BEFORE_LOCAL, 4), Stage(WITH_LOCAL, 3), Stage(GUESTS, 2)),
+    "test": (Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3), Stage(GUESTS, 1)),
     "test-release": (Stage(RELEASE, 1),),
     "test-nightly": (Stage(NIGHTLY, 1),),
 }

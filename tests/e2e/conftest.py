@@ -5,7 +5,6 @@ Every test leaves the cluster healthy; `restored` waits for that with `bootstrap
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
@@ -40,8 +39,6 @@ def own_logins(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 @pytest.fixture(scope="session")
 def local() -> Cluster:
     """Run `bootstrap cluster`, as a person would, and return the cluster `local`. If that fails, no other test runs."""
-    if os.environ.get("UTOPIA_E2E_RUNNING"):  # for tests that run side by side: only one run can have the lock
-        return config.load(SPEC)
     say(f"bootstrap cluster --env {SPEC}")
     run = bootstrap("cluster", "--env", SPEC, "--json")
     if run.status:
