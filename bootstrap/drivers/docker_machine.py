@@ -134,9 +134,15 @@ def chosen(cluster: Cluster, node: Node, *, cgroup_v2: bool) -> str:
 
 
 def recognized(existing: Existing, cluster: Cluster, node: Node, *, cgroup_v2: bool) -> Existing:
-    """Return a machine with today's hash, if an older release created it from the same topology."""
-    for boot in older_machines.boot_arguments(cgroup_v2=cgroup_v2):
-        if existing.arguments == fingerprint(_arguments(cluster, node, boot, cgroup_v2=cgroup_v2)):
+    """Return a machine with today's hash, if an older release created it from the same topology.
+
+    The mounts of roles that it has lost do not count: a restart would interrupt its other roles.
+    """
+    boots = older_machines.boot_arguments(cgroup_v2=cgroup_v2)
+    for lost in ((), ("docker",), ("docker", "mesos-agent")):
+        former = replace(node, roles=(*node.roles, *lost))
+        older = [fingerprint(_arguments(cluster, former, boot, cgroup_v2=cgroup_v2)) for boot in boots]
+        if existing.arguments in (chosen(cluster, former, cgroup_v2=cgroup_v2), *older):
             return replace(existing, arguments=chosen(cluster, node, cgroup_v2=cgroup_v2))
     return existing
 

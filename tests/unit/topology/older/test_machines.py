@@ -27,3 +27,16 @@ def test_only_the_topology_counts(name, v2, label, same):
     assert obstacle(machine, node, cgroup_v2=v2) == ""
     assert "address" in obstacle(machine, replace(node, address=node.address + 1), cgroup_v2=v2)
     assert "cgroups" in obstacle(machine, node, cgroup_v2=not v2)
+
+
+@pytest.mark.parametrize("v2", [False, True])
+def test_a_machine_restarts_for_a_new_mount_but_not_for_a_needless_one(v2):
+    cluster = config.load("small")
+    agent = cluster.with_role("mesos-agent")[0]
+    edge = replace(agent, roles=("ingress",))
+
+    def stays(old, new):
+        machine = Existing("m", "small", old.name, "running", True, "old", chosen(cluster, old, cgroup_v2=v2))
+        return recognized(machine, cluster, new, cgroup_v2=v2).arguments == chosen(cluster, new, cgroup_v2=v2)
+
+    assert (stays(agent, edge), stays(edge, agent)) == (True, False)
