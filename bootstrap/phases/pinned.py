@@ -56,7 +56,7 @@ def check_early(context: Context) -> None:
         return
     # The run's machines are not known yet, and a refused topology must not replace the recorded host keys.
     with known_hosts.preserved(context.cluster.env), closing(Context(context.plan, context.progress)) as own:
-        own.accept_change, own.leaving = context.accept_change, context.leaving
+        own.accept_change, own.leaving, own.moving = context.accept_change, context.leaving, context.moving
         check_without_lock(own)
 
 

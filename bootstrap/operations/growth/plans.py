@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from functools import partial
 
+from bootstrap.health.mesos import AGENT
 from bootstrap.operations.growth import carrying, vacating
 from bootstrap.operations.steps import Step
 from bootstrap.phases.execute import select
@@ -33,6 +34,7 @@ def of(route: Route, stage: Stage) -> Plan:
     """Return the plan of a stage."""
     hands_over = stage.action in (Action.CARRY, Action.VACATE, Action.ADMIN)
     made = _open_to_next_admin(route, plan.make(route.cluster(stage.before if hands_over else stage.after)))
+    made = replace(made, certificates=preparation(route).certificates)  # each new one would restart its services
     if stage.action in (Action.START, Action.SPREAD):
         made = _with_lasting_members(route, made)
     return replace(made, phases=in_turn(*_turns(route, stage, made)))
@@ -45,9 +47,11 @@ def _turns(route: Route, stage: Stage, made: Plan) -> list[Phase | Sequence[Phas
         case Action.JOIN | Action.START:
             return [_applying(made, stage.roles)]
         case Action.CARRY:
-            return [_applying(made, ()), Step("install", partial(carrying.install, stage)).on(nodes), carry]
+            common = _applying(made, ()) if stage.before == route.start else ()  # else the last stage has applied them
+            return [common, Step("install", partial(carrying.install, stage)).on(nodes), carry]
         case Action.SPREAD:
-            return [_spreading(route, made)]
+            leaving = sorted(stage.before[AGENT] - route.end[AGENT])
+            return [_spreading(route, made), Step("admit", vacating.admit_consoles).on(leaving) if leaving else ()]
         case Action.VACATE:
             return [Step("vacate", partial(vacating.vacate, stage)).on(nodes)]
         case Action.LEAVE:

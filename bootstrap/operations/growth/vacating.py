@@ -11,6 +11,7 @@ from bootstrap.operations.growth import checks, data_moves, retiring
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import drain, index, last_copies, masters, members, scheduler, waiting
 from bootstrap.phases.live.resume import resume
+from bootstrap.phases.role import apply_all
 from bootstrap.state import node_records, placement
 from bootstrap.topology import console
 from bootstrap.topology.ensemble_record import ROLE as ZOOKEEPER
@@ -19,6 +20,12 @@ from bootstrap.topology.sites import INGRESS
 from bootstrap.topology.stages import Stage
 
 _SECONDS = 180.0
+
+
+def admit_consoles(context: Context, phase: Phase) -> PhaseResult:
+    """Let the new consoles read the `data` folders of agents that leave. The agents themselves are not restarted."""
+    returns = apply_all(context, phase, phase.nodes, ["mesos.install", "mesos-agent.data"])
+    return PhaseResult(changes={name: result.changes for name, result in returns.items()})
 
 
 def vacate(stage: Stage, context: Context, phase: Phase) -> PhaseResult:

@@ -33,6 +33,7 @@ class Site(FolderNodes):
         super().__init__(folder / "nodes")
         self.capsys, self.file, self.document = capsys, folder / "lab" / "cluster.yaml", growing.one_host("172.30.99")
         self.done, self.fails, self.apps, self.data = [], set(), [], []
+        self.certificates = set()
         self.file.parent.mkdir()
 
     def write_ssh_config(self):
@@ -47,6 +48,7 @@ class Site(FolderNodes):
     def apply(self, context, phase):
         if phase.name == "salt":
             context.share_state()
+            self.certificates.add(frozenset(context.plan.certificates.get("control-2", ())))
             self.do(f"salt from {context.cluster.with_role('admin')[0].name}")
         if phase.name == "mesos-master":
             self.do(f"quorum {context.plan.pillar['mesos']['quorum']}")
@@ -82,6 +84,7 @@ def site(tmp_path, monkeypatch, capsys):
         (Context, "driver", SimpleNamespace(create=giving(Created((), {})), machines=giving(()))),
         (custody, "Dialogue", lambda _env, _machines, node, text: LocalScript(made.moved(node, text))),
         (retiring, "_run", lambda _, node, script, what: made.do(f"{node}: {what.removeprefix('cannot ')}\n{script}")),
+        (vacating, "apply_all", lambda _, _phase, nodes, sls: made.do(f"{sls[-1]} on {nodes[0]}") or {}),
         (folder_copy, "copy", lambda _, folder, _old, new: made.do(f"copy {folder} to {new}")),
         (members, "serving", lambda context, role: {node.name: True for node in context.cluster.with_role(role)}),
         *(
@@ -101,6 +104,7 @@ def site(tmp_path, monkeypatch, capsys):
     shared_files.put(paths.state_dir("lab"), "ssh/known_hosts", b"")
     assert made.bootstrap("cluster")[0] == ExitStatus.OK
     made.done.clear()
+    made.certificates.clear()
     growing.grow(made.document)
     return made
 
@@ -113,10 +117,12 @@ def test_all_roles_leave_although_the_run_fails_again_and_again(site):
     order = [
         *("ensemble [1, 2]", "ensemble [1, 2, 3]", "ensemble [1, 2, 3, 4]", "admin-1: stop registry"),
         *("copy /var/lib/docker-registry to control-2", "admin-1: stop mesos-master"),
-        *("copy /var/lib/mesos/master/replicated_log to control-3", "quorum 2", "admin-1: stop zookeeper"),
+        *("copy /var/lib/mesos/master/replicated_log to control-3", "quorum 2"),
+        *("mesos-agent.data on admin-1", "admin-1: stop console", "admin-1: stop zookeeper"),
         *("ensemble [2, 3, 4]", "admin-1: stop admin", "salt from control-1", "admin-1: delete our secrets"),
     ]
     assert sorted(order, key=lines.index) == order
+    assert len(site.certificates) == 1, "each new certificate restarts services"
     copies = [line for line in lines if line.startswith("copy")]
     assert len(set(copies)) == len(copies), "an old copy has replaced newer data"
     assert "ensemble [1, 2, 3, 4]" not in lines[lines.index("admin-1: stop zookeeper") :]
