@@ -12,24 +12,23 @@ from marathon_api import MarathonApi, UnavailableError, web_app
 from steady_client import SteadyClient
 from steady_load import marathon_of
 
+from bootstrap.phases import Context
+from bootstrap.phases.live import members
+from bootstrap.topology import plan
 from bootstrap.topology.model import Cluster
 
 APP, HOST = "/e2e-overheard", "overheard.e2e.localhost"
 
 
 def overhear(cluster: Cluster, container: Callable[[str], str]) -> None:
-    """Listen on all nodes during deployments, requests and a change of leader. `container`: that of a node."""
+    """Listen on all nodes during deployments, requests and changes of leaders. `container`: that of a node."""
     marathon, edge = marathon_of(cluster), str(cluster.with_role("ingress")[0].address)
     machines = {str(node.address): ["docker", "exec", "-i", container(node.name)] for node in cluster.nodes}
-    addresses = {node.name: str(node.address) for node in cluster.nodes}
     with packet_capture.recorded(list(machines.values())) as frames:
         marathon.create(web_app(APP, HOST, instances=1))
-        leader = marathon.leader()
-        host = leader.partition(":")[0]
-        machine = machines.get(host) or machines[addresses[host.partition(".")[0]]]
-        restart = ["systemctl", "restart", "zookeeper", "mesos-master", "utopia-scheduler"]
-        subprocess.run([*machine, *restart], stdin=subprocess.DEVNULL, check=True)
-        lab.wait_for("another leader", lambda: _leads_another(marathon, leader), within=120)
+        for role in ("zookeeper", "mesos-master", "marathon"):
+            _change_leader(Context(plan.make(cluster), print), role, container)
+        lab.wait_for("the scheduler", lambda: _answers(marathon), within=120)
         marathon.change(APP, web_app(APP, HOST, instances=1, version="two"))
         with SteadyClient(edge, 80, HOST) as client:
             lab.wait_for("answers", lambda: client.seen.requests > 50 + len(client.seen.failures), within=60)
@@ -40,8 +39,22 @@ def overhear(cluster: Cluster, container: Callable[[str], str]) -> None:
     assert any(HOST.encode() in frame for frame in chain(*frames)), "the capture lacks the requests from outside"
 
 
-def _leads_another(marathon: MarathonApi, former: str) -> bool:
+def _change_leader(context: Context, role: str, container: Callable[[str], str]) -> None:
+    def leaders() -> set[str]:
+        return {name for name, leads in members.serving(context, role).items() if leads}
+
+    former, unit = min(lab.wait_for(f"a leader of {role}", leaders, within=120)), context.cluster.roles[role].unit
+    systemctl, count = ["docker", "exec", container(former), "systemctl"], len(context.cluster.with_role(role))
+    subprocess.run([*systemctl, "stop", unit], check=True)
     try:
-        return marathon.leader() != former and bool(marathon.app(APP))
+        lab.wait_for(f"another leader of {role}", leaders, within=120)
+    finally:
+        subprocess.run([*systemctl, "start", unit], check=True)
+    lab.wait_for(f"all members of {role}", lambda: len(members.serving(context, role)) == count, within=120)
+
+
+def _answers(marathon: MarathonApi) -> bool:
+    try:
+        return bool(marathon.app(APP))
     except UnavailableError:
         return False

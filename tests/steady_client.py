@@ -45,8 +45,9 @@ class SteadyClient:
         path: str = "/",
         post_path: str = "/cgi-bin/echo",
         timeout: float = 10,
+        pause: float = PAUSE_SECONDS,
     ) -> None:
-        self._target = (address, port, timeout)
+        self._target, self._pause = (address, port, timeout), pause
         self._host, self._path, self._post_path = host, path, post_path
         self._stop = threading.Event()
         self._lock = threading.Lock()
@@ -81,7 +82,7 @@ class SteadyClient:
         keep_alive = number % 2 == 0
         connection: http.client.HTTPConnection | None = None
         for turn in itertools.count():
-            if self._stop.wait(PAUSE_SECONDS):
+            if self._stop.wait(self._pause):
                 break
             method = "POST" if turn % 4 == 3 else "GET"
             if connection is None:

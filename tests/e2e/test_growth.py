@@ -1,4 +1,4 @@
-"""One host grows into a highly available cluster under load, and is switched off.
+"""One host grows into a highly available cluster under load, and is switched off. Then the cluster is encrypted.
 
 The tests share one environment, and run in this order.
 """
@@ -12,9 +12,11 @@ import sys
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+import encrypted_cluster
 import growing
 import lab
 import pytest
@@ -94,8 +96,20 @@ def metrics(site: BackupLab, at: float) -> list[Any]:
 
 
 def grown(document: dict[str, Any]) -> None:
-    growing.grow(document, "ingress", "docker")  # without docker, a local machine would be created anew
+    growing.grow(document, "ingress")
     document["driver"]["publish"]["agent-1"] = ["127.0.0.1:13096:443"]
+
+
+@contextmanager
+def under_load(what: str, edge: int) -> Iterator[None]:
+    """Send some 20 requests a second to the edge at NET.EDGE. None may fail."""
+    began = time.monotonic()
+    with SteadyClient(f"{NET}.{edge}", 80, HOST, pause=0.2) as client:
+        try:
+            yield
+        finally:
+            lab.say(f"{what}: {time.monotonic() - began:.0f} s, {client.summary()}")
+    client.expect_no_failure()
 
 
 def kill_in(phase: str, site: BackupLab) -> None:
@@ -112,11 +126,13 @@ def kill_in(phase: str, site: BackupLab) -> None:
 def test_the_roles_move_with_their_data_although_the_run_is_killed(site: BackupLab) -> None:
     began, framework = time.time(), marathon_of(config.load(site.spec)).get("/v2/info")["frameworkId"]
     site.change(grown)
-    with SteadyClient(f"{NET}.10", 80, HOST) as client:
+    with under_load("growth", 10):
         kill_in("carry", site)
-        site.run(*GROW).expect()
-    lab.say(f"grown in {time.time() - began:.0f} s: {client.summary()}")
-    client.expect_no_failure()
+        site.run(*GROW, timeout=3600).expect()
+    expect_all_data(site, began, framework)
+
+
+def expect_all_data(site: BackupLab, began: float, framework: str) -> None:
     now = context(site)
     assert marathon_of(now.cluster).get("/v2/info")["frameworkId"] == framework
     assert (sorted(masters.agents(now)), masters.unreachable(now)) == (["agent-1", "agent-2"], set())
@@ -132,12 +148,16 @@ def test_the_roles_move_with_their_data_although_the_run_is_killed(site: BackupL
 
 
 def test_the_first_host_is_switched_off(site: BackupLab) -> None:
-    with SteadyClient(f"{NET}.21", 80, HOST) as client:  # as after the change of the DNS names
+    with under_load("removal", 21):  # as after the change of the DNS names
         subprocess.run(["docker", "kill", lab.container(NAME, FIRST)], check=True, capture_output=True)
-        site.change(lambda document: document["driver"]["publish"].pop(FIRST))
         lab.bootstrap("node", "remove", FIRST, "--env", site.spec).expect()
         last = site.run("cluster", "--json").expect().document
         utopia(site, "restart")
-    lab.say(f"switched off: {client.summary()}")
-    client.expect_no_failure()
     assert (last["changes"], [each for each in last["phases"] if ":" in each["name"]]) == (0, [])
+
+
+def test_encryption_is_switched_on_and_nothing_is_readable(site: BackupLab) -> None:
+    site.change(lambda document: document["settings"].update(wireguard={"enabled": True}))
+    with under_load("encryption", 21):
+        site.run("cluster").expect()
+        encrypted_cluster.overhear(config.load(site.spec), lambda node: lab.container(NAME, node))
