@@ -36,6 +36,7 @@ class Index:
         self.port = free_port()
         self.lines: dict[str, Any] = {}
         self.given: Counter[str] = Counter()
+        self.requests = 0
         self.status = 0  # of every line, where it is not taken
         self._server: http.server.ThreadingHTTPServer | None = None
         self._sockets: list[Any] = []
@@ -84,6 +85,7 @@ class Index:
         self._server, self._sockets = None, []
 
     def take(self, body: bytes) -> dict[str, Any]:
+        self.requests += 1
         rows = body.splitlines()
         items = [
             self._line(json.loads(action)["create"], row) for action, row in zip(rows[::2], rows[1::2], strict=True)

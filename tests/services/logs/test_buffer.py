@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from shipper_lab import Index, Shipper, drained, numbers
 from waiting import eventually
@@ -30,6 +32,19 @@ def test_when_it_is_full_reading_waits(shipper: Shipper, index: Index) -> None:
     assert numbers(index) == list(range(MANY))
     assert shipper.statistics()["lost"] == 0
     assert shipper.statistics()["full"] < 1
+
+
+def test_lines_that_trickle_in_share_their_requests(shipper: Shipper, index: Index) -> None:
+    index.start()
+    shipper.start()
+    shipper.write(1)
+    drained(shipper, index)
+    for _ in range(100):
+        shipper.write(1)
+        time.sleep(0.01)  # the pace of the application
+    drained(shipper, index)
+    assert numbers(index) == list(range(101))
+    assert index.requests < 30
 
 
 def test_only_its_owner_can_read_what_waits(shipper: Shipper) -> None:
