@@ -31,6 +31,7 @@ restart elasticsearch if it is marked:
 wait until elasticsearch is back:
   readiness.wait:
     - name: elasticsearch
+    - timeout: {{ elasticsearch.ready_timeout }}
     - require:
       - restart: restart elasticsearch if it is marked
 

@@ -37,6 +37,7 @@ start elasticsearch:
 wait until elasticsearch is ready:
   readiness.wait:
     - name: elasticsearch
+    - timeout: {{ elasticsearch.ready_timeout }}
     - require:
       - units: start elasticsearch
 

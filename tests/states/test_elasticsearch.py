@@ -40,6 +40,14 @@ def test_another_version_marks_the_member_for_its_turn(render, minions):
     assert unpacked["source"].endswith("elasticsearch-8.19.99.zip")
 
 
+def test_a_member_has_as_long_to_start_as_its_setting_says(render, minions):
+    pillar = copy.deepcopy(minions("local")["local/control-1"]["pillar"])
+    pillar["settings"]["elasticsearch"]["ready_timeout"] = 777
+    names = ["elasticsearch", "elasticsearch.restart"]
+    extra = render(paths.SALT, {"a": {"pillar": pillar, "top": False, "sls": names}})["a"]["extra"]
+    assert [c.get("timeout") for name in names for c in extra[name] if c["state"] == "readiness"] == [777, 777]
+
+
 def test_each_build_has_a_folder_of_its_own(rendered):
     """Both builds of a release unpack to the same name, and an environment may change from one to the other."""
     for node, build in {"prod/control-1": "elasticsearch-small", "originals/control-1": "elasticsearch-full"}.items():

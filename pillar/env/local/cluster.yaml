@@ -37,5 +37,6 @@ settings:
   elasticsearch:
     heap: 512m  # of the host's memory, which its machines share
     java_options: ["-XX:TieredStopAtLevel=1"]  # starts with half of the CPU time; slower where much is indexed
+    ready_timeout: 600  # three members start at once, on the same processors as all other services
     lab_pretend_open_files: true  # a container may have no more open files than its host's engine
     config: {node.store.allow_mmap: false}  # vm.max_map_count belongs to the host
