@@ -236,7 +236,8 @@ class SaltApi:
                 break
             if not news and check:
                 quiet = self._not_working(jid, awaited - heard, _CHECK_SECONDS * 2 ** max(0, checks - 1))
-                self._look_up(jid, heard, hear)
+                if quiet:  # the others have no return yet, and a runner costs the master more than a job
+                    self._look_up(jid, heard, hear)
                 if quiet >= awaited - heard:
                     checks, pause = checks + 1, _QUIET_SECONDS
                 else:

@@ -187,8 +187,10 @@ def test_a_minion_still_at_work_is_waited_for(server, api: SaltApi, kind: str) -
 
     def finish() -> None:
         eventually(lambda: checks(server) > 5, LONG, "more checks than a silent minion gets")
+        looked_up = [low for low in server.requests if low["fun"] == "jobs.list_job"]
         server.working.clear()
         server.report(f"2026{1:016}", "agent-1", FINE)
+        assert not looked_up
 
     with ThreadPoolExecutor() as pool:
         finished = pool.submit(finish)
