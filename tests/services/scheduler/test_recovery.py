@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from kazoo.client import KazooClient
+from kazoo.exceptions import NoNodeError
 from waiting import eventually
 
 from services.common.zookeeper import restore_mark
@@ -49,8 +50,12 @@ class Lab:
         self.scheduler.until(is_reached, 60, f"the store is not {state}")
 
     def backup(self, path: str = f"{TREE}/utopia") -> dict[str, bytes]:
-        below = [self.backup(f"{path}/{name}") for name in self._client.get_children(path)]
-        return {path: self._client.get(path)[0]} | {node: data for some in below for node, data in some.items()}
+        try:
+            own, children = self._client.get(path)[0], self._client.get_children(path)
+        except NoNodeError:  # the record of a deployment goes a moment after the API shows its end
+            return {}
+        below = [self.backup(f"{path}/{name}") for name in children]
+        return {path: own} | {node: data for some in below for node, data in some.items()}
 
     def lose(self) -> None:
         self.stop()
