@@ -11,7 +11,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 from threading import Lock
 from typing import NamedTuple
@@ -23,10 +23,14 @@ Lane = tuple[str, ...]
 
 
 class Stage(NamedTuple):
-    """Lanes that run at the same time, `workers` of them at once, in this order."""
+    """Lanes that run at the same time, `workers` of them at once, in this order.
+
+    `sets_up`: the first part creates a cluster, and has all processors until its first test has a result.
+    """
 
     lanes: tuple[Lane, ...]
     workers: int
+    sets_up: bool = False
 
 
 CHECK: tuple[Lane, ...] = (
@@ -64,7 +68,7 @@ RELEASE: tuple[Lane, ...] = (("release-others", "release-local"),)
 NIGHTLY: tuple[Lane, ...] = (("nightly-services", "nightly-others", "nightly-local", "nightly-guests"),)
 STAGES = {
     "check": (Stage(CHECK, 4),),
-    "test": (Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3), Stage(GUESTS, 1)),
+    "test": (Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True), Stage(GUESTS, 1)),
     "test-release": (Stage(RELEASE, 1),),
     "test-nightly": (Stage(NIGHTLY, 1),),
 }
@@ -98,6 +102,19 @@ def run_lane(lane: Lane) -> list[Result]:
     return [run_part(part) for part in lane]
 
 
+def run_stage(stage: Stage) -> list[Result]:
+    """Run the lanes of a stage."""
+    first, *others = stage.lanes
+    log = LOGS / f"{first[0]}.log"
+    log.write_bytes(b"")
+    with ThreadPoolExecutor(stage.workers) as pool:
+        leading = pool.submit(run_lane, first)
+        while stage.sets_up and not leading.done() and b"%]" not in log.read_bytes():  # pytest's progress
+            wait([leading], timeout=1)
+        lanes = [leading, *(pool.submit(run_lane, lane) for lane in others)]
+        return [result for lane in lanes for result in lane.result()]
+
+
 def table(results: Sequence[Result], seconds: float) -> str:
     """Return one line per part, and their common wall time."""
     rows = [(result.part, result.seconds, "ok" if result.status == 0 else "FAILED") for result in results]
@@ -110,10 +127,7 @@ def main(stages: Sequence[Stage]) -> int:
     """Run all stages, so that one run shows all failures. Return the exit status."""
     LOGS.mkdir(parents=True, exist_ok=True)
     began = time.monotonic()
-    results: list[Result] = []
-    for stage in stages:
-        with ThreadPoolExecutor(stage.workers) as pool:
-            results += [result for lane in pool.map(run_lane, stage.lanes) for result in lane]
+    results = [result for stage in stages for result in run_stage(stage)]
     failed = [result.part for result in results if result.status]
     for part in failed:
         print(f"\n--- {part} FAILED\n{(LOGS / f'{part}.log').read_text(errors='replace')}")
