@@ -5,7 +5,9 @@
 {%- set folders = ['/etc/apt/sources.list.d', '/etc/utopia/apt'] %}
 {%- set repository = newrelic_infra.repository.rstrip('/') %}
 {%- set is_listed = base.apt_sources | selectattr('uri', 'in', [repository, repository ~ '/']) | list %}
-{%- set used = none if is_listed else folders[1 if base.apt_sources or base.apt_from_admin else 0] %}
+{%- set is_vendor = repository.startswith('https://download.newrelic.com/') %}
+{%- set may_be_mirrored = is_vendor and base.apt_sources %}
+{%- set used = none if is_listed or (is_vendor and base.apt_from_admin) else folders[1 if base.apt_sources or base.apt_from_admin else 0] %}
 
 fetch the key of newrelic's repository:
   file.managed:
@@ -21,7 +23,7 @@ trust the key of newrelic's repository:
     - source: /var/cache/utopia/artifacts/{{ key.file }}
     - fingerprint: '{{ newrelic_infra.key_fingerprint }}'
     - setting: newrelic-infra.key_fingerprint
-{%- if grains.oscodename != 'bookworm' %}
+{%- if grains.oscodename != 'bookworm' and used and not may_be_mirrored %}{# a mirror has its own key #}
     - instead_of_sha1: newrelic-infra-sha256.gpg as the artifact newrelic-key
 {%- endif %}
     - require:
@@ -40,7 +42,7 @@ add the repository of newrelic:
     - source: salt://newrelic-infra/files/newrelic-infra.sources
     - template: jinja
     - context: {{ {'agent': newrelic_infra} | json }}
-{%- if base.apt_sources and repository.startswith('https://download.newrelic.com/') %}
+{%- if may_be_mirrored %}
     # A mirror that has the agent is enough. Its nodes may not reach the vendor.
     - unless: test ! -e {{ used }}/newrelic-infra.sources && apt-cache show newrelic-infra
 {%- endif %}

@@ -71,6 +71,7 @@ class Tree:
     def render(self, name, minion):
         """Render the states of minion `name` from the top file, and each of its extra sls files separately."""
         self._become(name, minion["pillar"])
+        self.state.functions["pkg.version"] = lambda package: minion.get("installed", {}).get(package, "")
         answer = {"errors": [], "chunks": [], "files": {}, "extra": {}}
         if minion.get("top", True):
             top = self.highstate.get_top()

@@ -14,9 +14,10 @@ OWN = {"repository": "https://mirror.example.com/newrelic"}
 
 @pytest.fixture
 def files(render, minions, tmp_path):
-    def run(settings):
+    def run(settings, installed=""):
         pillar = minions(with_originals(tmp_path, settings))["originals/agent-01"]["pillar"]
-        answer = render(paths.SALT, {"a": {"pillar": pillar | {"components": ["newrelic-infra"]}}})["a"]
+        minion = {"pillar": pillar | {"components": ["newrelic-infra"]}, "installed": {"newrelic-infra": installed}}
+        answer = render(paths.SALT, {"a": minion})["a"]
         assert not answer["errors"]
         return answer["files"]
 
@@ -37,15 +38,18 @@ def test_apt_reads_the_repository_once(files, base, folders):
     assert found == [f"{folder}/newrelic-infra.sources" for folder in folders]
 
 
-def test_a_closed_network_needs_a_mirror(tmp_path):
-    with pytest.raises(config.InvalidFilesError) as refused:
-        config.load(with_originals(tmp_path, {"base": {"apt_from_admin": True}}))
-    assert "newrelic-infra.repository" in str(refused.value.findings)
+def test_a_closed_network_without_a_mirror_keeps_the_agent_that_it_has(files, tmp_path):
+    settings = {"base": {"apt_from_admin": True}}
+    assert not [path for path in files(settings) if path.endswith(".sources")]
+    assert "newrelic-infra.repository" in str(config.check(str(tmp_path / "originals/cluster.yaml")).warnings)
 
 
-@pytest.mark.parametrize(("version", "key"), [("1.74.0", "env"), ("1.75.0", "cli_args")])
-def test_only_older_releases_get_a_version_of_dockers_api(files, version, key):
-    text = files({"newrelic-infra": {"version": version}})["/etc/newrelic-infra/integrations.d/utopia-docker.yml"]
+@pytest.mark.parametrize(
+    ("version", "installed", "key"), [("1.74.0", "", "env"), ("", "1.74.0", "env"), ("1.75.0", "1.74.0", "cli_args")]
+)
+def test_only_older_releases_get_a_version_of_dockers_api(files, version, installed, key):
+    found = files({"newrelic-infra": {"version": version}}, installed)
+    text = found["/etc/newrelic-infra/integrations.d/utopia-docker.yml"]
     assert yaml.safe_load(text)["integrations"][0].keys() & {"env", "cli_args"} == {key}
 
 

@@ -11,17 +11,18 @@ _ROLE, _PROVIDER = "monitoring", "newrelic"
 
 
 def repository(draft: Draft) -> Iterator[FileFinding]:
-    """Report a closed network without a source of the agent: the admin node's packages do not include it."""
+    """Warn of a closed network without a source of the agent. Its nodes may have the agent already."""
     is_used = _ROLE in draft.roles and any(_ROLE in entry.roles for entry in draft.entries)
     if not is_used or draft.provider(draft.roles[_ROLE]) != _PROVIDER:
         return
     base, agent = draft.settings.get("base"), draft.settings.get("newrelic-infra")
-    is_closed = isinstance(base, Mapping) and base.get("apt_from_admin") is True
+    is_closed = isinstance(base, Mapping) and base.get("apt_from_admin") is True and not base.get("apt_sources")
     if is_closed and not (isinstance(agent, Mapping) and agent.get("repository")):
         yield draft.finding(
             ("settings", "base", "apt_from_admin"),
             None,
-            f"the provider {_PROVIDER} needs New Relic's apt repository, and the admin node does not mirror it",
+            "the admin node does not mirror New Relic's agent, so a run fails on nodes that lack it",
             "set newrelic-infra.repository to a mirror that the nodes reach, "
             f"or write providers: {{{_ROLE}: prometheus}}",
+            severity="warning",
         )
