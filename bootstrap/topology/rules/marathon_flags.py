@@ -38,6 +38,8 @@ task_lost_expunge_initial_delay task_lost_expunge_interval webui_url zk zk_compr
 zk_connection_timeout zk_max_node_size zk_max_versions zk_session_timeout zk_timeout
 """
 SWITCHES, VALUES = frozenset(_SWITCHES.split()), frozenset(_VALUES.split())
+# 0.3.0 required a value for these switches. Only Marathon itself rejects one.
+_ONCE_VALUES = frozenset(name for name in SWITCHES if name.startswith(("metrics_", "store_")))
 # Flags of older releases, and what to do now.
 GONE: Mapping[str, str] = {
     "event_subscriber": "remove it: callbacks went with 1.5, and readers use /v2/events",
@@ -73,6 +75,8 @@ def _flag(draft: Draft, flag: str, value: Any) -> Iterator[FileFinding]:
     elif flag not in SWITCHES | VALUES:
         yield unknown(draft.file, keys, flag, sorted(SWITCHES | VALUES), kind="flag", of="Marathon 1.11")
     elif flag in SWITCHES and not isinstance(value, bool):
-        yield draft.finding(keys, value, f"must be true or false, not {kind(value)}", "write true or false")
+        is_harmless = flag in _ONCE_VALUES and draft.providers.get("marathon") != COMPONENT
+        message, severity = f"must be true or false, not {kind(value)}", "warning" if is_harmless else "error"
+        yield draft.finding(keys, value, message, "write true or false", severity=severity)
     elif flag in VALUES and (isinstance(value, bool | list | dict) or value is None or value == ""):
         yield draft.finding(keys, value, f"must be a text or a number, not {kind(value)}", "write its value")

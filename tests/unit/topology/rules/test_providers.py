@@ -149,3 +149,9 @@ def test_our_defaults_are_flags_that_it_has() -> None:
     assert set(defaults) <= known
     assert not known & set(marathon_flags.GONE)
     assert {flag for flag, value in defaults.items() if isinstance(value, bool)} <= marathon_flags.SWITCHES
+
+
+@pytest.mark.parametrize(("provider", "severity"), [("marathon", "error"), ("utopia-scheduler", "warning")])
+def test_a_switch_with_the_value_that_was_once_required(made, provider, severity):
+    found = made("prod", providers={"marathon": provider}, settings={"marathon": {"flags": {"store_cache": "true"}}})
+    assert [each.severity for each in found.findings if each.keys[-1] == "store_cache"] == [severity]
