@@ -186,7 +186,7 @@ def verify(folder: Path, fingerprint: str = "") -> dict[str, Any]:
     try:
         manifest = dict(json.loads((folder / MANIFEST).read_text(encoding="utf-8")))
         public = (folder / KEY).read_bytes()
-    except (OSError, ValueError) as error:
+    except (OSError, ValueError, TypeError) as error:
         raise _damaged(folder, [f"{MANIFEST}: {error}"]) from error
     if manifest.get("format") != FORMAT:
         raise _damaged(folder, [f"{MANIFEST}: format {manifest.get('format')} is not {FORMAT}"])
@@ -195,10 +195,13 @@ def verify(folder: Path, fingerprint: str = "") -> dict[str, Any]:
     if fingerprint and found != fingerprint.replace(" ", "").upper():
         wrong.append(f"{KEY}: it is the key {found}, not {fingerprint}")
     if not package_key.verified(public, folder / MANIFEST, folder / SIGNATURE):
-        wrong.append(f"{SIGNATURE}: not a signature of {KEY} for {MANIFEST}")
+        wrong.append(f"{SIGNATURE}: not a valid signature of {KEY} for {MANIFEST}")
     if not _clear_signed(public, folder / "apt"):
         wrong.append("apt/InRelease: not a signature of the key")
-    wrong += _differences(folder, manifest["files"])
+    try:
+        wrong += _differences(folder, manifest["files"])
+    except (KeyError, TypeError, AttributeError):
+        wrong.append(f"{MANIFEST}: its list of files cannot be read")
     if wrong:
         raise _damaged(folder, wrong)
     return manifest

@@ -196,7 +196,7 @@ def test_a_manifest_that_was_changed_with_its_files_is_not_signed(made: Path) ->
     (made / "manifest.json").write_text(json.dumps(manifest))
     with pytest.raises(ArtifactError) as caught:
         mirror.verify(made)
-    assert caught.value.lines == ("manifest.json.asc: not a signature of key.asc for manifest.json",)
+    assert caught.value.lines == ("manifest.json.asc: not a valid signature of key.asc for manifest.json",)
 
 
 def test_a_mirror_that_somebody_else_signed(made: Path) -> None:
