@@ -8,12 +8,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from services.console.errors import AwayError
-from services.console.explain import error_rates, traffic
+from services.console.explain import error_rates, restarts, traffic
 from services.console.explain.error_rates import Requests
+from services.console.logs.last import last_lines
 from services.console.platform import registries, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import recent
+from services.console.records import failures, recent, workers
 from utopia.definition import Application, routes
 
 SECONDS = 1.0  # for each source: `status` must answer without them
@@ -57,6 +58,19 @@ async def lost_image(console: Console, image: str) -> bool:
             return await console.shared.get(("lost", image), lambda: registries.is_lost(console.settings, image))
     except TimeoutError:
         return False
+
+
+async def last_output(console: Console, app: App) -> list[str]:
+    """Return the last lines of an instance whose crash `why` explains."""
+    failure = restarts.to_explain(app, time.time())
+    if failure is None or not failures.is_crash(failure):
+        return []
+    name, task = app.id.strip("/").removesuffix(f".{workers.process_of(app)}"), failure.task
+    try:
+        async with asyncio.timeout(SECONDS):
+            return await console.shared.get(("last output", task), lambda: last_lines(console, name, task))
+    except TimeoutError:
+        return []
 
 
 async def failing(console: Console) -> dict[str, Requests]:

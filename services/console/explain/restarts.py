@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.console.phrases import age
-from services.console.platform.marathon import App
+from services.console.platform.marathon import App, Failure
 
 SECONDS = 300.0  # the longest delay between two starts, unless the application sets another one
 
@@ -15,3 +15,10 @@ def recent(app: App, now: float) -> float | None:
         return None
     seconds = age(failure.at, now)
     return seconds if seconds is not None and seconds < SECONDS else None
+
+
+def to_explain(app: App, now: float) -> Failure | None:
+    """Return the last failure with the current settings, unless its instance was replaced some time ago."""
+    if app.failure is None or app.failure.version < app.config_version:
+        return None
+    return app.failure if len(app.instances) < app.wanted or recent(app, now) is not None else None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from services.common import no_contact
@@ -59,6 +59,7 @@ class Situation:
     broken_hosts: failing_hosts.Failing = field(default_factory=dict)
     lost_image: bool = False  # the registry lacks that of `release`
     lost_data_on: str = ""  # the host whose folder replaces a lost one
+    last_output: Sequence[str] = field(default=(), repr=False)  # of the ended instance. Other teams must not see it
 
 
 def explain(situation: Situation) -> Json:
@@ -211,13 +212,13 @@ def _where(app: App, sick: Sequence[Instance]) -> list[tuple[str, str]]:
 
 def _ended(situation: Situation) -> list[Problem]:
     """Explain the last instance that ended by itself, if it is not replaced yet, or was a moment ago."""
-    app, failure = situation.app, situation.app.failure
-    if failure is None or failure.version < app.config_version:
+    app, failure = situation.app, restarts.to_explain(situation.app, situation.now)
+    if failure is None:
         return []
     replaced = len(app.instances) >= app.wanted
-    if replaced and restarts.recent(app, situation.now) is None:
-        return []
     cause = failures.explain(failure)
+    if shown := failures.of_output(situation.last_output):
+        cause = replace(cause, cause=shown[0], advice=shown[1])
     message = "" if cause.lines else f": {failure.message.strip().partition(chr(10))[0]}"
     facts = [("last exit", f"{_ago(failure, situation.now)}on {failure.host}{message}")]
     if cause.out_of_memory:

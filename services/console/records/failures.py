@@ -152,8 +152,9 @@ def _memory(who: str, message: str, *, killed: bool) -> Cause | None:
         cause = "the application used more memory than its limit"
         return Cause(f"{who} ran out of memory", (), cause, advice, out_of_memory=True)
     if killed:
-        event = "was killed (status 137), possibly because it ran out of memory"
-        return Cause(f"{who} {event}", (), f"the application {event}", f"if it did, {advice}", out_of_memory=True)
+        event = "was killed (SIGKILL, status 137)"
+        advice = "ask an operator what killed it: the host reported no lack of memory, but its kernel log may show one"
+        return Cause(f"{who} {event}", (), f"the application {event}", advice)
     return None
 
 

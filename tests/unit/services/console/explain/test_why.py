@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+import asyncio
+from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 import yaml
 
 from services.common import no_contact
-from services.console.explain import status
+from services.console.explain import evidence, status
 from services.console.explain.why import Situation, explain
 from services.console.platform import marathon
 from services.console.platform.mesos import Agent
+from services.console.platform.shared import Shared
 from services.console.records.changes import Change
 from services.console.records.documents import Release
 from utopia import definition
@@ -124,3 +128,29 @@ def test_a_lost_image_is_a_problem_when_an_instance_must_start(instances, kind):
     answer = once_healthy("", instances=instances, lost_image=True)
     assert "registry lacks" in answer[kind][0]["text"]
     assert str(answer).count("registry lacks") == 1
+
+
+def crashed(code):
+    failure = {"taskId": "t", "host": "a", "state": "TASK_FAILED", "message": f"Container exited with status {code}"}
+    return situation({"app": {"instances": 1, "lastTaskFailure": failure}})
+
+
+def test_the_output_shows_an_image_for_another_processor(monkeypatch):
+    async def last_lines(_console, *asked):
+        assert asked == ("shop/cart", "t")
+        return ["exec /private: exec format error"]
+
+    monkeypatch.setattr(evidence, "last_lines", last_lines)
+    monkeypatch.setattr(evidence, "SECONDS", 30)
+    output = asyncio.run(evidence.last_output(SimpleNamespace(shared=Shared()), crashed(1).app))
+    [problem] = explain(replace(crashed(1), last_output=output))["problems"]
+    assert "not built for the processors" in problem["text"]
+    assert "linux/amd64" in problem["next"][0]
+    assert "private" not in str(problem)
+
+
+def test_a_plain_kill_is_not_blamed_on_the_limit():
+    [problem] = explain(crashed(137))["problems"]
+    assert "SIGKILL" in problem["text"]
+    assert "MiB" not in str(problem)
+    assert "`memory`" not in str(problem)

@@ -57,8 +57,8 @@ EXITS = [
     ("Command terminated with signal Killed", "ended with signal Killed", "the application ended with signal Killed"),
     (
         "Container exited with status 137",
-        "was killed (status 137), possibly because it ran out of memory",
-        "the application was killed (status 137), possibly because it ran out of memory",
+        "was killed (SIGKILL, status 137)",
+        "the application was killed (SIGKILL, status 137)",
     ),
     (
         "health check failed: ROOM is full",
