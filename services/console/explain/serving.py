@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from services.console.logs.attribution import Attribution
 from services.console.phrases import either, joined
 from services.console.platform.marathon import App
-from services.console.records.documents import FAILED, Release
+from services.console.records.documents import FAILED, NOT_STARTED, Release
 from services.console.records.progress import serves
 
 
@@ -27,3 +27,15 @@ def failure(app: App, current: Release | None, serving: Sequence[int]) -> str:
         beside = " beside it" if current.release in serving else ""
         return f"release {current.release} failed; {names} still {either(len(older), 'serves', 'serve')}{beside}"
     return "" if any(serves(app, each) for each in app.instances) else f"release {current.release} failed; none serves"
+
+
+def last_failed(latest: Sequence[Release]) -> Release | None:
+    """Return the newest release that was started, if it failed without a rollback. Its instances may be healthy."""
+    newest = next((each for each in latest if each.result != NOT_STARTED), None)
+    return newest if newest and newest.result == FAILED else None
+
+
+def outcome(release: Release) -> str:
+    """Return one sentence about a release that failed."""
+    end = "was not rolled back" if release.result == FAILED else "was rolled back"
+    return f"Release {release.release} by {release.by} failed and {end}."

@@ -74,8 +74,11 @@ async def gather(console: Console, name: str) -> Situation:
     asked = next((each for each in releases if each.by != PLATFORM), None)
     undone = asked if asked and asked.result == ROLLED_BACK else None
     failed = live and live.result == FAILED and not job
+    failure = serving.failure(app, live, await serving.releases(Attribution(console, name), app)) if failed else ""
+    if not (undone or failure):
+        undone = serving.last_failed(releases)
     return Situation(
-        failure=serving.failure(app, live, await serving.releases(Attribution(console, name), app)) if failed else "",
+        failure=failure,
         may_return=not obstacles,
         undone=undone,
         undone_cause=await _cause(console, name, undone) if undone else "",

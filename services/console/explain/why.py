@@ -11,6 +11,7 @@ from services.common import no_contact
 from services.console.explain import drained, failing_hosts, lost_data, restarts, risks, routing, status
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
+from services.console.explain.serving import outcome
 from services.console.phrases import age, count, duration, either, joined
 from services.console.platform.marathon import App, Failure, Instance, short_id
 from services.console.platform.mesos import Agent
@@ -51,7 +52,7 @@ class Situation:
     failing: Requests | None = None
     may_return: bool = True  # the checks would accept a rollback to `previous`
     settings: Application | None = None  # that run
-    undone: Release | None = None  # the last release that someone asked for, if it was rolled back
+    undone: Release | None = None  # the last release, if it was rolled back, or failed and `failure` omits that
     undone_cause: str = ""
     drains: drained.Drains = field(default_factory=dict)
     unrouted: Mapping[str, str] = field(default_factory=dict)  # route -> why the edge refuses it
@@ -96,7 +97,7 @@ def explain(situation: Situation) -> Json:
 
 def _undone(release: Release, cause: str) -> Problem:
     return Problem(
-        f"Release {release.release} by {release.by} failed and was rolled back.",
+        outcome(release),
         facts=[("cause", cause)] if cause else [],
         # Without a version, it was never sent: its release command has failed.
         next=[f"utopia logs --release {release.release}" if release.version else "utopia job logs release"],
