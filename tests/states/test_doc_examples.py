@@ -50,6 +50,8 @@ def complete(topology, example, folder):
         topology["providers"] = {"logs": "fluentd"}
     if providers.get("monitoring") == "newrelic" or "monitoring" not in example.get("everywhere", ["monitoring"]):
         topology["nodes"]["admin-1"]["roles"].remove("alerts")
+    if providers.get("monitoring") == "newrelic":
+        merge(topology, {"settings": {"newrelic-infra": {"key_fingerprint": "AB" * 20}}})
     releases = {"file": "es.zip", "sha256": CHECKSUM, "sources": [{"url": "https://files.example.com/es.zip"}]}
     artifacts = {name: {"releases": {version: releases}} for name, version in example.get("versions", {}).items()}
     if artifacts:

@@ -81,6 +81,7 @@ def rules() -> tuple[Rule, ...]:
         log_shipping.package,
         log_shipping.release,
         new_relic.repository,
+        new_relic.fingerprint,
         ensembles.spare,
     )
 

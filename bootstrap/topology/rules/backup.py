@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath
 from typing import Any
@@ -21,6 +22,7 @@ _IN_USE = (
     *("/opt/saltstack", "/opt/utopia", "/srv/utopia", "/var/lib/docker", "/var/lib/utopia", CONFIG, FOLDER),
 )
 _SHARED = ("/home", "/root", "/tmp", "/var/tmp")  # noqa: S108 - a folder in them is allowed
+_AMAZON = re.compile(r"(?:.+\.)?s3(?:-fips)?(?:\.dualstack)?[.-]([a-z]{2}(?:-[a-z]+)+-[0-9]+)\.amazonaws\.com(?:\.cn)?")
 _ONLY_FOR = {"host_key": "sftp", "ca": "s3", **dict.fromkeys(destination.S3_OPTIONS, "s3")}
 
 
@@ -70,6 +72,10 @@ def _place(draft: Draft, place: destination.Destination, given: Mapping[str, Any
         if given.get(key) and place.kind != kind:
             message = f"without effect: it is for a destination that starts with {kind}:"
             yield draft.finding((*_KEYS, key), None, message, "remove it", severity="warning")
+    named = _AMAZON.fullmatch(place.host.lower())  # other providers' hosts need not contain the region's name
+    if named and given.get("region") and given["region"] != named[1]:
+        message, fix = f"contradicts the destination, which is in {named[1]}", "remove it, or correct the destination"
+        yield draft.finding((*_KEYS, "region"), None, message, fix, severity="warning")
     path = PurePosixPath(place.path)
     overlaps = any(path.is_relative_to(used) or PurePosixPath(used).is_relative_to(path) for used in _IN_USE)
     if place.kind == "folder" and (overlaps or place.path in _SHARED):

@@ -62,3 +62,13 @@ def _values(draft: Draft, keys: Keys, given: Mapping[str, Any]) -> Iterator[File
     if domain and "server" not in problems and is_too_private(domain, derived["server"]):
         message = f"a public CA refuses an address at the private domain {domain}, and then issues no certificate"
         yield draft.finding((*keys, "email"), None, message, "write an address at a public domain", severity="warning")
+    if not problems.keys() & {"server", "domains"}:
+        yield from _private(draft, (*keys, "domains"), derived)
+
+
+def _private(draft: Draft, keys: Keys, derived: Mapping[str, Any]) -> Iterator[FileFinding]:
+    domains = derived.get("domains") or [draft.domain or ""]
+    if private := [name for name in domains if is_too_private(name, derived["server"])]:
+        message = f"a public CA certifies no private name, so none in {', '.join(private)} gets its certificate"
+        fix = "list only the public domains of your routes here, or use your company's ACME server"
+        yield draft.finding(keys, None, message, fix, severity="warning")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from bootstrap.topology.component_settings import at
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding
 
@@ -12,8 +13,7 @@ _ROLE, _PROVIDER = "monitoring", "newrelic"
 
 def repository(draft: Draft) -> Iterator[FileFinding]:
     """Warn of a closed network without a source of the agent. Its nodes may have the agent already."""
-    is_used = _ROLE in draft.roles and any(_ROLE in entry.roles for entry in draft.entries)
-    if not is_used or draft.provider(draft.roles[_ROLE]) != _PROVIDER:
+    if not _is_used(draft):
         return
     base, agent = draft.settings.get("base"), draft.settings.get("newrelic-infra")
     is_closed = isinstance(base, Mapping) and base.get("apt_from_admin") is True and not base.get("apt_sources")
@@ -26,3 +26,19 @@ def repository(draft: Draft) -> Iterator[FileFinding]:
             f"or write providers: {{{_ROLE}: prometheus}}",
             severity="warning",
         )
+
+
+def fingerprint(draft: Draft) -> Iterator[FileFinding]:
+    """Warn of a missing fingerprint. A run is allowed, because it shows that of the supplied key."""
+    if _is_used(draft) and not at(draft.settings, "newrelic-infra.key_fingerprint"):
+        yield draft.finding(
+            ("settings", "newrelic-infra", "key_fingerprint"),
+            None,
+            "is missing, so nodes will reject the key of New Relic's repository",
+            "write the 40 hexadecimal digits that the vendor publishes",
+            severity="warning",
+        )
+
+
+def _is_used(draft: Draft) -> bool:
+    return _ROLE in draft.roles and any(draft.with_role(_ROLE)) and draft.provider(draft.roles[_ROLE]) == _PROVIDER

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from bootstrap.base import paths
+from bootstrap.topology.component_settings import at
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, Keys, unknown
 from bootstrap.topology.other_registries import COMPONENT, KEY, PREFIX, VARIABLES
@@ -19,6 +20,7 @@ _SECRET = re.compile(rf"{PREFIX}[a-z0-9][a-z0-9-]*")
 _VARIABLES = re.compile(rf"{VARIABLES}[a-z0-9][a-z0-9-]*")
 _HELPER = re.compile(r"(?!docker-credential-|utopia$)[a-z0-9][a-z0-9._-]*")
 _FIELDS = ("user", "password", "helper", "variables", "ca")
+_PACKAGES = {"ecr-login": "amazon-ecr-credential-helper"}
 _HUB_ALIASES = ("index.docker.io", "registry-1.docker.io")
 
 
@@ -65,11 +67,22 @@ def _helper(draft: Draft, keys: Keys, entry: Mapping[Any, Any]) -> Iterator[File
     if not _matches(_HELPER, entry.get("helper")):
         fix = "for the program docker-credential-ecr-login, write ecr-login"
         yield draft.finding((*keys, "helper"), None, "must be the name of a credential helper", fix)
+    elif not _may_be_installed(draft, name := entry["helper"]):
+        message = f"nothing in this file installs docker-credential-{name}, so pulls fail on hosts that lack it"
+        fix = f"copy the default of base.packages, and add {_PACKAGES.get(name, 'its package')}"
+        yield draft.finding((*keys, "helper"), None, message, fix, severity="warning")
     if "variables" in entry and not _matches(_VARIABLES, entry["variables"]):
         fix = f"write {VARIABLES}NAME, and put lines of KEY=VALUE into secrets/{VARIABLES}NAME of the state folder"
         yield draft.finding((*keys, "variables"), None, "must be the name of a secret", fix)
     for key in sorted(entry.keys() & {"user", "password"}):
         yield draft.finding((*keys, key), None, "cannot be used with a helper, which supplies the login", "remove it")
+
+
+def _may_be_installed(draft: Draft, helper: str) -> bool:
+    """Return whether the topology has its package, or packages or states whose content we do not know."""
+    packages = at(draft.settings, "base.packages")
+    is_listed = isinstance(packages, list) and (helper not in _PACKAGES or _PACKAGES[helper] in packages)
+    return is_listed or bool(draft.states)
 
 
 def _matches(pattern: re.Pattern[str], value: object) -> bool:

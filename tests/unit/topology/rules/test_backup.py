@@ -83,3 +83,9 @@ def test_whatever_passes_validation_the_service_accepts(tmp_path: Path) -> None:
             service.parse({**plan.make(cluster).node_pillar["admin-1"]["backup"]["config"], "lineage": "a"}, "plan")
             passed += 1
     assert 5 < passed < 35
+
+
+@pytest.mark.parametrize(("host", "wrong"), [("s3.us-east-1", True), ("s3.eu-central-1", False), ("s3", False)])
+def test_a_region_that_contradicts_the_destination(tmp_path: Path, host: str, wrong: bool) -> None:
+    settings = {"destination": f"s3:https://{host}.amazonaws.com/b", "region": "eu-central-1"}
+    assert found(tmp_path, settings) == ({("warning", "region")} if wrong else set())

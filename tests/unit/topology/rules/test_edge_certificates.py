@@ -92,10 +92,17 @@ def test_all_errors_of_acme(checked):
 
 
 def test_a_public_ca_needs_a_public_address_and_can_be_kept_to_domains(checked):
-    acme = {"server": "https://acme-v02.api.letsencrypt.org/directory"}
+    acme = {"server": "https://acme-v02.api.letsencrypt.org/directory", "domains": ["example.com"]}
     found = checked(acme={**acme, "domains": ["*.example.com", 7]}).findings
     assert {(each.keys[-1], each.severity) for each in found} == {("email", "warning"), ("domains", "error")}
     assert checked(acme={**acme, "domains": "example.com"}).cluster is None
     good = checked(acme={**acme, "email": "ops@example.com", "domains": ["example.com"]})
     assert not good.findings
     assert plan.make(good.cluster).pillar["ingress"]["acme"]["domains"] == ["example.com"]
+
+
+@pytest.mark.parametrize(("domains", "warns"), [([], True), (["shop.internal"], True), (["example.com"], False)])
+def test_a_public_ca_needs_a_public_domain(checked, domains, warns):
+    acme = {"server": "https://acme-v02.api.letsencrypt.org/directory", "email": "a@example.com", "domains": domains}
+    found = [(each.severity, each.keys[-1]) for each in checked(acme=acme).findings]
+    assert found == [("warning", "domains")] * warns

@@ -58,3 +58,8 @@ def test_the_variables_of_a_helper_are_checked(text: str, errors: int) -> None:
     secrets = Secrets("changed")
     atomic.write(secrets.path("given-helper-company"), text)
     assert len(secrets.not_given(["given-helper-company"])) == errors
+
+
+def test_a_helper_without_its_package_is_a_warning(tmp_path: Path) -> None:
+    [finding] = check(tmp_path, {"a.example": {"helper": "ecr-login"}}).findings
+    assert (finding.severity, "amazon-ecr-credential-helper" in finding.fix) == ("warning", True)
