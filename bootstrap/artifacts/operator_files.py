@@ -24,12 +24,12 @@ def given_files(cluster: Cluster) -> Iterator[HostFinding]:
     for name in sorted(
         {name for role in cluster.roles.values() if cluster.with_role(role.name) for name in role.artifacts}
     ):
-        if lack := _lack(entries[name], Store(entries=entries)):
+        if found := lack(entries[name], Store(entries=entries)):
             needed = "" if entries[name].sha256 else "`version`, `sha256` and "
             yield HostFinding(
                 WARNING if entries[name].sha256 else ERROR,  # the admin node may have it from an earlier run
                 "",
-                f"that the artifact {name} {lack}",
+                f"that the artifact {name} {found}",
                 f"{entries[name].file} and its SHA-256",
                 "a chosen provider needs it, and only you can supply it",
                 f"give artifacts.{name} {needed}`sources: [{{path: READABLE_FILE}}]` in your artifacts.yaml: "
@@ -38,7 +38,8 @@ def given_files(cluster: Cluster) -> Iterator[HostFinding]:
             )
 
 
-def _lack(entry: Entry, store: Store) -> str:
+def lack(entry: Entry, store: Store) -> str:
+    """Return why this computer cannot get the file, or ""."""
     if entry.sha256 == "":
         return "has no checksum"
     faults = [_fault(source) for source in entry.sources]

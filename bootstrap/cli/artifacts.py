@@ -166,6 +166,8 @@ def _fill_admin(made: Plan, report: Report) -> Store:
 
 
 def _row(store: Store, entry: Entry, *, read: bool) -> dict[str, Any]:
+    from bootstrap.artifacts.operator_files import lack
+
     found = store.find(entry.name)
     if read:
         state = store.verify(entry.name)
@@ -173,6 +175,8 @@ def _row(store: Store, entry: Entry, *, read: bool) -> dict[str, Any]:
         state = "present"
     elif entry.sha256 == "":
         state = "no checksum"
+    elif lack(entry, store):
+        state = "to supply"
     else:
         state = "to build" if entry.sources[0].kind == "build" else "to download"
     return {
@@ -194,7 +198,7 @@ def _remarks(rows: list[dict[str, Any]]) -> list[str]:
     guide = paths.doc("operate/providers.md#files-to-supply")
     lists = {
         "downloaded or built by the next run": [r["name"] for r in rows if r["state"] in ("to build", "to download")],
-        f"to be supplied by you, see {guide}": [r["name"] for r in rows if r["state"] == "no checksum"],
+        f"to be supplied by you, see {guide}": [r["name"] for r in rows if r["state"] in ("no checksum", "to supply")],
         "past its end of life": [r["name"] for r in rows if r["end_of_life"] and r["end_of_life"] < today],
     }
     return [f"{what}: {', '.join(names)}" for what, names in lists.items() if names]

@@ -29,3 +29,6 @@ def test_the_archive_of_marathon(tmp_path, monkeypatch, capsys, *, entry, severi
         assert [each.severity for each in given_files(config.load(spec))] == ([severity] if severity else [])
     assert cli.main(["validate", "--env", spec]) == 0
     assert text in "".join(capsys.readouterr())
+    assert cli.main(["artifacts", "list", "marathon", "--env", spec, "--json"]) == 0
+    [row] = json.loads(capsys.readouterr().out)["artifacts"]
+    assert row["state"] == {"error": "no checksum", "warning": "to supply", None: "to download"}[severity]
