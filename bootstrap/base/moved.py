@@ -39,6 +39,7 @@ MOVED = {
         ("guard", "cli._guard"),
         ("preflight.given", "preflight.operator_secrets"),
         ("preflight.rules.room", "preflight.rules.capacity"),
+        ("salt.api_launcher", "salt.launcher"),
         ("salt_returns", "salt.returns"),
         ("verify", "contracts.verification"),
     )

@@ -27,7 +27,6 @@ ACCEPTED = "/etc/salt/pki/master/minions"
 TLS = "/etc/utopia/tls"
 EXTENSIONS = "/var/cache/salt/minion/extmods"
 API_USER = "bootstrap"
-_API = "/etc/salt/salt-api"  # the journal shows the name of this program
 _USERS = "/etc/salt/api-users"
 _HEAD = "# Managed by bootstrap - edit bootstrap/salt/files.py\n"
 
@@ -137,9 +136,8 @@ def master(
         f"/etc/salt/pki/master/{admin}.pub": (keys.public, 0o400),
         "/etc/salt/master": (_yaml({"id": admin, **_master(address, port, _workers(nodes, compact))}), 0o640),
         _USERS: (user.encode(), 0o600),
-        "/etc/systemd/system/salt-master.service": (_unit("master"), 0o644),
-        "/etc/systemd/system/salt-api.service": (_unit("api"), 0o644),
-        _API: (f"#!{BIN}/python -P\n".encode() + Path(__file__).with_name("api_launcher.py").read_bytes(), 0o755),
+        **_service("master"),
+        **_service("api"),
     }
 
 
@@ -153,7 +151,7 @@ def minion(
         "/etc/salt/pki/minion/minion.pub": (keys.public, 0o644),
         "/etc/salt/pki/minion/minion_master.pub": (master_key, 0o644),
         CA_FILE: (ca, 0o644),
-        "/etc/systemd/system/salt-minion.service": (_unit("minion"), 0o644),
+        **_service("minion"),
     }
     mark = files_hash(files)
     known = {"utopia_bootstrap_hash": mark, "utopia_bootstrap_files": sorted(files)}
@@ -238,9 +236,13 @@ def _minion(node: str, master: str, nodes: int) -> dict[str, Any]:
     }
 
 
-def _unit(name: str) -> bytes:
-    program = _API if name == "api" else f"{BIN}/salt-{name}"
-    return _UNIT.format(name=name, program=program, options=_OPTIONS[name], extra=_EXTRA[name]).encode()
+def _service(name: str) -> Files:
+    program = f"/etc/salt/salt-{name}"  # the journal shows this name
+    unit = _UNIT.format(name=name, program=program, options=_OPTIONS[name], extra=_EXTRA[name])
+    return {
+        f"/etc/systemd/system/salt-{name}.service": (unit.encode(), 0o644),
+        program: (f"#!{BIN}/python -P\n".encode() + Path(__file__).with_name("launcher.py").read_bytes(), 0o755),
+    }
 
 
 def _yaml(values: Mapping[str, Any]) -> bytes:

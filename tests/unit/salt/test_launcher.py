@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from bootstrap.salt import api_launcher
+from bootstrap.salt import launcher
 
 
 def wrapped(end, *, server):
@@ -21,7 +21,7 @@ def wrapped(end, *, server):
 def test_a_read_waits_for_its_request(monkeypatch, tmp_path):
     for name in ("read", "send"):  # restored after the test
         monkeypatch.setattr(ssl.SSLSocket, name, getattr(ssl.SSLSocket, name))
-    api_launcher.clear_errors_before_io()
+    launcher.clear_errors_before_io()
     one, other = socket.socketpair()
     with ThreadPoolExecutor() as pool:
         connecting = pool.submit(wrapped, one, server=False)
