@@ -43,7 +43,7 @@ mv code/* venv/lib/python3*/site-packages/
 if [ -d apt/sources.list.d ]; then export {apt_sources.FOLDER_VARIABLE}={work}/apt; fi
 export APT_CONFIG={work}/apt/apt.conf UTOPIA_CACHE_DIR={cache} TMPDIR={work}/scratch LC_ALL=C.UTF-8
 export PIP_CACHE_DIR={work}/pip npm_config_cache={work}/npm
-export MAVEN_OPTS="-Dmaven.repo.local={work}/maven -XX:TieredStopAtLevel=1 ${{MAVEN_OPTS:-}}"
+export MAVEN_OPTS="-Dmaven.repo.local={work}/maven -XX:+UseSerialGC ${{MAVEN_OPTS:-}}"
 venv/bin/python -P -m bootstrap.artifacts.on_admin <order.json 9>&-
 """
 

@@ -20,6 +20,7 @@ from bootstrap.artifacts import apt_sources, base_image, debian_system, wheelhou
 from bootstrap.artifacts.store import Store
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import OperatorError
+from bootstrap.base.events import READY
 from bootstrap.base.parallel import Steps
 from bootstrap.topology.catalogue import Entry, Source
 
@@ -46,17 +47,24 @@ def main(order: Mapping[str, Any]) -> int:
 
 def _fill(store: Store, names: list[str]) -> None:
     """Start each build as soon as it has its tools. Those for images come first: they are small, and images slow."""
-    engine.install({"update-ca-certificates": "ca-certificates"}, _progress, why=_WHY)
+    _install({"update-ca-certificates": "ca-certificates"})
     waiting = {name: store.programs([name]) for name in names}
     everything = store.programs(names)
     of_images = {program: package for program, package in everything.items() if program in debian_system.PROGRAMS}
     with Steps() as steps:
         steps.start(partial(wheelhouse.ensure, _progress))
         for programs in ({}, of_images, everything):
-            engine.install(programs, _progress, why=_WHY)
+            _install(programs)
             ready = [name for name, needed in waiting.items() if needed.keys() <= programs.keys()]
             steps.start(partial(store.ensure, ready, _progress))
             waiting = {name: needed for name, needed in waiting.items() if name not in ready}
+
+
+def _install(programs: Mapping[str, str]) -> None:
+    """Show the installation like an artifact, so that its line disappears while the builds go on."""
+    if engine.missing_packages(programs):
+        engine.install(programs, lambda _name, text: _progress("tools", text), why=_WHY)
+        _progress("tools", READY)
 
 
 def _prune(store: Store, served: Collection[str]) -> None:

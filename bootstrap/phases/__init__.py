@@ -175,15 +175,17 @@ class Context:
 
     @cached_property
     def _uses_admin_store(self) -> bool:
-        """Return whether this computer cannot build, or the admin node has built for another one."""
+        """Return whether the admin node has the artifacts. A run that changes no node avoids a new store there."""
         from bootstrap.artifacts import admin_store
         from bootstrap.topology.plan import builds_on_admin
 
         admin = self.cluster.with_role(ADMIN_ROLE)[0].name
         if not builds_on_admin(self.cluster) or admin in self.dead:
             return False  # `diff` also works without the admin node
-        # A run of `--only artifacts` has no connection, and needs no machines.
-        return admin_store.is_needed(self.plan) or (self._hosts is not None and admin_store.exists(self.hosts, admin))
+        is_connected = self._hosts is not None  # a run of `--only artifacts` needs no machines
+        if is_connected and (self.changes_nodes or admin_store.exists(self.hosts, admin)):
+            return True
+        return admin_store.is_needed(self.plan)
 
     def artifact_file(self, name: str) -> Path:
         """Return an artifact as a file on this computer."""

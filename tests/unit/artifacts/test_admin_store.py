@@ -15,6 +15,7 @@ from bootstrap.artifacts.admin_store import AdminStore
 from bootstrap.artifacts.store import Store, file_sha256
 from bootstrap.base import engine
 from bootstrap.base.errors import ArtifactError
+from bootstrap.base.events import READY
 from bootstrap.base.process import Result
 from bootstrap.phases import Context
 from bootstrap.salt import master
@@ -111,6 +112,15 @@ def test_only_a_computer_with_tools_builds_in_place_of_the_node(node: Node, monk
     assert "no route" in store.warnings[0]
 
 
+def test_a_finished_installation_of_tools_is_no_longer_shown(node: Node, monkeypatch) -> None:
+    shown: dict[str, str] = {}
+    monkeypatch.setattr(on_admin, "_progress", shown.__setitem__)
+    monkeypatch.setattr(engine, "_apt", lambda _argv: None)
+    monkeypatch.setattr(engine, "privilege", list)
+    on_admin._install({str(node.folder / "compiler"): "g++"})
+    assert shown == {"tools": READY}
+
+
 def test_only_old_and_unused_files_are_deleted(node: Node) -> None:
     used = Store().ensure([SUPPLIED], print)[SUPPLIED].path
     for name in ("served", "old", "young"):
@@ -135,18 +145,18 @@ def test_builds_use_the_mirror_and_the_proxy_of_the_topology(tmp_path: Path, mon
     assert apt_sources.proxies() == {"http": "http://p.example"}
 
 
-def test_a_computer_that_can_build_uses_only_a_store_that_exists(node: Node, monkeypatch) -> None:
+def test_a_computer_that_can_build_does_so_only_while_it_changes_no_node(node: Node, monkeypatch) -> None:
     made = plan.make(config.load("prod"))
 
-    def uses_it(*, can_build: bool) -> bool:
+    def uses_it(*, can_build: bool = True, changes_nodes: bool = False, hosts: Node | None = node) -> bool:
         monkeypatch.setattr(engine, "can_build", lambda _programs: can_build)
         context = Context(made, print)
-        context._hosts = node
+        context._hosts, context.changes_nodes = hosts, changes_nodes
         return context.admin_store is not None
 
-    assert (uses_it(can_build=True), uses_it(can_build=False)) == (False, True)
+    assert (uses_it(), uses_it(can_build=False), uses_it(changes_nodes=True)) == (False, True, True)
     node.store().ensure([SUPPLIED])
-    assert uses_it(can_build=True)
+    assert (uses_it(), uses_it(hosts=None)) == (True, False)
 
 
 def test_only_existing_hosts_with_a_route_build_and_only_after_preflight() -> None:
