@@ -7,7 +7,7 @@ roles:
     components: [base, firewall, node-proof]
     ports: {ssh: 22/tcp}
     callers: {ssh: [operator]}
-    requires: {memory: 512, compact: 300, disk: {/var: 2, /opt: 1}, run: [/opt]}
+    requires: {memory: 512, compact: 250, disk: {/var: 2, /opt: 1}, run: [/opt]}
     units: [salt-minion, utopia-firewall]
 
   wireguard:
@@ -29,7 +29,7 @@ roles:
     connections: {salt-publish: 1000, salt-return: 1000}
     probe: artifact-server
     secrets: [salt-api]
-    requires: {memory: 1024, compact: 300, disk: {artifact-server.root: 2}}
+    requires: {memory: 1024, compact: 335, disk: {artifact-server.root: 2}}
     pages:
       artifacts: {port: artifacts, scheme: https}
     tls: [salt-api, artifacts]
@@ -54,7 +54,7 @@ roles:
     certificate: ["zookeeper.{domain}"]
     requires:
       memory: 1024
-      compact: 110
+      compact: 195
       disk: {zookeeper.data_dir: 5, zookeeper.log_dir: 5}
       data: [zookeeper.data_dir, zookeeper.log_dir]
     tls: [secure]
@@ -75,7 +75,7 @@ roles:
     probe: docker
     restart: {container-names: "25%", docker: "10%"}
     artifacts: [task-image]
-    requires: {memory: 256, compact: 60, disk: {/var/lib/docker: 20}, run: [/var/lib/docker], modules: [overlay]}
+    requires: {memory: 256, compact: 70, disk: {/var/lib/docker: 20}, run: [/var/lib/docker], modules: [overlay]}
     worker: true
     units: [containerd]
     unasked: "not visible from outside: bootstrap verify asks the engine"
@@ -127,7 +127,7 @@ roles:
     certificate: ["agent.{domain}"]
     requires:
       memory: 512
-      compact: 20
+      compact: 50
       disk: {mesos-agent.flags.work_dir: 10}
       data: [mesos-agent.flags.work_dir]
       run: [mesos-agent.flags.work_dir]
@@ -244,7 +244,7 @@ roles:
       health: {port: http, scheme: https, path: /_cluster/health, user: operator, secret: elasticsearch-operator}
     requires:
       memory: 2048
-      compact: 520
+      compact: 490
       disk: {elasticsearch.data_dir: 20}
       data: [elasticsearch.data_dir]
       map_count: 262144
