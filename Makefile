@@ -108,10 +108,10 @@ e2e-local: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "local and $(QUICK)" tests/e2e
 
 e2e-installed: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_installed.py
+	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_laptop.py
 
 e2e-others: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "not local and $(QUICK)" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_installed.py tests/e2e
+	@$(BIN)/python -m pytest -v --durations=25 -m "not local and $(QUICK)" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_laptop.py tests/e2e
 
 test-release: .venv/ready  ## before a release: upgrade, restore, rotation and node operations; PART=release-local runs one part
 	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py $@)

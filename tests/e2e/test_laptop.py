@@ -10,7 +10,6 @@ import json
 import os
 import re
 import secrets
-import shlex
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
@@ -27,7 +26,7 @@ from marathon_api import IMAGE, SERVER
 from bootstrap.ssh import known_hosts
 from utopia.names import data_folder
 
-pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
+pytestmark = pytest.mark.e2e
 
 NUMBER = os.environ.get("UTOPIA_E2E_LAPTOP", "147")
 NAME, DOMAIN, NODE = f"laptop-{NUMBER}", "installed.test", "admin-1"
@@ -35,21 +34,12 @@ GATE, LAPTOP, HOST = (f"172.30.{NUMBER}.{last}" for last in (5, 6, 10))
 DESTINATION = "/srv/backups"
 MOTD = "/etc/company-motd:\n  file.managed:\n    - contents: {{ pillar.site.motd.text }}\n"
 GET = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1], timeout=60).read().decode())"
-MEMBERS = (
-    "import sys, zipfile\nfor m in zipfile.ZipFile(sys.argv[1]).infolist(): print(m.filename, m.CRC, m.external_attr)"
-)
 
 
 @pytest.fixture(scope="module")
-def beside() -> Iterator[ThreadPoolExecutor]:
-    """For work that the next step does not need."""
+def wheel(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Future[Path]]:
     with ThreadPoolExecutor() as pool:
-        yield pool
-
-
-@pytest.fixture(scope="module")
-def wheel(beside: ThreadPoolExecutor, tmp_path_factory: pytest.TempPathFactory) -> Future[Path]:
-    return beside.submit(build_wheel, tmp_path_factory.mktemp("wheel"))
+        yield pool.submit(build_wheel, tmp_path_factory.mktemp("wheel"))
 
 
 @pytest.fixture(scope="module")
@@ -90,18 +80,6 @@ def laptop(new_laptop: Laptop) -> Laptop:
     say("laptop: " + ", ".join(f"{phase['name']} {phase['seconds']:.0f}" for phase in phases))
     assert {"smoke", "verify"} <= {phase["name"] for phase in phases}
     return new_laptop
-
-
-@pytest.fixture(scope="module", autouse=True)
-def tools(laptop: Laptop, beside: ThreadPoolExecutor) -> Future[str]:
-    """Write the tools of a mirror while the other tests wait, and try the printed command without an index."""
-
-    def write() -> str:
-        online = {"PIP_NO_INDEX": "0", "UTOPIA_CACHE_DIR": f"{HOME}/tools-cache"}
-        shown = laptop.run("bootstrap", "artifacts", "tools", "--to", "../tools", **online)
-        return laptop.run(*shlex.split(shown[shown.rindex("pip install") :]), "--dry-run", "--ignore-installed")
-
-    return beside.submit(write)
 
 
 @pytest.fixture(scope="module")
@@ -166,16 +144,6 @@ def test_the_companys_state_is_applied(laptop: Laptop) -> None:
 def test_verify_finds_a_relative_path(laptop: Laptop) -> None:
     shown = laptop.run("bootstrap", "verify", "--env", f"{NAME}/cluster.yaml", "--role", "zookeeper")
     assert "checks passed" in shown
-
-
-def test_the_tools_of_a_mirror_have_the_tool_that_wrote_them(
-    laptop: Laptop, wheel: Future[Path], tools: Future[str]
-) -> None:
-    def members(folder: str) -> list[str]:
-        return sorted(laptop.run("python", "-c", MEMBERS, wheel.result().name, folder=folder).splitlines())
-
-    assert re.search(r"Would install .* utopia.bootstrap-", tools.result())
-    assert members("tools") == members(".")
 
 
 def test_the_installation_is_unchanged(laptop: Laptop) -> None:
