@@ -1,4 +1,4 @@
-"""Keep the shipped example `prod` from replacing an operator's `prod` in another folder."""
+"""Keep a shipped environment from silently replacing one of the operator."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import UsageError
 from bootstrap.base.report import Report
 from utopia import reading_files
+from utopia.names import some
 
 _NAME, _DOMAIN = "prod", b"\ndomain: prod.example.com\n"
 
@@ -33,3 +34,12 @@ def check(env: str, report: Report) -> None:
             next_step=f"change to the folder that contains your {env}/, or give its path instead of the name",
         ) from error
     report.warning(what)
+
+
+def check_default(env: str, report: Report) -> None:
+    """Warn if the default `env` was never set up, while this folder has other environments."""
+    from bootstrap.topology import config, release_record
+
+    own = [name for name in config.environments() if config.own_file(name).is_file()]
+    if own and env not in own and not release_record.path_of(env).exists():
+        report.warning(f"without --env, this is about the shipped environment {env}. This folder has {some(own)}")

@@ -173,6 +173,16 @@ def test_the_example_never_silently_replaces_prod(tmp_path, monkeypatch, capsys,
     assert str(own.path) in json.loads(capsys.readouterr().out)["lines"][0]
 
 
+def test_a_forgotten_env_is_pointed_out(capsys):
+    def warns(*words):
+        assert cli.main(["validate", *words]) == 0
+        return "shipped environment local. This folder has stage" in capsys.readouterr().err
+
+    assert not warns()
+    assert init("stage") == 0
+    assert [warns(), warns("--env", "local"), warns("--env", "stage")] == [True, False, False]
+
+
 def test_promote_writes_only_to_the_operators_folder(monkeypatch):
     monkeypatch.setattr(paths, "INSTALLED", True)
     assert [init("stage"), cli.main(["env", "promote", "local", "stage"])] == [0, 0]
