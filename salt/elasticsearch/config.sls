@@ -41,6 +41,12 @@ configure elasticsearch:
     - template: jinja
     - context: {{ {'elasticsearch': elasticsearch} | json }}
 
+list the members of elasticsearch:
+  file.managed:
+    - name: /etc/elasticsearch/unicast_hosts.txt
+    - source: salt://elasticsearch/files/unicast_hosts.txt
+    - template: jinja
+
 give elasticsearch its java options:
   file.managed:
     - name: /etc/elasticsearch/jvm.options

@@ -31,6 +31,7 @@ start elasticsearch:
       - archive: unpack elasticsearch
       - file: write the elasticsearch unit
       - file: configure elasticsearch
+      - file: list the members of elasticsearch
       - file: give elasticsearch its users
       - elasticsearch: let elasticsearch form its first cluster
 

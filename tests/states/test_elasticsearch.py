@@ -27,6 +27,13 @@ def test_a_member_that_joins_differs_from_the_first_in_its_own_names_alone(rende
     assert differing == {"node.name", "network.host"}
 
 
+def test_a_change_of_the_other_members_needs_no_restart(rendered):
+    answer = rendered["local/control-1"]
+    (mark,) = [c for c in answer["chunks"] if c["fun"] == "marked" and c["name"] == "elasticsearch"]
+    assert "172.30.10.12:9300" in answer["files"]["/etc/elasticsearch/unicast_hosts.txt"].split()
+    assert not [path for path in mark["files"] if "172.30.10.12" in answer["files"].get(path, "")]
+
+
 def test_another_version_marks_the_member_for_its_turn(render, minions):
     """The unit names the version, and the mark looks at the unit."""
     pillar = copy.deepcopy(minions("local")["local/control-1"]["pillar"])

@@ -7,7 +7,7 @@ transport.port: 9300
 path.data: /var/lib/elasticsearch
 path.logs: /var/log/elasticsearch
 path.repo: [/var/lib/elasticsearch-snapshots]
-discovery.seed_hosts: ["10.20.0.11", "10.20.0.12", "10.20.0.13"]
+discovery.seed_providers: file
 action.destructive_requires_name: true
 cluster.routing.allocation.disk.watermark.flood_stage: "95%"
 cluster.routing.allocation.disk.watermark.high: "90%"
