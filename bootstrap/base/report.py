@@ -40,6 +40,7 @@ class Report:
         self._started = time.monotonic()
         self._lock = threading.Lock()
         self._log: RunLog | None = None  # of the current run
+        self._last_log: Path | None = None  # the stages of one command share it
         self._screen: Screen | None = None
         self._pulse: Pulse | None = None
         self._stopped = False  # the run was stopped; its threads may still report
@@ -74,8 +75,8 @@ class Report:
     @contextmanager
     def run(self, title: str, phases: int, log: Path) -> Iterator[None]:
         """Show the events inside the block as one run, and write all of them to `log`."""
-        with RunLog(log) as written:
-            self._log = written
+        with RunLog(log, continues=log == self._last_log) as written:
+            self._log, self._last_log = written, log
             try:
                 with self._display(title, phases), self._silent_once_stopped():
                     yield

@@ -12,12 +12,13 @@ from bootstrap.base.events import Event
 
 
 class RunLog:
-    """Writes a new file at `path`. The previous log becomes `<name>.1`."""
+    """Writes a new file at `path`, unless it `continues` that one. The previous log becomes `<name>.1`."""
 
-    def __init__(self, path: Path) -> None:
-        if path.exists():
+    def __init__(self, path: Path, *, continues: bool = False) -> None:
+        if path.exists() and not continues:
             path.replace(path.with_name(f"{path.name}.1"))
-        self._file = os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8")
+        flags = os.O_WRONLY | os.O_CREAT | (os.O_APPEND if continues else os.O_EXCL)
+        self._file = os.fdopen(os.open(path, flags, 0o600), "w", encoding="utf-8")
         self._lock = threading.Lock()
 
     def write(self, event: Event) -> None:

@@ -134,6 +134,13 @@ def test_all_roles_leave_although_the_run_fails_again_and_again(site):
     assert {each["name"] for each in ran} == {each["name"] for each in planned}
 
 
+def test_the_log_has_all_stages(site):
+    site.fails = {"[1, 2, 3]"}
+    site.bootstrap(ALL)
+    log = (paths.state_dir("lab") / "run.log").read_text()
+    assert (log.count("[preflight] on"), log.count("[zookeeper] on")) == (1, 2)
+
+
 def test_nothing_moves_without_consent_or_in_a_partial_run(site):
     site.data.append(("admin-1", "shop/db"))
     known = {"key": "add-host", "value": "db.shop:172.30.99.10"}
