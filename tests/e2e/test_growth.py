@@ -28,13 +28,14 @@ from marathon_api import web_app
 from steady_client import SteadyClient
 from steady_load import APP, HOST, marathon_of, served
 
+from bootstrap.base import paths
 from bootstrap.health.net import get
 from bootstrap.phases import Context
 from bootstrap.phases.live import masters, members
 from bootstrap.topology import config, plan
 from utopia.names import data_folder
 
-pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
+pytestmark = [pytest.mark.e2e, pytest.mark.release]
 
 NAME, NET = "growth", "172.30.96"
 COUNTER = "growth/counter"
@@ -154,6 +155,7 @@ def test_the_first_host_is_switched_off(site: BackupLab) -> None:
         last = site.run("cluster", "--json").expect().document
         utopia(site, "restart")
     assert (last["changes"], [each for each in last["phases"] if ":" in each["name"]]) == (0, [])
+    assert not list(paths.state_path(NAME).glob(f"ca/{FIRST}*"))
 
 
 def test_encryption_is_switched_on_and_nothing_is_readable(site: BackupLab) -> None:
@@ -161,3 +163,10 @@ def test_encryption_is_switched_on_and_nothing_is_readable(site: BackupLab) -> N
     with under_load("encryption", 21):
         site.run("cluster").expect()
         encrypted_cluster.overhear(config.load(site.spec), lambda node: lab.container(NAME, node))
+
+
+def test_the_keys_are_rotated_and_a_node_reboots(site: BackupLab) -> None:
+    with under_load("rotation and reboot", 21):
+        site.run("rotate", "wireguard-keys").expect()
+        lab.bootstrap("node", "reboot", "control-2", "--env", site.spec).expect()
+    site.run("verify", "--role", "wireguard").expect()
