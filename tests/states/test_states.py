@@ -128,6 +128,7 @@ def test_every_rolled_service_can_be_marked_asked_and_restarted(rendered):
 
 # Files that a running service reads again by itself.
 REREAD = {"/etc/elasticsearch/users", "/etc/elasticsearch/users_roles", "/etc/elasticsearch/roles.yml"}
+REREAD |= {"/etc/elasticsearch/unicast_hosts.txt"}  # for each search for a master
 REREAD |= {"/etc/prometheus/web.yml", "/etc/alertmanager/web.yml"}
 REREAD |= {"/etc/apt/sources.list.d/newrelic-infra.sources"}  # apt is asked, not the agent
 REREAD |= {"/usr/lib/utopia/restart/docker", "/usr/lib/utopia/restart/haproxy"}  # only a restart runs them
