@@ -32,10 +32,11 @@ def quote(unit):
 
 def causes(entries):
     """Return the lines with the cause, from the last start that failed or else from the last start."""
-    starts = {}
+    starts, key = {}, None
     for entry in entries:
         if isinstance(entry.get("MESSAGE"), str):  # not binary
-            key = entry.get("INVOCATION_ID") or entry.get("_SYSTEMD_INVOCATION_ID")
+            # A line has no id if its process ended before journald read it.
+            key = entry.get("INVOCATION_ID") or entry.get("_SYSTEMD_INVOCATION_ID") or key
             own, systemd = starts.setdefault(key, ([], []))
             (systemd if entry.get("_PID") == "1" else own).extend(entry["MESSAGE"].splitlines())
     starts.pop(None, None)

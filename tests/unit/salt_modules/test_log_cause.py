@@ -33,6 +33,14 @@ def test_the_cause_comes_first_also_if_the_next_start_has_begun(load, before, ca
     assert not set(found) & {*FRAMES, "FATAL long ago"}
 
 
+@pytest.mark.parametrize("place", [1, 2], ids=["before the exit", "after it"])
+def test_a_line_without_an_id_belongs_to_the_start_before_it(load, place):
+    entries = [{"MESSAGE": "Started web.service", "_PID": "1", "INVOCATION_ID": "1"}, *start(1, [])]
+    entries.insert(place, {"MESSAGE": "Unrecognized VM option 'Fast'", "_PID": "7"})
+    entries += start(2, ["starting"], failed=False)
+    assert load("_modules/log_cause").causes(entries) == ["Unrecognized VM option 'Fast'", EXITED]
+
+
 def test_a_running_process_is_not_explained_by_an_old_failure(load):
     entries = start(1, ["FATAL long ago"]) + start(2, [], failed=False) + start(3, ["fine"], failed=False)
     entries += start(4, ["cannot reach the master", "retrying"], failed=False)
