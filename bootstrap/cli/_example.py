@@ -1,4 +1,4 @@
-"""Keep a shipped environment from silently replacing one of the operator."""
+"""Keep a shipped environment from silently replacing the operator's own."""
 
 from __future__ import annotations
 

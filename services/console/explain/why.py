@@ -52,7 +52,7 @@ class Situation:
     failing: Requests | None = None
     may_return: bool = True  # the checks would accept a rollback to `previous`
     settings: Application | None = None  # that run
-    undone: Release | None = None  # the last release, if it was rolled back, or failed and `failure` omits that
+    undone: Release | None = None  # the last release, if it failed and `failure` does not name it
     undone_cause: str = ""
     drains: drained.Drains = field(default_factory=dict)
     unrouted: Mapping[str, str] = field(default_factory=dict)  # route -> why the edge refuses it
