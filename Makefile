@@ -5,7 +5,7 @@ QUICK  := not release and not nightly
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-roll bench-proof bench-node bench-first-run destroy clean
+.PHONY: help cluster test check lint reference docs site unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-roll bench-proof bench-node bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -113,7 +113,7 @@ e2e-installed: .venv/ready
 e2e-others: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "not local and $(QUICK)" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_laptop.py tests/e2e
 
-test-release: .venv/ready  ## before a release: upgrade, restore, rotation and node operations; PART=release-local runs one part
+test-release: .venv/ready  ## before a release: upgrade, restore, rotation and node operations; removes `local`; PART=release-local runs one part
 	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py $@)
 
 release-others: .venv/ready
@@ -121,6 +121,9 @@ release-others: .venv/ready
 
 release-local: .venv/ready
 	@$(BIN)/python -m pytest -v --durations=25 -m "release and local" tests/e2e
+
+destroy-local: .venv/ready
+	@$(BIN)/bootstrap destroy --env local
 
 test-nightly: .venv/ready  ## all other long tests, for hours; PART=nightly-local runs one part
 	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py $@)

@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -120,7 +121,14 @@ def wait_for(what: str, probe: Callable[[], Any], *, within: float, every: float
 
 def events(env: str = NAME) -> list[dict[str, Any]]:
     """Return what the environment's journal holds so far."""
-    return list(journal.read(paths.state_dir(env)))
+    file = paths.state_dir(env) / "journal.jsonl"
+    return list(_read_events(file.parent, file.read_bytes() if file.exists() else b""))
+
+
+@lru_cache(maxsize=1)
+def _read_events(folder: Path, _content: bytes) -> tuple[dict[str, Any], ...]:
+    """Parse only a journal that has changed. Tests poll it while the run needs the processors."""
+    return tuple(journal.read(folder))
 
 
 def in_phase(phase: str, seen: int, env: str = NAME) -> bool:

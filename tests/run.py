@@ -63,8 +63,8 @@ WITH_LOCAL: tuple[Lane, ...] = (
 )
 # A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs all processors.
 GUESTS: tuple[Lane, ...] = (("guest",),)
-# `local` comes last, because it stays.
-RELEASE: tuple[Lane, ...] = (("release-others", "release-local"),)
+# `make test` leaves `local` running. It is used first and then removed, so that only one cluster runs at a time.
+RELEASE: tuple[Lane, ...] = (("release-local", "destroy-local", "release-others"),)
 NIGHTLY: tuple[Lane, ...] = (("nightly-services", "nightly-others", "nightly-local", "nightly-guests"),)
 STAGES = {
     "check": (Stage(CHECK, 4),),

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from marathon_api import MarathonApi, web_app
-from steady_client import SteadyClient
+from steady_client import PAUSE_SECONDS, SteadyClient
 from waiting import eventually
 
 from bootstrap.health.tls import ca_of
@@ -61,7 +61,7 @@ def served(cluster: Cluster) -> bool:
 
 
 @contextmanager
-def steady_load(cluster: Cluster) -> Iterator[Load]:
+def steady_load(cluster: Cluster, pause: float = PAUSE_SECONDS) -> Iterator[Load]:
     """Yield the load. At the end, check that no confirmed deployment was lost."""
     marathon_of(cluster).remove_group(GROUP)
     agents = len(cluster.with_role("mesos-agent"))
@@ -70,7 +70,7 @@ def steady_load(cluster: Cluster) -> Iterator[Load]:
     marathon_of(cluster).create(app)
     try:
         eventually(lambda: served(cluster), 60, f"{HOST} is not served")
-        with SteadyClient(str(cluster.with_role("ingress")[0].address), 80, HOST) as client:
+        with SteadyClient(str(cluster.with_role("ingress")[0].address), 80, HOST, pause=pause) as client:
             load = Load(cluster, client)
             load.confirm()
             yield load

@@ -13,6 +13,7 @@ import pytest
 import runtime_folder
 from lab import SPEC, bootstrap, changed_copy, healthy, say, wait_for
 from marathon_api import MarathonApi
+from steady_client import PAUSE_SECONDS
 from steady_load import Load, marathon_of, steady_load
 
 from bootstrap.topology import config
@@ -55,9 +56,11 @@ def marathon(local: Cluster) -> MarathonApi:
 
 
 @pytest.fixture
-def load(local: Cluster) -> Iterator[Load]:
+def load(local: Cluster, request: pytest.FixtureRequest) -> Iterator[Load]:
     """Yield steady requests to an application. After the test, check that no confirmed deployment was lost."""
-    with steady_load(local) as made:
+    # Long operations get some 40 requests a second: client, edge and logs take their processor time from the run.
+    pause = 0.1 if request.node.get_closest_marker("release") else PAUSE_SECONDS
+    with steady_load(local, pause) as made:
         yield made
 
 

@@ -54,7 +54,7 @@ def test_the_matrix_has_every_scenario() -> None:
 
 def test_the_night_has_every_part_of_the_long_tests() -> None:
     stages = (*run.STAGES["test-release"], *run.STAGES["test-nightly"])
-    parts = [part for stage in stages for lane in stage.lanes for part in lane]
+    parts = [part for stage in stages for lane in stage.lanes for part in lane if part != "destroy-local"]
     assert sorted(jobs(OURS / "nightly.yml")["nightly"]["strategy"]["matrix"]["part"]) == sorted(parts)
 
 
