@@ -20,14 +20,18 @@ from utopia.definition.reading_secrets import MOST_SECRETS
 from utopia.suggestions import nearest
 
 
-async def findings(console: Console, spec: Spec, do: str) -> list[Finding]:
-    """Return the refusal of a release whose instances could not start. Raise ConsoleError and AwayError."""
+async def findings(console: Console, spec: Spec, do: str, expected: Collection[str] = ()) -> list[Finding]:
+    """Return the refusal of a release whose instances could not start. Raise ConsoleError and AwayError.
+
+    `expected`: names that count as set.
+    """
     application = spec.application
     if not application.secrets or kind_of(do).scales:  # it must always be possible to stop an application
         return []
     if not secrets.are_supported(console):
         return [Finding("secrets", secrets.NEEDS_OUR_SCHEDULER, secrets.REASON, ("remove `secrets` from utopia.yaml",))]
-    missing = sorted(application.secrets.keys() - {each.name for each in await secrets.listed(console, application.id)})
+    known = {each.name for each in await secrets.listed(console, application.id)}
+    missing = sorted(application.secrets.keys() - known - set(expected))
     if not missing:
         return []
     what, steps = variables.not_set({name: application.secrets[name] for name in missing}, console.settings.environment)

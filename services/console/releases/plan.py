@@ -95,13 +95,14 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     around, room = await asyncio.gather(
         surroundings.gather(console, facts.spec, [spec], images), _room(console, request, facts, drafted)
     )
+    around = replace(around, absent=set(around.absent) - set(request.expected_apps))
     proposal = Proposal(spec=spec, before=facts.spec, do=request.do, data_host=facts.data_host, around=around)
     if request.kind.reads_file and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
         proposal = replace(proposal, program=await image_programs.read(console.settings, spec.application.image))
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
     findings += await _taken_names(console, facts, spec)
-    findings += await secret_checks.findings(console, spec, request.do)
+    findings += await secret_checks.findings(console, spec, request.do, request.expected_secrets)
     if drafted.changed and drafted.definition and not automatic and not any(each.refuses for each in findings):
         findings += await trial.findings(console, spec, drafted.definition, facts.spec)
     ruling, copy_of = None, drafted.release.get("copy_of")

@@ -46,6 +46,10 @@ class Request(HasKind):
     backup: str = ""
     # deploy: the content of each source in `files` of utopia.yaml, in base64
     files: dict[str, str] = field(default_factory=dict, repr=False)
+    # deploy: applications in `uses` (TEAM/NAME) that the client deploys together with this one
+    expected_apps: tuple[str, ...] = ()
+    # deploy: secrets that the client sets between the plan and the start. Only a plan believes this
+    expected_secrets: tuple[str, ...] = ()
 
     @property
     def worker(self) -> str:

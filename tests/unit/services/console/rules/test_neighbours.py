@@ -5,6 +5,7 @@ import asyncio
 import pytest
 from planning_console import Planning, file, lines
 
+from services.console.errors import ConsoleError
 from utopia import definition
 
 
@@ -27,3 +28,13 @@ def test_a_removal_names_the_callers(others, named):
     platform.answers["/v2/apps"] = {"apps": [caller(*each) for each in others]}
     warnings = [line for line in lines(asyncio.run(platform.plan("remove"))) if line.startswith("warning: ")]
     assert [line.endswith(f"{named}; their calls to it will fail") for line in warnings] == ([True] if named else [])
+
+
+def test_an_expected_application_may_be_missing_but_a_secret_only_in_the_plan():
+    platform, text = Planning(), file(uses=["queue"], secrets=["NEW"])
+    expected = {"expected_apps": ("shop/queue",), "expected_secrets": ("NEW",)}
+    assert asyncio.run(platform.plan("deploy", file=text, **expected))["warnings"] == []
+    with pytest.raises(ConsoleError, match="shop/queue does not exist"):
+        asyncio.run(platform.plan("deploy", file=text, expected_secrets=("NEW",)))
+    with pytest.raises(ConsoleError, match="NEW is not set"):
+        asyncio.run(platform.do("deploy", file=text, **expected))
