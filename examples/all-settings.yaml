@@ -12,7 +12,7 @@ hostname: cart                # the container's name for itself
 files: {/etc/cart.conf: cart.conf}            # small files from this folder
 
 port: 8080                    # that the application listens on. Without a port, it is a worker and has no host name
-ports: {metrics: 9000}        # more ports: each gets a changing port of its host, and no route
+ports: {metrics: 9000}        # more ports, also such as 53/udp
 health:                       # short form: health: /health
   path: /health               # or tcp: true, or command: [check.sh]; default: tcp
   every: 5s
@@ -48,7 +48,10 @@ processes:                    # workers with the same image; not with `data`
 
 data: /var/lib/cart           # a folder that stays, or a list of them
 backup: ./write-dump          # runs in the instance before each backup
-uses: [db, pay/invoices]      # other applications that this one calls
+uses: [db, pay/invoices]      # other applications that this one calls, as db and invoices.pay
+aliases: {my_db: db}          # more host names for them
+callers: [pay, ads/banner]    # who else may call this one: teams, or single applications
+private: false                # true: no route; only other applications reach it
 tcp: 15432                    # a port of the edges
 
 environments:                 # only the differences; an empty value removes a setting

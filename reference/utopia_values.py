@@ -15,7 +15,7 @@ from typing import Any
 from reference.descriptions import Descriptions
 from reference.schemas import Schema, nullable, record, type_names, typed
 from utopia import names
-from utopia.definition import reading_container, values
+from utopia.definition import calls, reading_container, values
 
 
 def _text(pattern: str, *also: type) -> Schema:
@@ -36,6 +36,8 @@ def _named(pattern: str, value: Schema) -> Schema:
 
 
 NAME = _text(names.PATTERN, int, bool)
+_APPLICATION = _text(f"({names.PATTERN}/)?{names.PATTERN}", int, bool)
+_PORT = _whole(1, 65535) | {"pattern": "^[0-9]{1,9}(/([Tt][Cc]|[Uu][Dd])[Pp])?$"}
 _SCALAR = typed(str, float, bool)
 _TEXT = _text(r".*\S.*", float, bool)
 _WORD = _text(r"[\w.-]{1,200}", float, bool)
@@ -54,7 +56,7 @@ _SOURCE = record({"env": _text(_VARIABLE, bool), "file": _TEXT}) | {"minProperti
 # By module and name of the function. For those of `take_map`, it is the schema of the whole mapping.
 _SCHEMAS: dict[str, Schema] = {
     "values.app_name": NAME | {"not": {"enum": list(values._IN_API)}},
-    "values.application": _text(f"({names.PATTERN}/)?{names.PATTERN}", int, bool),
+    "values.application": _APPLICATION,
     "values.attribute": typed(dict, additionalProperties=_WORD),
     "values.build_argument": _named(_VARIABLE, _SCALAR),
     "values.build_secret": _named(r"\w[\w.-]{0,199}", _SOURCE),
@@ -67,7 +69,6 @@ _SCHEMAS: dict[str, Schema] = {
     "values.memory": _whole(8, 10_000_000),
     "values.name": NAME,
     "values.path": _text("/[!-~]{0,1000}"),
-    "values.port": _named(f"(?!{values.MAIN_PORT}$)[a-z][a-z0-9-]{{0,61}}[a-z0-9]", _whole(1, 65535)),
     "values.seconds": _TIME,
     "values.seconds_or_off": _text("0|[0-9]{1,5}[smh]", int) | {"exclusiveMaximum": 1},
     "values.shell_command": _COMMAND,
@@ -77,6 +78,9 @@ _SCHEMAS: dict[str, Schema] = {
     "values.yes": typed(bool, str, pattern="^([Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee])$"),
     "reading_backup.backup": _FOLDER,  # the lambda for `folder`
     "reading_backup._timeout": _TIME,
+    "reading_calls.alias": _named(f"(?!localhost$){calls.HOST_NAME}", _APPLICATION),
+    "reading_calls.caller": _APPLICATION,
+    "reading_calls.port": _named(f"(?!{values.MAIN_PORT}$)[a-z][a-z0-9-]{{0,61}}[a-z0-9]", _PORT),
     "reading_container.entrypoint": typed(str, list, float, bool, items=_SCALAR),
     "reading_container.file": _named(r"(/[\w.-]+)+", _FILE),
     "reading_container.folders": _listed(_FOLDER) | {"minItems": 1, "maxItems": reading_container.MOST_FOLDERS},

@@ -16,7 +16,7 @@ files.NAME.source: A file in the folder of `utopia.yaml`, or below it.
 files.NAME.owner: "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user"
 files.NAME.mode: "Octal permissions. Default: `0444`"
 port: The port that the application listens on. Without one, it is a worker and has no host name.
-ports: "More ports by name, such as `{metrics: 9000}`. Each gets a changing port of its host, and no route."
+ports: "More ports by name, such as `{metrics: 9000, dns: 53/udp}`. Applications that use this one reach them, too."
 cpu: Cores for each instance, and never more. Without this line, the default is reserved, and idle cores are used too.
 memory: MiB for each instance. One that uses more is killed.
 disk: MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB.
@@ -26,7 +26,10 @@ data: >-
   docs/develop/data.md.
 routes: "A list of host names, also with a path or `*.`. See docs/develop/routes.md. Default: `NAME.DOMAIN`"
 tcp: A port of the edges, for an application that does not speak HTTP. Not with `routes`.
-uses: The applications that this one calls, such as `[db, pay/invoices]`.
+uses: The applications that this one calls, such as `[db, pay/invoices]`. Their host names are `db` and `invoices.pay`.
+aliases: "More host names for entries of `uses`, such as `{my_db: db}`."
+callers: The other teams and their applications that may use this one, such as `[pay, ads/banner]`.
+private: Only other applications reach it. Not with `routes`, `tcp` or `edge`.
 config: >-
   Environment variables, such as `{CURRENCY: EUR}`. Your team and operators can read them, so passwords belong in `secrets`.
   Set `PATH`, `LD_...` and `OPENSSL_...` with `ENV` in the Dockerfile: here, programs outside the container would read them,

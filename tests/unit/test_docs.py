@@ -125,4 +125,4 @@ def test_the_example_has_every_setting() -> None:
     builds = page.partition("```yaml\n")[2].partition("```")[0]  # `image` excludes it
     shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "tcp", "data", "backup"}
     unused = {field.name for field in dataclasses.fields(app)} - shown - {"lines", "cpu_capped"}  # no settings
-    assert unused == {"more_data", "secret_access"}  # parts of `data` and `secrets`
+    assert unused == {"more_data", "secret_access", "udp"}  # parts of other settings

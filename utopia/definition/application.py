@@ -164,6 +164,7 @@ class Application:
     `secrets`: for each name, the path of its file in the container, or an empty text for a variable.
     `secret_access`: by name, for the files that have `owner` or `mode`. `files`: by their path in the container.
     `entrypoint`: None keeps that of the image, and no words remove it. `more_data`: the folders after the first.
+    `private`: no edge serves it. `udp`: names in `ports`. `aliases`: for more host names, the entry of `uses`.
     """
 
     name: str
@@ -201,11 +202,20 @@ class Application:
     more_data: tuple[str, ...] = ()
     secret_access: Mapping[str, Access] = field(default_factory=dict)
     files: Mapping[str, File] = field(default_factory=dict)
+    private: bool = False
+    udp: tuple[str, ...] = ()
+    callers: tuple[str, ...] = ()
+    aliases: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def id(self) -> str:
         """Return TEAM/NAME."""
         return f"{self.team}/{self.name}"
+
+    @property
+    def written_ports(self) -> dict[str, int | str]:
+        """Return `ports` as a file has them: 9000, or 53/udp."""
+        return {name: f"{number}/udp" if name in self.udp else number for name, number in self.ports.items()}
 
     @property
     def folders(self) -> tuple[str, ...]:

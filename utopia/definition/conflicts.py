@@ -62,6 +62,8 @@ def _of_requests(app: Application) -> Iterator[Conflict]:
         yield "config.PORT", "the number of `port`", f"requests and health checks go to port {app.port}"
     if app.port and not app.tcp and not app.routes:
         yield "routes", "a host name", f"with an empty list, the application is still at {app.name}.DOMAIN"
+    if not app.port and not app.ports:
+        yield "callers", "`port` or `ports`, too", "without a port, nothing can call the application"
     if app.edge.http2 and app.health and app.health.path:
         why = "`health.path` is requested with HTTP/1.1, which most gRPC servers do not answer"
         yield "edge.http2", "a server that also speaks HTTP/1.1, or `health.tcp` or `health.command`", why

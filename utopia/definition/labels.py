@@ -11,11 +11,14 @@ JOBS = "UTOPIA_JOBS"  # JSON: commands that run on a schedule, with the definiti
 BACKUP = "UTOPIA_BACKUP"  # for the backup service. The variable with this name has the command, for the agent
 PROCESS = "UTOPIA_PROCESS"  # the name in `processes`. Without a health check, it replaces another after 5 s
 STOP_FIRST = "UTOPIA_STOP_FIRST"  # like ALONE, but the instance may move to another host
+USES = "UTOPIA_USES"  # HOST=TEAM/NAME, separated by blanks: these host names lead straight to the instances
+CALLERS = "UTOPIA_CALLERS"  # TEAM or TEAM/NAME, separated by blanks
 SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
 
 # For our router. The names follow marathon-lb's, so a router of an older release closes the port instead of opening it.
 ROUTES = "HAPROXY_0_UTOPIA_ROUTES"  # separated by blanks, with paths and wildcards. It also means: no service ports
 TIMEOUT = "HAPROXY_0_UTOPIA_TIMEOUT"  # seconds
 HTTP2 = "HAPROXY_0_UTOPIA_HTTP2"
+SERVED = "HAPROXY_ENABLED"  # "false": no edge serves any port
 HTTPS_ONLY = "HAPROXY_0_REDIRECT_TO_HTTPS"
 ALLOW = "HAPROXY_0_BACKEND_NETWORK_ALLOWED_ACL"

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import command, container_setup, labels, routes
+from utopia.definition import calls, command, container_setup, labels, routes
 from utopia.definition.application import Application, Health, ReleaseCommand, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -76,7 +76,7 @@ def marathon(
 
 def host_names(app: Application, domains: Sequence[str]) -> tuple[str, ...]:
     """Return the routes of the application. The default is NAME.DOMAIN for each domain."""
-    if app.port is None or app.tcp:
+    if app.port is None or app.private or app.tcp:
         return ()
     return app.routes or tuple(f"{app.name}.{domain}" for domain in domains)
 
@@ -120,13 +120,14 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
     switches = {
         labels.OWN_VARIABLES: True,
         labels.SPREAD: not app.data,
-        labels.AWAIT_EDGES: app.port is not None,
+        labels.AWAIT_EDGES: app.port is not None and not app.private,
         labels.GROW: app.update.grow and app.update.extra > 0 and not app.data,
         labels.ALONE: bool(app.data),
         labels.STOP_FIRST: app.update.extra == 0 and app.port is None and not app.data,
         labels.BACKUP: app.backup is not None,
     }
     found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on} | edge_labels(app)
+    found |= calls.labels_of(app)
     if app.health and app.health.kind != "command":
         found[labels.HEALTH_HOST] = health_host(app, domains)
     if process := app.name.partition(".")[2]:
@@ -192,8 +193,8 @@ def _identity(app: Application, *, lasting_name: bool) -> list[Json]:
 
 
 def _hosts(app: Application, edges: Sequence[str]) -> list[Json]:
-    """Return the names of used applications for the container's hosts file."""
-    names = [internal_name(used if "/" in used else f"{app.team}/{used}") for used in app.uses]
+    """Return the names of used applications for the container's hosts file. Our scheduler replaces the addresses."""
+    names = [internal_name(calls.full_name(app, used)) for used in app.uses]
     return [{"key": "add-host", "value": f"{name}:{edge}"} for name in names for edge in edges]
 
 
@@ -208,7 +209,10 @@ def _constraints(app: Application, host: str) -> list[list[str]]:
 def _ports(app: Application) -> list[Json]:
     """Return the ports, with `port` first: routes and health checks use the first one."""
     named = ({MAIN_PORT: app.port} if app.port else {}) | dict(app.ports)
-    return [{"containerPort": number, "hostPort": 0, "protocol": "tcp", "name": name} for name, number in named.items()]
+    return [
+        {"containerPort": number, "hostPort": 0, "protocol": "udp" if name in app.udp else "tcp", "name": name}
+        for name, number in named.items()
+    ]
 
 
 def _volumes(app: Application) -> list[Json]:

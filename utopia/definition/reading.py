@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 
 from utopia.definition import (
     conflicts,
     processes,
     reading_backup,
+    reading_calls,
     reading_container,
     reading_edge,
     reading_runs,
@@ -86,6 +86,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         return Application("", ""), [Finding(document.line, "", str(document), needs, fix="utopia init")]
     top = Section(merged(document, environment), findings, lines)
     port = top.take("port", values.whole(1, 65535), None)
+    ports = top.take_map("ports", reading_calls.port)
     no_secrets: dict[str, str] = {}
     no_folders: tuple[str, ...] = ()
     application = Application(
@@ -99,7 +100,8 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         user=top.take("user", reading_container.user, ""),
         hostname=top.take("hostname", reading_container.hostname, ""),
         port=port,
-        ports=top.take_map("ports", values.port),
+        ports={name: number for name, (number, _) in ports.items()},
+        udp=tuple(sorted(name for name, (_, is_udp) in ports.items() if is_udp)),
         health=_health(top.section("health", short="path"), has_port=top.has("port")),
         cpu=top.take("cpu", values.cores, _DEFAULTS.cpu),
         cpu_capped=top.has("cpu"),
@@ -114,7 +116,10 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         routes=top.take("routes", reading_edge.route_list, ()),
         edge=reading_edge.edge(top),
         tcp=top.take("tcp", values.whole(*values.TCP_PORTS), None),
+        private=top.take("private", values.yes, False),
         uses=top.take("uses", values.listed(values.application), ()),
+        aliases=top.take_map("aliases", reading_calls.alias),
+        callers=top.take("callers", values.listed(reading_calls.caller), ()),
         config=top.take_map("config", values.variable),
         labels=top.take_map("labels", values.label),
         secrets=(secrets := top.take("secrets", reading_secrets.secrets, no_secrets)),
@@ -129,8 +134,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     top.close()
     _check_together(application, top)
     reading_container.check(application, top)
-    uses = dict.fromkeys(name.removeprefix(f"{application.team}/") for name in application.uses)
-    return replace(application, uses=tuple(uses)), findings
+    return reading_calls.checked(application, top), findings
 
 
 def _build(top: Section) -> Build | None:

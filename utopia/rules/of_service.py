@@ -14,7 +14,7 @@ LEAST_STOP = 5  # seconds
 def health_check(subject: Subject, options: Options) -> Iterator[Breach]:
     """Require more than an open port from what speaks HTTP. With `workers`, also require checks of workers."""
     app, command = subject.app, "for example, health: {command: ./check}"
-    speaks_http = app.port is not None and not app.tcp
+    speaks_http = app.port is not None and not app.tcp and not app.private
     if speaks_http and (app.health is None or app.health.kind == "tcp"):
         value = "only the port is checked" if app.health else "not set"
         # A path is requested with HTTP/1.1, which gRPC servers do not speak.

@@ -132,7 +132,7 @@ def change(path: Path, old: Any, new: Any) -> Change:
         text = images(old, new)
     elif key in ("hostname", "user"):
         text = " -> ".join(_text(each) if each else "the default" for each in (old, new))
-    elif key in ("routes", "uses", "edge.allow"):
+    elif key in ("routes", "uses", "callers", "edge.allow"):
         nothing = "all networks" if key == "edge.allow" else "none"
         text = " -> ".join(", ".join(each or [nothing]) for each in (old, new))
     elif path[0] == "secrets" and len(path) == 2:
@@ -186,7 +186,8 @@ def split(image: str) -> tuple[str, str]:
 
 def _settings(spec: Spec) -> Flat:
     app = spec.application
-    found = dict(_walk((), replace(app, data=", ".join(app.folders), more_data=(), secret_access={}, files={})))
+    found = dict(_walk((), replace(app, data=", ".join(app.folders), more_data=(), udp=(), secret_access={}, files={})))
+    found.update(_walk(("ports",), app.written_ports))
     found.update(_walk(("secrets",), app.secret_access))
     for path, file in app.files.items():
         content = base64.b64decode(file.content or "")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from services.console.records import specs
-from services.console.rules import container, data, edge, image, neighbours, runs
+from services.console.rules import calls, container, data, edge, image, neighbours, runs
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -32,6 +32,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     edge.leaves_platform_hosts,
     edge.keeps_protocol,
     neighbours.used_exist,
+    calls.have_scheduler,
     image.is_of_team,
     image.exists,
     image.is_exact,

@@ -43,15 +43,16 @@ def free_port(proposal: Proposal) -> Iterator[Finding]:
 
 
 def used_exist(proposal: Proposal) -> Iterator[Finding]:
-    """Refuse to use an application that does not exist. Warn if one in use has gone."""
+    """Refuse to use an application that does not exist. Warn if one in use has gone, or is in `callers`, too."""
     for app in proposal.spec.uses:
         if app in proposal.around.absent and app != proposal.spec.application.id:  # its jobs may call it
+            is_new = proposal.kind.reads_file or proposal.before is None or app not in proposal.before.uses
             yield Finding(
                 "uses",
                 f"{app} does not exist on {proposal.around.environment}",
                 "`uses` in utopia.yaml names it",
                 ("deploy it first",),
-                refuses=proposal.kind.reads_file or proposal.before is None or app not in proposal.before.uses,
+                refuses=is_new and app not in proposal.spec.application.callers,  # one of a cycle must be the first
             )
 
 

@@ -15,9 +15,10 @@ CHOICES = (
         "port: 80\nhealth: /\nroutes: a.example.com",
         "port: 80\ntcp: 15000\nhealth: {every: 1m}",
         "health: {command: a}",
+        "port: 80\nprivate: true",
         "port: 80\nroutes: '*.a.example/b'\nedge: {timeout: 2m, allow: 10.0.0.1, http2: true}",
     ],
-    ["ports: {metrics: 9000}"],
+    ["ports: {metrics: 9000}", "ports: {dns: 53/udp}"],
     ["cpu: 0.1", "cpu: 2"],
     ["memory: 64\ndisk: 5"],
     [
@@ -33,7 +34,7 @@ CHOICES = (
     ["jobs: {a: {command: b, schedule: '* * * * *', timezone: Asia/Tokyo, timeout: 1m, retries: 1, overlap: true}}"],
     ["place: {apart: rack, only: {zone: 1.10}}"],
     ["update: {extra: 1}", "update: {extra: 0, watch: 0}", "update: {patience: 5m, stop: 1s, watch: 2m}"],
-    ["uses: [db, pay/api]"],
+    ["uses: [db, pay/api]", "uses: db\naliases: {my_db: db}\ncallers: [pay, ads/a]"],
     ["config: {A: NO, B: ''}\nlabels: {a: b}"],
 )
 
