@@ -93,6 +93,19 @@ class Platform:
                 process.kill()
         return process.returncode, output, errors
 
+    @contextmanager
+    def forwarding(self, *words: str) -> Iterator[tuple[subprocess.Popen[bytes], tuple[str, int]]]:
+        """Yield `utopia forward` once it is connected, and its local address."""
+        command = [*UTOPIA, "forward", "--json", *words]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, cwd=self.folder) as process:
+            try:
+                started = json.loads(process.stdout.readline())
+                assert "local" in started, started
+                host, port = started["local"].split(":")
+                yield process, (host, int(port))
+            finally:
+                process.kill()
+
     def ended(self) -> dict[str, Any]:
         """Wait for the audit record of an end, and return the newest."""
         eventually(lambda: self.audit and "duration" in self.audit[-1], 60, lambda: f"no end in {self.audit}")

@@ -56,10 +56,11 @@ def manual_files(docs: Path) -> list[Path]:
 
 
 _IMAGE = paths.CHECKOUT / "packaging" / "image"
+_MESOS = paths.CHECKOUT / "packaging" / "mesos"
 _SERVICES = paths.CHECKOUT / "packaging" / "services"
 _DEBIAN = (debian_system.SCRIPT, Path(debian_system.__file__), Path(apt_sources.__file__), Path(debian.__file__))
 BUILDERS: Mapping[str, Builder] = {
-    "mesos": Builder(paths.CHECKOUT / "packaging" / "mesos" / "build.py", engine.BUILDING_PROGRAMS),
+    "mesos": Builder(_MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "utopia/channels.py")),
     "task-image": Builder(_IMAGE / "task" / "build.py", debian_system.PROGRAMS, (_IMAGE / "task", *_DEBIAN)),
     "base-image": Builder(_IMAGE / "debian" / "build.py", debian_system.PROGRAMS, (_IMAGE / "debian", *_DEBIAN)),
     "open-files": Builder(paths.CHECKOUT / "packaging" / "open-files" / "build.py", engine.C_COMPILER),

@@ -186,6 +186,7 @@ GET /v1/apps/{team}/{name}/runs/{run}/output: >-
   base64, and the position after it. `{"note", "after"}` is a remark for people. `{"end", "exact"}` has the finished run;
   `exact` is false if output was missing, or came from the log index.
 GET /v1/apps/{team}/{name}/exec: A WebSocket with the binary messages of `utopia exec`.
+GET /v1/apps/{team}/{name}/forward: A WebSocket with the binary messages of `utopia forward`.
 GET /v1/rules: >-
   `{"environment", "production", "domains", "registries", "revision", "by", "at", "text", "exceptions"}`.
 POST /v1/rules: The effect on applications, and `published`. Without `plan`, also `revision` and `changed`. For operators.

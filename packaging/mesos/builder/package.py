@@ -46,6 +46,10 @@ def lay_out(root: Path) -> None:
     modules.mkdir(parents=True)
     for module in sorted((HERE / "python/utopia_mesos").glob("*.py")):
         shutil.copy(module, modules / module.name)
+    shared = root / HOME / "python/utopia"  # both ends of `utopia forward` run the same code
+    shared.mkdir()
+    (shared / "__init__.py").touch()
+    shutil.copy(HERE.parents[1] / "utopia/channels.py", shared)
     documentation = root / "usr/share/doc" / NAME
     documentation.mkdir(parents=True)
     shutil.copy(HERE / "debian/copyright", documentation / "copyright")

@@ -1,4 +1,4 @@
-"""Run a command in an instance, over a WebSocket. Each attempt is audited."""
+"""Run a command in an instance or forward its port, over a WebSocket. Each attempt is audited."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from functools import partial
 from typing import Any, NoReturn
 
 import orjson
-from aiohttp import hdrs, web
+from aiohttp import WSCloseCode, hdrs, web
 
 from services.common.accounts import tokens
 from services.common.accounts.people import may
@@ -21,7 +21,7 @@ from services.console.api import limits, streams
 from services.console.api import runs as runs_api
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.exec import agent, failures, relay, runs
+from services.console.exec import agent, failures, leaving, relay, runs
 from services.console.exec.places import Places
 from services.console.exec.request import Wanted, choose, marathon_id, parse
 from services.console.platform import marathon
@@ -33,6 +33,7 @@ from utopia.console import exec_messages as messages
 log = logging.getLogger(__name__)
 
 ACTION = "exec"  # a CI token has it only on request
+_FORWARD = "forward"  # in the audit. It needs the permission for ACTION
 PLACES = web.AppKey("exec places", Places)
 RECHECK_SECONDS = 30.0
 
@@ -40,7 +41,8 @@ RECHECK_SECONDS = 30.0
 class _Trail:
     """The audit records of one attempt. `facts` grows as they become known."""
 
-    def __init__(self, request: web.Request) -> None:
+    def __init__(self, request: web.Request, command: str) -> None:
+        self.command = command
         self._who, self._source, self._app = request[PERSON].name, source(request), app_of(request)
         self.facts: dict[str, Any] = {"session": secrets.token_hex(4)}
         self._began = time.monotonic()
@@ -53,7 +55,7 @@ class _Trail:
         self._record(result, duration=f"{time.monotonic() - self._began:.1f} s")
 
     def _record(self, result: str, **more: Any) -> None:
-        audit.record(self._who, ACTION, result, source=self._source, app=self._app, **self.facts, **more)
+        audit.record(self._who, self.command, result, source=self._source, app=self._app, **self.facts, **more)
 
 
 async def session(request: web.Request) -> web.StreamResponse:
@@ -61,19 +63,33 @@ async def session(request: web.Request) -> web.StreamResponse:
 
     The command is not in the URL, which the edge logs.
     """
+    return await _serve(request, ACTION)
+
+
+async def forward(request: web.Request) -> web.StreamResponse:
+    """Carry TCP connections to a port of an instance. It needs the permission for `exec`."""
+    return await _serve(request, _FORWARD)
+
+
+async def _serve(request: web.Request, command: str) -> web.StreamResponse:
     client = web.WebSocketResponse(compress=False, max_msg_size=2 * messages.PIECE)
     if not client.can_prepare(request):
-        raise ConsoleError("this path needs a WebSocket", status=Exit.USAGE, http=426, next_steps=("utopia exec",))
+        raise ConsoleError("this path needs a WebSocket", status=Exit.USAGE, http=426, next_steps=[f"utopia {command}"])
     limits.lift(request)
-    trail, result = _Trail(request), "interrupted"
+    trail, result = _Trail(request, command), "interrupted"
     await client.prepare(request)
     try:
         status = await _run(request, client, trail)
-        result, last = f"exit status {status}", messages.EXITED + orjson.dumps({"exitStatus": status})
+        result = "the instance has stopped" if command == _FORWARD else f"exit status {status}"
+        last = messages.EXITED + orjson.dumps({"exitStatus": status})
     except Exception as error:
         known = error if isinstance(error, ConsoleError) else defects.defect(error, request.path)
+        known = failures.without_command(known) if command == _FORWARD else known
         result, last = known.what.partition(";")[0], messages.FAILED + orjson.dumps(known.document())
-        trail.facts["cause"] = known.cause
+        if command == _FORWARD and client.close_code == WSCloseCode.OK:
+            result = "closed"
+        else:
+            trail.facts["cause"] = known.cause
     finally:
         trail.ended(result)
     with contextlib.suppress(ConsoleError):  # the client is gone
@@ -86,11 +102,11 @@ async def _run(request: web.Request, client: web.WebSocketResponse, trail: _Trai
     console, app = request.app[CONSOLE], app_of(request)
     try:
         async with asyncio.timeout(limits.SECONDS):
-            wanted = parse((await client.receive()).data)
+            wanted = parse((await client.receive()).data, forwards=trail.command == _FORWARD)
     except TimeoutError as error:
         raise ConsoleError("no request has arrived in time", status=Exit.UNREACHABLE, http=408) from error
-    trail.facts |= {"command": shlex.join(wanted.command) or "(shell)", "process": wanted.process}
-    trail.facts |= {"instance": wanted.instance, "terminal": wanted.term}
+    trail.facts |= {"port": wanted.port} if wanted.port else {"command": shlex.join(wanted.command) or "(shell)"}
+    trail.facts |= {"process": wanted.process, "instance": wanted.instance, "terminal": wanted.term}
     trail.facts |= {"command": f"(input of {wanted.run})"} if wanted.run else {}
     action = runs_api.ACTION if wanted.run else ACTION
     person = permit(request, action, request.match_info["team"])
@@ -109,7 +125,10 @@ async def _run(request: web.Request, client: web.WebSocketResponse, trail: _Trai
         trail.started()
         started = {"app": app, "process": wanted.process, **_where(link.instance)}
         await relay.send(client, messages.STARTED + orjson.dumps(started))
-        return await relay.run(client, link, _until_revoked(request, action), _until_shutdown(request))
+        guards = [_until_revoked(request, action), _until_shutdown(request)]
+        if wanted.port and not wanted.instance:
+            guards.append(leaving.announce(console, marathon_id(app, wanted), link.instance.id, client))
+        return await relay.run(client, link, *guards)
 
 
 async def _instance(console: Console, app: str, wanted: Wanted) -> Instance:
@@ -150,6 +169,7 @@ async def _until_shutdown(request: web.Request) -> NoReturn:
 
 
 def add_to(app: web.Application) -> None:
-    """Add the route, and the count of sessions."""
+    """Add the routes, and the count of sessions."""
     app[PLACES] = Places()
     app.router.add_get("/v1/apps/{team}/{name}/exec", session, allow_head=False)
+    app.router.add_get("/v1/apps/{team}/{name}/forward", forward, allow_head=False)

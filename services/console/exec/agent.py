@@ -65,6 +65,7 @@ async def opened(settings: Settings, app_id: str, instance: Instance, wanted: Wa
     url = urlsplit(urls[instance.host])
     asked = {"command": wanted.command, "term": wanted.term, "rows": wanted.rows, "columns": wanted.columns}
     asked |= {"attach": True} if wanted.run else {}
+    asked |= {"port": wanted.port} if wanted.port else {}
     deadline = asyncio.get_running_loop().time() + START_SECONDS
     try:
         async with asyncio.timeout_at(deadline):

@@ -20,6 +20,7 @@ _REASONS: Mapping[str, tuple[str, int, str]] = {
     "privileged": ("the container of instance {instance} is privileged", Exit.NO_PERMISSION, "ask an operator"),
     "full": ("{host} accepts no more sessions", Exit.NO_CAPACITY, "close a session, or choose another `--instance`"),
     "no container": ("instance {instance} has no container on {host}", Exit.PROBLEM, "utopia status"),
+    "no address": ("instance {instance} has no address of its own", Exit.USAGE, "give its container a bridge network"),
     "no input": ("the run does not wait for this input", Exit.PROBLEM, "utopia job list"),
     "no shell": ("the image has no shell", NOT_FOUND, "run a program of the image: utopia exec -- PROGRAM"),
     "no program": (
@@ -28,7 +29,7 @@ _REASONS: Mapping[str, tuple[str, int, str]] = {
         "check the name; for pipes and variables: utopia exec -- sh -c '...'",
     ),
     "cannot start": ("the command cannot be started", CANNOT_START, "check the program's path and its permissions"),
-    "too long": ("the session has reached its time limit, and the command was stopped", Exit.PROBLEM, _JOB),
+    "too long": ("the session has reached its time limit; the command was stopped", Exit.PROBLEM, _JOB),
     "older": ("{host} runs an older release", Exit.UNREACHABLE, "ask an operator to run `bootstrap cluster`"),
 }
 _OTHER = (
@@ -67,3 +68,11 @@ def lost(what: str, cause: str = "") -> ConsoleError:
         cause=cause,
         next_steps=("check what the command has done, then run it again", _JOB),
     )
+
+
+def without_command(error: ConsoleError) -> ConsoleError:
+    """Return an error for `utopia forward`, without the consequences for a command."""
+    error.what = error.what.partition(";")[0].replace("`utopia exec` is", "`utopia exec` and `utopia forward` are")
+    if _JOB in error.next_steps:
+        error.lines, error.next_steps = (), ("run the same command again",)
+    return error

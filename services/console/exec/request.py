@@ -35,14 +35,18 @@ class Wanted:
     rows: int = 0
     columns: int = 0
     run: str = ""  # instead of a new command: the run that waits for its input
+    port: int = 0  # instead of a command: the port of the container that the client forwards
 
 
-def parse(message: object) -> Wanted:
+def parse(message: object, *, forwards: bool = False) -> Wanted:
     """Return the request in the first message of a client. Raise ConsoleError with every error in it."""
     if isinstance(message, bytes) and message.startswith(messages.REQUEST):
-        rules = settings.Rules(ranges=dict.fromkeys(("rows", "columns"), (0, 0xFFFF)), value=_problem)
+        rules = settings.Rules(ranges=dict.fromkeys(("rows", "columns", "port"), (0, 0xFFFF)), value=_problem)
         try:
-            return settings.parse(Wanted, orjson.loads(message[1:]), "request", rules)
+            wanted = settings.parse(Wanted, orjson.loads(message[1:]), "request", rules)
+            if forwards == bool(wanted.port) and not (forwards and (wanted.command or wanted.run or wanted.term)):
+                return wanted
+            lines = ["expected `port`, without `command`, `run` and `term`" if forwards else "port: no such setting"]
         except settings.SettingsError as error:
             lines = [line[:200] for line in error.problems[:MOST_LISTED]]
         except (ValueError, RecursionError) as error:
@@ -54,7 +58,7 @@ def parse(message: object) -> Wanted:
         status=Exit.USAGE,
         http=400,
         lines=lines,
-        next_steps=("utopia exec --help",),
+        next_steps=(f"utopia {'forward' if forwards else 'exec'} --help",),
     )
 
 

@@ -12,7 +12,7 @@ import signal
 import socket
 import subprocess
 import uuid
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -28,6 +28,7 @@ from bootstrap.drivers.docker_cli import docker
 from services.common.accounts.accounts import Accounts
 from services.console.api import exec as exec_api
 from services.console.api import streams
+from utopia import cli
 from utopia.console import environments
 
 release = pytest.mark.nightly
@@ -36,11 +37,11 @@ ROOT = Path(__file__).parents[3]
 
 
 @contextmanager
-def container(image, app, *options):
+def container(image, app, *options, network="none", command=("sleep", "3000")):
     """Yield the name and the task of a container such as the executor starts."""
     name, task = f"mesos-test-{uuid.uuid4()}", exec_platform.task(app, uuid.uuid4().hex[:8])
     marks = ["-e", f"MARATHON_APP_ID=/{app}", "-e", f"MESOS_TASK_ID={task}", f"--label=MESOS_TASK_ID={task}"]
-    docker("run", "-d", "--init", "--net=none", "--name", name, *marks, *options, image, "sleep", "3000")
+    docker("run", "-d", "--init", f"--net={network}", "--name", name, *marks, *options, image, *command)
     try:
         yield name, task
     finally:
@@ -298,3 +299,25 @@ def test_an_idle_session_outlasts_the_timeouts_of_the_edge(platform, tmp_path, t
                 assert process.wait(60) == 7
         finally:
             edge.kill()
+
+
+def test_forward_reaches_a_container_without_a_shell_until_it_stops(platform, image):
+    server = ("sh", "-c", "echo hello > /index.html; rm /bin/sh; exec httpd -f -p 81 -h /")
+    with container(image, "shop/db", "--user=0", network="bridge", command=server) as (name, task):
+        platform.define("shop/db", {"id": task})
+        with platform.forwarding("db", "0:81") as (_, address):
+
+            def answers():
+                with suppress(ConnectionError), socket.create_connection(address, 60) as connection:
+                    connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+                    return connection.makefile("rb").read().endswith(b"hello\n")
+
+            eventually(answers, 60, "no answer")
+            docker("kill", name)
+            eventually(lambda: platform.audit[1:], 60, "the session continues")
+            assert platform.audit[1]["result"] == "the instance has stopped"
+
+
+def test_forward_needs_an_address_of_the_container(platform, capsys):
+    assert cli.main(["forward", "shop/cart", "0:81"]) == 2
+    assert "has no address of its own" in capsys.readouterr().err

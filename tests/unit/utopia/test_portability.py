@@ -18,9 +18,11 @@ from utopia.screen.output import Screen
 
 # Before you add a name, check its "Availability" in Python's documentation.
 EVERYWHERE = {
-    "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|urandom",
+    "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)"
+    r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom",
     "signal": r"SIGINT|SIGTERM|signal",
-    "socket": r"IPPROTO_TCP|SOCK_STREAM|TCP_NODELAY|create_connection|gaierror|getaddrinfo|socket",
+    "socket": r"IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"
+    r"|create_(connection|server)|gaierror|getaddrinfo|socket",
     "time": r"gmtime|localtime|monotonic|sleep|strftime|time",
 }
 OF_EXEC = {"streams.py", "exec_session.py", "_run_streams.py"}  # `exec` and `job run` import them only on Unix

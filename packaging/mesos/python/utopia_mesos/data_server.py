@@ -5,7 +5,7 @@
     DELETE /v1/data/TEAM/NAME[@LABEL]    {"finished"}; 404 without such a folder, 409 while a container uses it
     /v1/moves/TEAM/NAME/...              see data_moves.py
     /v1/backups/TEAM/NAME/...            see data_backups.py; only for the backup service
-    POST /v1/exec                        101 and a session (exec_session.py), or {"reason", "error"}
+    POST /v1/exec                        101 and a session (exec_session.py, forward_session.py), or {"reason", "error"}
 
 A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
 The backup service logs in the same way, and has fewer rights.
@@ -29,7 +29,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs
 
-from . import data_backups, data_folders, data_loss, data_moves, exec_docker, exec_request
+from . import data_backups, data_folders, data_loss, data_moves, exec_docker, exec_request, forward_session
 from .data_folders import Folder
 from .docker_client import Daemon
 from .exec_request import RefusedError
@@ -190,6 +190,11 @@ class _Handler(BaseHTTPRequestHandler):
         with exec_request.place(Path(self._settings.locks)):
             self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             docker, signals = self._settings.docker_socket, Path(self._settings.locks)
+            if request.port:
+                target = forward_session.target(docker, request)
+                self._answered = True
+                forward_session.Forwarding(self.connection, target).run()
+                return
             command = RunCommand(docker, request, signals) if request.attach else exec_docker.start(docker, request)
             self._answered = True
             Session(self.connection, command).run(request.rows, request.columns)

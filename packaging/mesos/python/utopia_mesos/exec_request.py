@@ -32,6 +32,7 @@ class Request:
     rows: int
     columns: int
     attach: bool = False  # to the task's own command, which waits for its input
+    port: int = 0  # of the container, for `utopia forward` instead of a command
 
 
 def parse(body: bytes) -> Request:
@@ -43,8 +44,8 @@ def parse(body: bytes) -> Request:
     texts = [request.app, request.task, request.term, *request.command] if isinstance(request.command, list) else [None]
     if not all(isinstance(text, str) and "\0" not in text for text in texts):
         raise RefusedError(400, "invalid", "app, task, term and the words of command must be texts without NUL")
-    if not all(type(number) is int and 0 <= number <= 0xFFFF for number in (request.rows, request.columns)):
-        raise RefusedError(400, "invalid", "rows and columns must be 0 to 65535")
+    if not all(type(each) is int and 0 <= each <= 0xFFFF for each in (request.rows, request.columns, request.port)):
+        raise RefusedError(400, "invalid", "port, rows and columns must be 0 to 65535")
     if type(request.attach) is not bool:
         raise RefusedError(400, "invalid", "attach must be true or false")
     return request
