@@ -132,14 +132,13 @@ def mac_of(task_id: str) -> str:
     return bytes([digest[0] & 0xFC | 0x02, *digest[1:6]]).hex(":")  # unicast, locally administered
 
 
-def parameter(task_id: str, task: Task) -> tuple[str, str]:
-    """Return the Docker parameter from which the executor links a container. Older executors ignore it."""
-    hosts = {}
-    for address, used in task.addresses().items():
-        team, _, name = used.strip("/").partition("/")
-        hosts[f"{name}.{team}"] = address
-        if task.app.startswith(f"/{team}/") and name != "localhost":
-            hosts.setdefault(name, address)
+def parameter(task_id: str, task: Task, names: Mapping[str, str]) -> tuple[str, str]:
+    """Return the Docker parameter from which the executor links a container. Older executors ignore it.
+
+    `names`: host name -> used application.
+    """
+    addresses = {used: address for address, used in task.addresses().items()}
+    hosts = {name: addresses[used] for name, used in names.items() if used in addresses}
     return "label", f"{LABEL}={orjson.dumps({'mac': mac_of(task_id), 'hosts': hosts}).decode()}"
 
 

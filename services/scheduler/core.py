@@ -197,7 +197,17 @@ def assemble(
 
     readiness = ReadinessChecker(ready)
     informed = engine.reconciler.informed.wait
-    parts = Parts(engine.registry, engine.queue, engine.killer, readiness, bus, informed, engine.edges, engine.drains)
+    parts = Parts(
+        engine.registry,
+        engine.queue,
+        engine.killer,
+        readiness,
+        bus,
+        informed,
+        engine.edges,
+        engine.drains,
+        engine.feeds.reach,
+    )
     deployments = DeploymentManager(
         root,
         parts,
@@ -220,6 +230,8 @@ def assemble(
 
     more = [follow_proofs] if settings.agent_proof_port else []
     engine.registry.listen(changed)
+    engine.feeds.confirmed = deployments.wake
+    root.listen(lambda _: engine.feeds.directory.apps_changed())
     root.listen(lambda group: engine.failures.keep_only(group.all_apps().keys()))
     root.listen(lambda group: engine.timetable.follow(group.all_apps()))
     started_at = clock.now()

@@ -54,8 +54,8 @@ CONSOLE_LAYERS = (
 )
 SCHEDULER_LAYERS = (
     *("__init__", "__main__", "api", "core", "measuring", "drains", "launching", "recovery", "deployments", "runs"),
-    *("secrets", "storage", "mesos", "placement", "prober", "instances", "settings", "policy", "root", "definitions"),
-    *("events", "garbage", "metrics", "pace", "clock", "wall_clock"),
+    *("links", "secrets", "storage", "mesos", "placement", "prober", "instances", "settings", "policy", "root"),
+    *("definitions", "events", "garbage", "metrics", "pace", "clock", "wall_clock"),
 )
 
 

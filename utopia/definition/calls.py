@@ -21,14 +21,16 @@ def full_name(app: Application, used: str) -> str:
     return used if "/" in used else f"{app.team}/{used}"
 
 
+def names_of(used: str, team: str) -> list[str]:
+    """Return the host names of a used application for a caller in this team."""
+    its_team, _, name = used.partition("/")
+    return list(filter(is_host_name, [f"{name}.{its_team}", name if its_team == team else ""]))
+
+
 def hosts(app: Application) -> dict[str, str]:
     """Return the application that each host name leads to."""
-    found = {}
-    for used in (full_name(app, each) for each in app.uses):
-        team, _, name = used.partition("/")
-        found |= dict.fromkeys([f"{name}.{team}", name] if team == app.team else [f"{name}.{team}"], used)
-    found |= {host.lower(): full_name(app, used) for host, used in app.aliases.items()}
-    return {host: used for host, used in found.items() if is_host_name(host)}
+    found = {host: used for used in (full_name(app, each) for each in app.uses) for host in names_of(used, app.team)}
+    return found | {host.lower(): full_name(app, used) for host, used in app.aliases.items()}
 
 
 def admits(app: str, callers: Collection[str], caller: str) -> bool:

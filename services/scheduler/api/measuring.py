@@ -6,6 +6,7 @@ from aiohttp import hdrs, web
 from aiohttp.abc import AbstractAccessLogger
 from aiohttp.web_request import BaseRequest
 
+from services.scheduler.api import links
 from services.scheduler.api.answers import HEADERS
 from services.scheduler.metrics import Metrics
 
@@ -32,6 +33,8 @@ class RequestLog(AbstractAccessLogger):
         metrics.counter(f"{_ANSWERS}.size.counter.bytes").add(response.body_length)
         if hdrs.CONTENT_ENCODING in response.headers:
             metrics.counter(f"{_ANSWERS}.size.gzipped.counter.bytes").add(response.body_length)
+        if links.is_from_agent(request):
+            return
         method = request.method.lower()
         for name in ("", f".{method if method in METHODS else 'other'}"):
             metrics.timer(f"{_REQUESTS}{name}.duration.timer.seconds").add(time)

@@ -41,13 +41,14 @@ _CLIENTS = (hdrs.ACCEPT, hdrs.ACCEPT_ENCODING, hdrs.CONTENT_TYPE, hdrs.USER_AGEN
 
 
 class Proxy:
-    """Keeps connections to the leader."""
+    """Keeps connections to the leader. `waits`: seconds for which it holds requests; then their number has no limit."""
 
-    def __init__(self, context: Context) -> None:
+    def __init__(self, context: Context, waits: float = 0.0) -> None:
         self._context = context
         self._own = context.settings.own_address
         self._tls = daemon.client_tls(context.settings.ca)
-        self._silence = context.settings.leader_proxy_read_timeout / 1000
+        self._silence = context.settings.leader_proxy_read_timeout / 1000 + waits
+        self._most = 0 if waits else context.settings.leader_proxy_max_open_connections
         self._session: aiohttp.ClientSession | None = None
 
     async def close(self) -> None:
@@ -68,6 +69,8 @@ class Proxy:
 
     async def forward(self, request: web.Request, leader: str) -> web.StreamResponse:
         """Return the leader's answer. Raise Refusal: 502 and 504."""
+        if self._session is not None and self._session.closed:
+            raise Refusal(503, "This scheduler is stopping.")
         via = f"1.1 {self._own}"
         if via in request.headers.getall(VIA, []):
             raise Refusal(502, "Detected proxying loop.")
@@ -122,7 +125,7 @@ class Proxy:
         if self._session is None:
             settings = self._context.settings
             self._session = aiohttp.ClientSession(
-                connector=aiohttp.TCPConnector(limit=settings.leader_proxy_max_open_connections, ssl=self._tls),
+                connector=aiohttp.TCPConnector(limit=self._most, ssl=self._tls),
                 timeout=aiohttp.ClientTimeout(
                     total=None,
                     sock_connect=settings.leader_proxy_connection_timeout / 1000,

@@ -10,9 +10,11 @@ from aiohttp import hdrs, web
 from aiohttp.web import RequestPayloadError
 
 from services.common import change_log, daemon, edge_report, http_server
+from services.common.links import PATH as LINKS
+from services.common.links import WAIT_SECONDS
 from services.common.rights import Denied
 from services.common.zookeeper.connection import SessionLostError
-from services.scheduler.api import answers, auth, checks, formats, measuring, recovery, routes, unsupported
+from services.scheduler.api import answers, auth, checks, formats, links, measuring, recovery, routes, unsupported
 from services.scheduler.api.answers import COMPRESS, HEADERS, Refusal
 from services.scheduler.api.context import Context
 from services.scheduler.api.proxy import LEADER, VIA, Proxy
@@ -39,6 +41,7 @@ class Server:
     def __init__(self, context: Context) -> None:
         self._context = context
         self._proxy = Proxy(context)
+        self._for_agents = Proxy(context, waits=WAIT_SECONDS)
         self._tls = daemon.server_tls(context.settings.certificate, context.settings.key)
         self._active = 0
         self._closing = contextlib.AsyncExitStack()
@@ -67,6 +70,7 @@ class Server:
 
     async def stop(self) -> None:
         """Close all connections, after a moment for current answers."""
+        await self._for_agents.close()  # their requests would delay the end
         await self._closing.aclose()
         await self._proxy.close()
 
@@ -94,6 +98,12 @@ class Server:
 
     async def _answer(self, request: web.Request) -> web.StreamResponse:
         context = self._context
+        if links.admit(context, request):
+            self._active -= 1  # each agent always has a request that waits
+            try:
+                return await self._at_leader(request)
+            finally:
+                self._active += 1
         maximum = context.settings.http_max_concurrent_requests
         if maximum is not None and self._active > maximum:
             raise Refusal(503, "Too many concurrent requests")
@@ -105,12 +115,18 @@ class Server:
         if _changes(request) and not unsupported.is_missing(request.path):
             access.require_change(request.path)
         formats.check(request)
+        return await self._at_leader(request)
+
+    async def _at_leader(self, request: web.Request) -> web.StreamResponse:
+        context = self._context
         if context.leader is not None:
             request[HEADERS][LEADER] = f"{request.scheme}://{context.leader}"
         if request.path.startswith("/v2/"):
             leader = await self._proxy.leader()
             if leader is not None:
-                return await self._proxy.forward(request, leader)
+                return await (self._for_agents if links.is_from_agent(request) else self._proxy).forward(
+                    request, leader
+                )
             request[HEADERS][LEADER] = f"{request.scheme}://{context.settings.own_address}"
             recovery.require_store(context, request.path)
         handler, named = routes.find(request.method, request.path)
@@ -165,8 +181,8 @@ class Server:
 
 
 def _changes(request: web.Request) -> bool:
-    """Return whether the request is a change. Reports of edges come all the time, and check the login themselves."""
-    return change_log.changes(request) and request.path not in (edge_report.PATH, checks.PATH)
+    """Return whether the request is a change. Reports of nodes come all the time, and check the login themselves."""
+    return change_log.changes(request) and request.path not in (edge_report.PATH, checks.PATH, LINKS)
 
 
 def _options(request: web.Request) -> web.Response:

@@ -114,7 +114,9 @@ def _scale(action: Action, plan: DeploymentPlan, parts: Parts) -> bool:
         _kill(_some(_first(action, active, surplus, parts)), parts)
         return False
     want(app, 0 if kill_selection.awaits_stop(app, live) else -surplus, parts)
-    return not surplus and not any(map(_is_leaving, live)) and all(serves(app, instance) for instance in started)
+    if surplus or any(map(_is_leaving, live)):
+        return False
+    return all(serves(app, instance) for instance in started) and all(map(parts.linked, started))
 
 
 def _some(instances: Iterable[Instance]) -> list[Instance]:
@@ -177,7 +179,7 @@ def _replaces(app: App, instance: Instance, parts: Parts) -> bool:
     awaits = app.labels.get(labels.AWAIT_EDGES) == labels.ON
     if labels.PROCESS in app.labels and not is_steady(app, instance):  # no request would show a broken worker
         return False
-    return serves(app, instance) and (not awaits or parts.edges.reach(instance.task_id))
+    return serves(app, instance) and (not awaits or parts.edges.reach(instance.task_id)) and parts.linked(instance)
 
 
 def _has_proved(app: App, instance: Instance, parts: Parts) -> bool:

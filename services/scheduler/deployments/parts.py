@@ -75,3 +75,4 @@ class Parts:
     informed: Callable[[], Awaitable[object]] = _at_once
     edges: Edges = field(default_factory=Edges)
     drained: Container[str] = ()  # hosts
+    linked: Callable[[Instance], bool] = lambda _: True  # the agents of all its callers have the instance

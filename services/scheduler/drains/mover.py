@@ -99,6 +99,8 @@ class Mover:
             return "is not healthy" if instance.condition is Condition.RUNNING else "does not run"
         if not actions.is_steady(app, instance):
             return "has just started"
+        if not self._parts.linked(instance):
+            return "is not known to the agents of all its callers"
         edges = self._parts.edges
         if not app.service_ports or edges.reach_in_move(instance.task_id):
             return ""

@@ -85,6 +85,9 @@ class Instance:
     container_port: int = 0  # that its checks reach, for messages; 0: not known
     newer: bool = False  # than the backup that was restored: only a person's request stops it
     adopted_task: str = ""  # the id of a task that was found in Mesos; Marathon's ids have several forms
+    # From the definition that it started with. An older release stored neither: then today's definition counts.
+    uses: tuple[str, ...] | None = None  # the order gives the addresses in its container
+    own_ports: tuple[int, ...] = ()  # what callers dial for each of `host_ports`
 
     @property
     def task_id(self) -> str:

@@ -30,6 +30,7 @@ from services.scheduler.launching.statuses import Statuses
 from services.scheduler.launching.strays import Strays
 from services.scheduler.launching.supervisor import Supervisor
 from services.scheduler.launching.task_info import TaskSettings
+from services.scheduler.links.feeds import Feeds
 from services.scheduler.mesos import framework
 from services.scheduler.placement.matching import Policy
 from services.scheduler.placement.new_relic import NewRelic
@@ -94,6 +95,8 @@ class Engine:
         self.runner = Runner(
             self.mesos, ledger.Ledger(store, runs, histories), launch_seconds=settings.task_launch_timeout / 1000
         )
+        self.feeds = Feeds(self.registry, apps, settings.edge_patience_seconds)
+        self.runner.ledger.listen(self.feeds.directory.run_changed)
         self.timetable = Timetable(
             self.runner,
             apps(),
@@ -117,6 +120,7 @@ class Engine:
                 new_relic=NewRelic(settings.new_relic_license, settings.new_relic_labels),
                 policy=settings.policy,
                 vault=vault,
+                apps=apps,
                 seal_variables=settings.seal_variables and settings.secrets_key_file is not None,
             ),
             unfit=lambda instance, message: self.failures.record(instance, "TASK_ERROR", message),
@@ -147,6 +151,7 @@ class Engine:
             drain_seconds=settings.kill_drain_seconds,
             takeover=takeover,
             edges=self.edges,
+            callers=self.feeds.using,
         )
         self.statuses = Statuses(
             self.mesos,
@@ -212,6 +217,7 @@ class Engine:
                 task.result()
             raise RuntimeError(f"{', '.join(task.get_name() for task in done)} ended by itself")
         finally:
+            self.feeds.end()
             for task in tasks:
                 task.cancel()
             await asyncio.gather(*tasks, return_exceptions=True)

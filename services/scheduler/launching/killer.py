@@ -1,4 +1,4 @@
-"""Stop instances: wait until the edges have removed them, then ask Mesos repeatedly until the task has ended."""
+"""Stop instances: wait until edges and callers have removed them, then ask Mesos until the task has ended."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class _Kill:
 class Killer:
     """`run()` works until it is cancelled. It continues the kills of the former leader.
 
-    `takeover`: routers listened to a former leader.
+    `takeover`: routers listened to a former leader. `callers`: like `Edges.using`, for agents.
     """
 
     def __init__(
@@ -56,6 +56,7 @@ class Killer:
         edges: Edges | None = None,
         retry_seconds: float = 10.0,
         now: Callable[[], float] = clock.monotonic,
+        callers: Callable[[Instance, float], list[str]] = lambda *_: [],
     ) -> None:
         self.killed = 0  # number of killed instances
         self._mesos = mesos
@@ -64,6 +65,7 @@ class Killer:
         self._app_of = app_of
         self._drain_seconds = drain_seconds
         self._edges = edges or Edges()
+        self._callers = callers
         self._retry = retry_seconds
         self._now = now
         self._kills: dict[str, _Kill] = {}
@@ -152,11 +154,11 @@ class Killer:
             return
         app = self._app_of(instance.app_id)
         # Edges report no tasks of a removed application.
-        if app and kill.drain and not kill.sent and (using := self._edges.using(instance.task_id, kill.drain)):
+        if app and kill.drain and not kill.sent and (using := self._using(instance, kill.drain)):
             if self._now() < kill.latest:
                 self._push(instance.id, kill, self._now() + _EDGES_AGAIN)
                 return
-            log.warning("%s is stopped, although these edges may still use it: %s", instance.id, ", ".join(using))
+            log.warning("%s is stopped, although these nodes may still use it: %s", instance.id, ", ".join(using))
         grace = app.task_kill_grace_period_seconds if app else None
         wait = self._retry
         try:
@@ -170,6 +172,9 @@ class Killer:
             log.exception("%s cannot be killed, tried again in %g s", instance.id, wait)
         if instance.id in self._kills:
             self._push(instance.id, kill, self._now() + wait)
+
+    def _using(self, instance: Instance, within: float) -> list[str]:
+        return [*self._edges.using(instance.task_id, within), *self._callers(instance, within)]
 
     def _schedule(self, instance: Instance, drain: float, *, wipe: bool, drained: float = 0.0) -> None:
         due = self._now() + max(drain - drained, 0.0)

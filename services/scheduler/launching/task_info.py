@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -13,6 +13,7 @@ from services.scheduler.instances.instance import Instance
 from services.scheduler.placement.containers import container_info, labels
 from services.scheduler.placement.environment import changes_docker, is_reserved, variables
 from services.scheduler.placement.health import agents_check, app_check, health_check
+from services.scheduler.placement.links import linked
 from services.scheduler.placement.matching import Match
 from services.scheduler.placement.new_relic import LICENSE, NewRelic, new_relic_variables
 from services.scheduler.placement.ports import TaskPorts, task_ports
@@ -36,6 +37,7 @@ class TaskSettings:
     policy: Mapping[str, Permissions] = field(default_factory=lambda: AS_MARATHON)
     vault: Vault | None = None
     seal_variables: bool = False  # also those of `env`, not only secrets
+    apps: Callable[[], Container[str]] | None = None  # the ids of all; with them, containers are linked
 
 
 def build(
@@ -64,6 +66,8 @@ def build(
     may = of_app(settings.policy, app.id)
     if container and container["type"] == "DOCKER":
         container["docker"]["parameters"] += limits.parameters(app, may)
+        if settings.apps:
+            container["docker"] = linked(container["docker"], app, instance.task_id, settings.apps())
     info: Json = {
         "name": task_name(app.id),
         "task_id": {"value": instance.task_id},

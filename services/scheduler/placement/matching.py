@@ -9,6 +9,7 @@ from enum import StrEnum
 from typing import Any
 
 from services.common.resources import UNRESERVED
+from services.scheduler.definitions import calls
 from services.scheduler.definitions.app import App
 from services.scheduler.instances.health import Health
 from services.scheduler.instances.instance import Instance, new_id
@@ -88,6 +89,8 @@ class Match:
             host_ports=self.host_ports,
             staged_at=staged_at,
             since=staged_at,
+            uses=calls.uses(calls.hosts(app)),
+            own_ports=calls.own_ports(app),
         )
         if app.health_checks:
             ports = task_ports(app, self.ports, instance.task_id)

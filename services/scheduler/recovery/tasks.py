@@ -10,6 +10,7 @@ from typing import Any
 
 from services.common import task_ids, times
 from services.scheduler import clock
+from services.scheduler.definitions import calls
 from services.scheduler.definitions.app import App, HealthCheck
 from services.scheduler.definitions.group import NO_VERSION
 from services.scheduler.instances import updates
@@ -41,6 +42,7 @@ def newer(task: Json, agent: Agent, apps: Mapping[str, App]) -> Instance:
         staged_at=began(task),
         newer=True,
         adopted_task=task["id"],
+        uses=calls.uses(calls.labelled(_labels(task))) or None,
     )
     if app is not None:
         instance.checks = tuple(_harmless(check, instance.host_ports) for check in app.health_checks)
@@ -81,6 +83,13 @@ def began(task: Json) -> str:
     """Return the time of the task's first status, or now if it has none."""
     moments = [status["timestamp"] for status in task.get("statuses", ())]
     return times.text(datetime.fromtimestamp(min(moments), UTC)) if moments else clock.now()
+
+
+def _labels(task: Json) -> dict[str, str]:
+    """Return the labels, from a plain list or from a Labels message."""
+    found = task.get("labels", ())
+    entries = found.get("labels", ()) if isinstance(found, Mapping) else found
+    return {each["key"]: each.get("value", "") for each in entries}
 
 
 def _host_ports(task: Json, app: App | None) -> tuple[int, ...]:

@@ -7,7 +7,7 @@ leader reads one node per job, however many runs it had.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Protocol
 
 from services.scheduler.definitions.run import FAILURES, SCHEDULED, History, Run, State
@@ -31,6 +31,7 @@ class Ledger:
 
     def __init__(self, store: Store, runs: Iterable[Run] = (), histories: Iterable[History] = ()) -> None:
         self._store = store
+        self._listeners: list[Callable[[Run], None]] = []
         self._active: dict[str, dict[str, Run]] = {}  # app id -> run id -> run
         self._histories: dict[str, dict[str, History]] = {}  # app id -> job -> history
         self._unsaved_runs: dict[str, Run | None] = {}  # by the name of the node; None: to be deleted
@@ -47,6 +48,12 @@ class Ledger:
             else:  # the former leader stored its end, but did not delete this node
                 self._unsaved_runs[stored.name(run.app, run.id)] = None
                 self._work.set()
+
+    def listen(self, listener: Callable[[Run], None]) -> None:
+        """Call `listener` with each active run, and after each change of a run. It must be quick and must not raise."""
+        self._listeners.append(listener)
+        for run in self.all_active():
+            listener(run)
 
     def get(self, app_id: str, run_id: str) -> Run | None:
         """Return a run, ended or not, or None."""
@@ -90,6 +97,7 @@ class Ledger:
         """Store the changes of a run that has not ended."""
         self._unsaved_runs[stored.name(run.app, run.id)] = run
         self._work.set()
+        self._tell(run)
 
     def end(self, run: Run, state: State, message: str, moment: float) -> None:
         """End a run, and move it into its history."""
@@ -109,6 +117,7 @@ class Ledger:
         if history.schedule and (state in FAILURES or state is State.SUCCEEDED):
             history.failing = state in FAILURES
         self.save(history)
+        self._tell(run)
 
     def save(self, history: History) -> None:
         """Store the changes of a history."""
@@ -164,6 +173,10 @@ class Ledger:
                 run_nodes[name] = stored.from_run(run)
             await pace.turn()
         await self._store.save_runs(history_nodes, run_nodes)
+
+    def _tell(self, run: Run) -> None:
+        for listener in self._listeners:
+            listener(run)
 
     def _insert(self, run: Run) -> None:
         self._active.setdefault(run.app, {})[run.id] = run

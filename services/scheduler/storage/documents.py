@@ -15,7 +15,7 @@ from services.scheduler.storage.writer import StorageError
 
 PACK_ABOVE = 16_384  # bytes; shorter nodes stay readable
 _INSTANCE_FIELDS = tuple(item.name for item in fields(Instance))
-_TUPLES = ("host_ports", "ip_addresses")
+_TUPLES = ("host_ports", "ip_addresses", "own_ports")
 _RECORDS = {"checks": Check, "health": Health}
 
 
@@ -64,6 +64,8 @@ def to_instance(document: dict[str, Any]) -> Instance:
         known["condition"] = Condition(known["condition"])
         for name in _TUPLES:
             known[name] = tuple(known.get(name, ()))
+        if known.get("uses") is not None:
+            known["uses"] = tuple(known["uses"])
         for name, kind in _RECORDS.items():
             known[name] = tuple(kind(*values) for values in known.get(name, ()))
         return Instance(**known)

@@ -1,0 +1,61 @@
+"""Describe a used application for the agents of its callers. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from services.common import links, no_contact
+from services.scheduler.definitions import calls
+from services.scheduler.definitions.app import App
+from services.scheduler.instances.instance import Condition, Instance
+from utopia.definition import labels
+
+_HTTP, _HTTPS = 80, 443
+_OUT_OF_REACH = (Condition.UNREACHABLE, Condition.UNREACHABLE_INACTIVE)
+
+
+def serving(app: App, instances: Collection[Instance]) -> list[Instance]:
+    """Return the instances that get new connections.
+
+    Without a healthy one, return those that are cut off from the control nodes, as routers do. Agents may reach them.
+    """
+    ready = [each for each in instances if each.host_ports and (each.ready or not app.readiness_checks)]
+    healthy = [each for each in ready if each.condition is Condition.RUNNING and _is_healthy(each)]
+    return sorted(healthy or filter(_is_cut_off, ready), key=lambda each: each.id)
+
+
+def target(app: App, instances: Collection[Instance], addresses: Mapping[str, str]) -> links.Target:
+    """Return the target with these instances. The ports of the edges stay valid, because callers dial them too."""
+    declared, tcp = calls.own_ports(app), calls.edge_ports(app)
+    former = {port: index for port, index in ({_HTTP: 0} | tcp).items() if port not in declared}
+    by_edges = [*former] if labels.HTTP2 in app.labels or labels.ALLOW in app.labels else []
+    if declared and _HTTPS not in declared and app.labels.get(labels.SERVED) != "false":
+        by_edges.append(_HTTPS)
+    found = tuple(
+        links.Instance(each.task_id, addresses[each.hostname], _ports(each, each.own_ports or declared, former))
+        for each in instances
+        if addresses[each.hostname]
+    )
+    return links.Target(found, tuple(tcp), tuple(by_edges))
+
+
+def _ports(instance: Instance, own: tuple[int, ...], former: Mapping[int, int]) -> tuple[tuple[int, int], ...]:
+    found: dict[int, int] = {}
+    for port, index in (*((port, index) for index, port in enumerate(own)), *former.items()):
+        if port and index < len(instance.host_ports):
+            found.setdefault(port, instance.host_ports[index])
+    return tuple(found.items())
+
+
+def _is_healthy(instance: Instance) -> bool:
+    return not instance.checks if instance.healthy is None else instance.healthy
+
+
+def _is_cut_off(instance: Instance) -> bool:
+    if instance.started_at is None or instance.condition not in (Condition.RUNNING, *_OUT_OF_REACH):
+        return False
+    if not instance.health:
+        return _is_healthy(instance)
+    return all(
+        each.first_success and (each.alive is not False or no_contact.is_cause(each.cause)) for each in instance.health
+    )
