@@ -16,6 +16,7 @@ _PAGES = {
     "/hosts": "/hosts",
     "/hosts/{host}": "/hosts/{host}",
     "/routes": "/routes",
+    "/calls": "/calls",
     "/alerts": "/alerts",
     "/audit": "/audit",
 }

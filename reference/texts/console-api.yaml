@@ -11,6 +11,7 @@ heading deployments: Deployments
 heading exec: Runs and shells
 heading people: Logins and people
 heading reading: Applications
+heading calls: Calls between applications
 heading robots: Logins and people
 heading rules: House rules
 heading runs: Runs and shells
@@ -38,6 +39,7 @@ query grep: >-
   time where it ended.
 query host: Only folders on this host.
 query instance: Only lines of this instance.
+query of: Only calls from or to these teams and applications, such as `shop,pay/api`.
 query only: "`request` declines the request instead."
 query process: Only lines of this process.
 query release: Only lines of this release.
@@ -149,6 +151,8 @@ GET /v1/apps/{team}/{name}/releases: >-
 GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
   A stream that ends with the verdict. Request it if the `end` of the deployment has `watch`.
 GET /v1/apps/{team}/{name}/logs: A stream of log lines, marks and notes.
+GET /v1/calls: >-
+  The environment's `mode`, the `silent` hosts, the `calls` in `uses`, and the `refused` ones, each with `text` and `next`.
 GET /v1/data: >-
   `{"folders": [{"app", "host", "bytes", "state"}], "unanswered": [{"host", "reason"}]}`. `former` lists the folders that
   restores have set aside, with a `name`.

@@ -11,6 +11,7 @@ from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
 from services.console.api import about, data, deployments, limits, paths, people, reading, robots, streams, welcome
 from services.console.api import backups as backups_api
+from services.console.api import calls as calls_api
 from services.console.api import certificates as certificates_api
 from services.console.api import config as config_api
 from services.console.api import exec as exec_api
@@ -21,6 +22,7 @@ from services.console.api import webhooks as webhooks_api
 from services.console.api.requests import CONSOLE
 from services.console.pages import actions, audit, files, logs, manual, overview, start, teams
 from services.console.pages import application as application_page
+from services.console.pages import calls as calls_page
 from services.console.pages import config as config_page
 from services.console.pages import deployments as deployment_page
 from services.console.pages import jobs as jobs_page
@@ -41,6 +43,7 @@ PAGES = (
     actions,
     logs,
     platform_pages,
+    calls_page,
     teams,
     audit,
     jobs_page,
@@ -67,7 +70,7 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
-    for module in (*MODULES, certificates_api, webhooks_api, *PAGES):
+    for module in (*MODULES, calls_api, certificates_api, webhooks_api, *PAGES):
         app.add_routes(module.ROUTES)
     return app
 

@@ -21,6 +21,7 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "data": {"plan": ("yes",)},
     "certificate": {"team": ("app", "file")},
     "webhook": {"team": ("app", "file")},
+    "calls": {"all": ("app", "file")},
     "status": {"app": ("all",), "all": ("file",)},
 }
 _SPELLINGS = {"url": "a URL", "source": "--from"}

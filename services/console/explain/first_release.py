@@ -6,7 +6,7 @@ import asyncio
 import time
 from collections.abc import Sequence
 
-from services.console.explain import status
+from services.console.explain import refused_calls, status
 from services.console.explain.problem import Problem
 from services.console.phrases import short_duration
 from services.console.platform.context import Console
@@ -61,7 +61,8 @@ async def explanation(console: Console, app: str, release: Release) -> Json:
         facts=[(name, error[key]) for name, key in (("result", "what"), ("cause", "cause")) if error.get(key)],
         next=[*steps, "utopia deploy    try again", "utopia remove    or give it up"],
     )
-    return {"title": unreleased.problem(release), "problems": [problem.document()], "risks": [], "notes": []}
+    found = {"title": unreleased.problem(release), "problems": [problem.document()], "risks": [], "notes": []}
+    return await refused_calls.in_explanation(console, app, found)
 
 
 async def _attempt(console: Console, app: str) -> Release | None:

@@ -16,6 +16,7 @@ from services.console.explain import (
     first_release,
     jobs,
     lost_data,
+    refused_calls,
     serving,
     situation,
     status,
@@ -150,6 +151,7 @@ async def explanation(console: Console, name: str) -> Json:
     """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError."""
     found, failed = await asyncio.gather(_with_workers(console, name, _explanation), jobs.failed(console, name))
     document = jobs.in_explanation(in_explanation(*found), failed)
+    document = await refused_calls.in_explanation(console, name, document)
     document["risks"] = [*await changed_secrets.risks(console, name), *document["risks"]]
     if document["problems"]:
         document["notes"] = [*document["notes"], *await changed_secrets.notes(console, name)]

@@ -27,5 +27,7 @@ def address(settings: Settings, app: str, routes: list[str]) -> str:
 
 
 def tcp_address(application: Application) -> str:
-    """Return where other applications reach one with `tcp`, or an empty text."""
+    """Return where other applications reach one with `tcp` or `private`, or an empty text."""
+    if application.private and application.port:
+        return f"{internal_name(application.id)}:{application.port}"
     return f"{internal_name(application.id)}:{application.tcp}" if application.tcp else ""

@@ -6,6 +6,8 @@ from collections.abc import Iterator
 
 from services.console.rules.finding import Finding, Proposal
 from services.console.runs.scheduler import OURS, SWITCH
+from utopia.definition import calls
+from utopia.names import some
 
 
 def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
@@ -19,3 +21,28 @@ def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
             steps = (f"remove `{key}` from utopia.yaml, or {SWITCH}",)
             refuses = key != "callers" and not proposal.kind.scales
             yield Finding(key, f"`{key}` cannot work on {around.environment}", cause, steps, refuses=refuses)
+
+
+def are_admitted(proposal: Proposal) -> Iterator[Finding]:
+    """Report a used application whose `callers` lacks this one. Refuse only a file's new call that cannot work."""
+    known, own, before = proposal.around.calls, proposal.spec.application.id, proposal.before
+    for used in proposal.spec.uses:
+        if known and known.denies(used, own):
+            verdict = "refuses these calls" if known.closed else "will refuse these calls when it is closed"
+            yield Finding(
+                "uses",
+                f"{used} does not name {own} under `callers`, so {proposal.around.environment} {verdict}",
+                next_steps=(known.admission(used, own),),
+                refuses=bool(known.closed) and proposal.kind.reads_file and not (before and used in before.uses),
+            )
+
+
+def keeps_callers(proposal: Proposal) -> Iterator[Finding]:
+    """Warn if `callers` loses an application that uses this one."""
+    known, app = proposal.around.calls, proposal.spec.application
+    if known is None:
+        return
+    using = (name for name, each in known.apps.items() if app.id in each.uses and not known.denies(app.id, name))
+    if lost := sorted(name for name in using if not calls.admits(app.id, app.callers, name)):
+        when = "" if known.closed else f" when {proposal.around.environment} is closed"
+        yield Finding("callers", f"`callers` no longer names {some(lost)}; their calls will fail{when}", refuses=False)

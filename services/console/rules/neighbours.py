@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from services.console.phrases import joined
 from services.console.rules.finding import Finding, Proposal
-from utopia.definition import routes
+from utopia.definition import internal_name, routes
 
 _MOST_CALLERS = 10  # that are named
 
@@ -29,9 +29,21 @@ def free_routes(proposal: Proposal) -> Iterator[Finding]:
         elif other := next((each for each in foreign if routes.overlap(route, each)), None):
             cause = f"{other} leads to {foreign[other]}, and only applications of one team can share a host name"
             yield Finding("routes", f"{route} overlaps with a route of another team", cause, advice, http=409)
-        elif team in around.teams and team != own:
+        elif team != own and (team in around.teams if name == "*" else f"{team}/{name}" in around.named):
             cause = f"other applications find {team}/{name} by this name"
             yield Finding("routes", f"{host} belongs to team {team}", cause, advice, http=409)
+
+
+def free_name(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse the first route of an application whose NAME.TEAM is another team's real domain: the edges need both."""
+    app = proposal.spec.application
+    if not proposal.spec.routes or (proposal.before and proposal.before.routes):
+        return
+    for route, other in proposal.around.routes.items():
+        if routes.host(route) == internal_name(app.id) and not other.startswith(f"{app.team}/"):
+            cause = f"other applications would find {app.id} by this name"
+            steps = ("choose another `name` in utopia.yaml, or set `private: true`",)
+            yield Finding("name", f"{route} already leads to {other}", cause, steps, http=409)
 
 
 def free_port(proposal: Proposal) -> Iterator[Finding]:

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from services.console.platform import marathon, marathon_lists, router
+from services.console.platform import links, marathon, marathon_lists, router
 from services.console.platform.context import Console
 from services.console.platform.registries import Lookup
 from services.console.records import migration
@@ -30,6 +30,8 @@ class Surroundings:
     teams: Collection[str] = ()
     absent: Collection[str] = ()
     images: Mapping[str, Lookup] = field(default_factory=dict)
+    calls: links.Links | None = None  # if it calls other teams, or they may call it
+    named: Collection[str] = ()  # the other applications, and all that they use; only for new routes
 
 
 async def callers(console: Console, app: str) -> list[str]:
@@ -56,6 +58,9 @@ async def gather(
     needs_labels = any(edge_labels(spec.application) for spec in changed)
     used = sorted({app for spec in specs for app in spec.uses if all(map(is_label, app.split("/")))})
     found = await asyncio.gather(*(marathon.read(console.marathon, f"/{app}") for app in used))
+    crosses_teams = any("/" in name for spec in specs for name in spec.application.uses) or bool(
+        before and before.application.callers
+    )
     return Surroundings(
         environment=settings.environment,
         scheduler=settings.scheduler,
@@ -67,4 +72,6 @@ async def gather(
         teams={each["id"].split("/")[1] for each in others},
         absent={app for app, live in zip(used, found, strict=True) if live is None},
         images=images,
+        calls=await links.read(console) if crosses_teams else None,
+        named={name for each in others for name in (each["id"].strip("/"), *dict(migration.uses(each)))},
     )

@@ -36,7 +36,8 @@ ROUTES = {"/pay/web": {"Acl": "hdr(host) -i pay.example.com web.pay"}}
         ("tcp: 15004", "port 15004 already leads to pay/api"),
         ("tcp: 15005", ""),
         ("routes: [pay.example.com]", "pay.example.com already leads to pay/web"),
-        ("routes: [new.pay]", "new.pay belongs to team pay"),
+        ("routes: [db.pay]", "db.pay belongs to team pay"),
+        ("routes: [company.pay]", ""),
         ("routes: [new.shop, example.com]", ""),
     ],
 )

@@ -67,7 +67,6 @@ def test_bamboo_refuses_what_it_would_ignore(platform, more):
         ("shop.example/web", "already leads to shop/web"),
         ("*.example.com", "belongs to the platform"),
         ("web.pay/cart", "overlaps"),
-        ("new.pay/cart", "belongs to team pay"),
     ],
 )
 def test_routes_of_others(platform, route, said):

@@ -38,3 +38,21 @@ def test_an_expected_application_may_be_missing_but_a_secret_only_in_the_plan():
         asyncio.run(platform.plan("deploy", file=text, expected_secrets=("NEW",)))
     with pytest.raises(ConsoleError, match="NEW is not set"):
         asyncio.run(platform.do("deploy", file=text, **expected))
+
+
+def test_a_domain_that_ends_in_a_team_goes_to_the_first_who_needs_it():
+    platform = Planning()
+    platform.answers["/v2/apps"] = {"apps": [caller("dev", "web", ["gone"])]}
+    assert asyncio.run(platform.plan("deploy", file=file(routes="company.dev")))["changed"]
+    for route in ("web.dev/cart", "gone.dev"):
+        with pytest.raises(ConsoleError, match="belongs to team dev"):
+            asyncio.run(platform.deploy(routes=route))
+    platform.answers["/api/services"] = {"/dev/web": {"Acl": "hdr(host) -i cart.shop"}}
+    with pytest.raises(ConsoleError, match="already leads to dev/web"):
+        asyncio.run(platform.deploy())
+    assert asyncio.run(platform.deploy(private=True))["changed"]
+
+
+def test_the_first_of_two_that_call_each_other_can_be_deployed():
+    found = asyncio.run(Planning().deploy(uses="pay/api", callers="pay/api"))
+    assert "warning: pay/api does not exist on local" in lines(found)

@@ -62,6 +62,24 @@ transcripts:
       next: set `memory: 256` in utopia.yaml, then run `utopia deploy`
             utopia rollback    return to release 6
 
+  - title: what closing would refuse
+    command: calls -e prod -a shop/cart
+    console:
+      - GET /v1/calls?of=shop%2Fcart:
+          mode: open
+          silent: []
+          calls: [{caller: shop/cart, target: pay/api, state: not in callers}]
+          refused: [{text: Closing the environment would refuse 3 calls., next: [ask team pay]}]
+    status: 14
+    screen: |
+      shop/cart on prod      open
+
+      caller      uses      state
+      shop/cart   pay/api   not in callers
+
+      Closing the environment would refuse 3 calls.
+      next: ask team pay
+
   - title: releases
     command: releases -a shop/cart
     console:

@@ -1,0 +1,56 @@
+"""Add the refused calls of an application to the answer of `utopia why`."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from services.console.errors import AwayError
+from services.console.explain import calls, evidence
+from services.console.explain.problem import Problem
+from services.console.logs import lines
+from services.console.platform import links, log_index
+from services.console.platform.context import Console
+from services.console.records import recent, workers
+
+Json = dict[str, Any]
+_RECENT = 600  # s for which a refused call is a problem, unless a release has followed
+_LINES = 200  # of the log, in which unknown host names are searched
+_MOST = 10  # calls that are explained
+
+
+async def in_explanation(console: Console, name: str, explanation: Json) -> Json:
+    """Return the explanation of TEAM/NAME with its own calls as problems or risks, and those of others as notes."""
+    try:
+        known = await links.read(console)
+    except AwayError as error:
+        note = Problem(f"Refused calls are not known, because {error.service} does not answer.")
+        return explanation | {"notes": [*explanation["notes"], note.document()]}
+    if known is None:
+        return explanation
+    now, releases = time.time(), await recent.read(console, name)
+    since = max(now - _RECENT, releases[0].at if releases else 0)
+    found: dict[str, list[Problem]] = {"problems": [], "risks": [], "notes": []}
+    refused = sorted(calls.document(known, now, [name])["refused"], key=lambda each: each["caller"] != name)
+    for each in refused[:_MOST]:
+        fails = known.closed and each["enforced"] and (each["way"] == "name" or each["last"] >= since)
+        kind = "notes" if each["caller"] != name else "problems" if fails else "risks"
+        found[kind].append(Problem(each["text"], next=each["next"]))
+    if refused[_MOST:]:
+        found["notes"].append(Problem("There are more such calls.", next=["utopia calls"]))
+    wanted = lines.Wanted(app_id=f"/{name}", processes=tuple(workers.named(releases)))
+    for host, target in calls.not_found(known, name, await _log(console, wanted, since)).items():
+        text = f"Its log shows that the host name {host} was not found. `uses` does not name {target}."
+        found["problems"].append(Problem(text, next=calls.allowing(known, name, target)))
+    return explanation | {
+        kind: [*explanation.get(kind, ()), *(each.document() for each in more)] for kind, more in found.items() if more
+    }
+
+
+async def _log(console: Console, wanted: lines.Wanted, since: float) -> list[str]:
+    """Return the latest lines. A name that does not resolve sends no packet, so no agent sees that call."""
+    query = lines.query(wanted, since=lines.moment(since), size=_LINES, newest=True)
+    try:
+        return [line.text for line in lines.parse(await log_index.search(console, query, evidence.SECONDS))]
+    except AwayError:
+        return []

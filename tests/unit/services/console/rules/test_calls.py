@@ -1,0 +1,45 @@
+"""Plans of applications that call other teams, or are called by them."""
+
+import asyncio
+
+import pytest
+from linked_apps import answer
+from planning_console import Planning, lines
+
+from services.console.errors import ConsoleError
+
+
+def platform(*, closed):
+    made = Planning()
+    made.answers["/v2/links"] = answer(closed=closed)
+    made.answers["/v2/apps/pay/api"] = {"app": {"id": "/pay/api", "version": "0"}}
+    return made
+
+
+def test_a_missing_caller_stops_only_a_new_call_in_a_closed_environment():
+    with pytest.raises(ConsoleError, match="pay/api does not name shop/cart under `callers`"):
+        asyncio.run(platform(closed=True).deploy(uses="pay/api", callers="ads"))
+    made = platform(closed=False)
+    [warning] = asyncio.run(made.deploy(uses="pay/api", callers="ads"))["warnings"]
+    assert warning["next"] == ["ask team pay to deploy pay/api with `callers: [bank, shop/cart]`"]
+    made.answers["/v2/links"] = answer()
+    [warning] = asyncio.run(made.deploy(uses="pay/api", callers="ads", memory=64))["warnings"]
+    assert warning["what"].endswith("local refuses these calls")
+
+
+def test_a_plan_names_the_callers_that_it_shuts_out():
+    made = platform(closed=True)
+    asyncio.run(made.deploy(callers="ads", uses="db", private=True))
+    labels = made.live["labels"]
+    assert (labels["UTOPIA_CALLERS"], labels["UTOPIA_USES"], made.job.url) == ("ads", "db.shop=shop/db db=shop/db", "")
+    assert lines(asyncio.run(made.deploy(callers="ads/other", uses="db", private=True))) == [
+        "callers: ads -> ads/other",
+        "warning: `callers` no longer names ads/banner; their calls will fail",
+    ]
+
+
+def test_the_original_marathon_has_no_private_applications():
+    made = Planning(scheduler="marathon")
+    with pytest.raises(ConsoleError, match="`private` cannot work"):
+        asyncio.run(made.deploy(private=True))
+    assert asyncio.run(made.deploy(uses="db", callers="pay"))["changed"]

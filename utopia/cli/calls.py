@@ -1,0 +1,41 @@
+"""Show which applications call each other."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+
+from utopia.errors import Exit
+from utopia.screen.output import Screen
+
+HELP = "Show who calls whom, and which calls a closed environment refuses"
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the options."""
+    parser.add_argument("--all", action="store_true", help="of all teams, also next to a utopia.yaml")
+
+
+def run(args: argparse.Namespace, screen: Screen) -> int:
+    """Return PROBLEM if a call is not allowed, or if the calls of a host are not known."""
+    from utopia.cli import _context
+    from utopia.names import some
+    from utopia.screen import layout
+
+    console = _context.console(args)
+    is_one = args.app or Path(args.file).is_file()
+    scope = [] if args.all else [_context.app(args)] if is_one else console.get("/v1/me")["teams"]
+    found = console.get("/v1/calls", {"of": ",".join(scope)})
+    screen.json(found)
+    rows = [(each["caller"], each["target"], each["state"]) for each in found["calls"]]
+    screen.lines([layout.heading(", ".join(scope) or "all teams", console.environment.name, found["mode"]), ""])
+    screen.lines(layout.table([("caller", "uses", "state"), *rows]) if rows else ["There are no calls in `uses`."])
+    for each in found["refused"]:
+        screen.lines(["", each["text"], *layout.steps("next: ", each["next"])])
+    if found["silent"]:
+        screen.warn(f"the calls from {some(found['silent'])} are not known; ask an operator to run `bootstrap status`")
+    elif not found["refused"]:
+        screen.lines(
+            ["", "No call is refused." if found["mode"] == "closed" else "Closing would refuse no known call."]
+        )
+    return Exit.PROBLEM if found["refused"] or found["silent"] else Exit.OK
