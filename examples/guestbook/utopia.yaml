@@ -4,6 +4,6 @@ port: 8080
 health: /health
 instances: 2
 memory: 64
-uses: [guestbook-db]    # its host name is guestbook-db.examples
+uses: [guestbook-db]    # this is also its host name
 config:
-  DATABASE: redis://guestbook-db.examples:15379
+  DATABASE: redis://guestbook-db:6379

@@ -3,5 +3,5 @@ team: examples
 memory: 64
 uses: [clock]
 config:
-  PAGES: http://clock.examples/ http://clock.examples/health
+  PAGES: http://clock:8080/ http://clock:8080/health
   EVERY: 10

@@ -27,4 +27,6 @@ def test_called_applications_exist(app):
     """Every host name in `config` belongs to an application in `uses`, with its port."""
     called = set(re.findall(r"//([\w.-]+(?::\d+)?)", " ".join(app.config.values())))
     used = [APPS[f"{app.team}/{name}"] for name in app.uses]
-    assert called == {definition.internal_name(other.id) + (f":{other.tcp}" if other.tcp else "") for other in used}
+    assert called == {
+        f"{each.name}.{each.team}:{each.tcp}" if each.tcp else f"{each.name}:{each.port}" for each in used
+    }

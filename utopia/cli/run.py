@@ -52,10 +52,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             health = local.wait_until_healthy(running, app, saved.domains, screen.warn)
             screen.line(f"  {health}")
             port = running.port(app.port) if app.port else None
-            ports = {name: running.port(inside) for name, inside in app.ports.items()}
+            ports = {name: running.port(inside, udp=name in app.udp) for name, inside in app.ports.items()}
             screen.json({"app": app.id, "health": health, "port": port, "ports": ports})
             if port:
-                screen.lines(["", f"{'' if app.tcp else 'http://'}localhost:{port}"])
+                screen.lines(["", f"{'' if app.tcp or app.private else 'http://'}localhost:{port}"])
             screen.lines(f"{name}: localhost:{outside}" for name, outside in ports.items())
             for at, text in running.follow():
                 shown += 1

@@ -57,9 +57,10 @@ class Container:
         """Return whether it was killed at its memory limit."""
         return bool(self._state().get("OOMKilled"))
 
-    def port(self, inside: int) -> int:
+    def port(self, inside: int, *, udp: bool = False) -> int:
         """Return the port on this machine that leads to a port of the container."""
-        output = docker.run(["port", self.id, f"{inside}/tcp"], what=f"port {inside} is not published")
+        named = f"{inside}/{'udp' if udp else 'tcp'}"
+        output = docker.run(["port", self.id, named], what=f"port {inside} is not published")
         return int(output.splitlines()[0].rpartition(":")[2])
 
     def listening(self) -> tuple[list[int], list[int]] | None:

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from utopia.definition import Application, Health, container_setup, health_request, labels, marathon, references
 from utopia.definition.marathon import health_host
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container, docker, probes
+from utopia.machine import container, docker, neighbours, probes
 from utopia.machine.container import Container, Options
 
 LIMITS = ("--pids-limit=4096", "--security-opt=no-new-privileges")  # the scheduler's default policy adds these
@@ -67,7 +67,9 @@ def options(app: Application, secrets: Mapping[str, bytes] | None = None, origin
     definition["env"] |= {name: references.filled(value, texts) for name, value in app.config.items()}
     if app.tcp:  # other applications that run here find it at this address
         more.append(f"--publish={container.shared_address()}:{app.tcp}:{app.port}")
-    ports = [port for port in (app.port, *app.ports.values()) if port]
+    more = [*(each for each in more if not each.startswith("--add-host=")), *neighbours.options(app)]
+    more += [f"--publish=127.0.0.1::{app.ports[name]}/udp" for name in app.udp]
+    ports = [port for name, port in (("", app.port), *app.ports.items()) if port and name not in app.udp]
     return Options(
         ports={port: port if port != app.tcp and container.is_free(port) else 0 for port in ports},
         variables={name: value for name, value in definition["env"].items() if isinstance(value, str)}

@@ -1,6 +1,6 @@
 name: guestbook-db
 team: examples
 port: 6379
-tcp: 15379       # a port of the edges: other applications reach it at guestbook-db.examples:15379
+private: true    # no route: applications that use it reach it at guestbook-db:6379
 data: /data      # stays on one host, where the only instance always runs
 memory: 128

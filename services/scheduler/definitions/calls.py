@@ -31,7 +31,7 @@ def hosts(app: App, existing: Container[str] | None = None) -> dict[str, str]:
     """
     if labels.USES in app.labels or RELEASE_LABEL not in app.labels or app.container is None:
         return labelled(app.labels)
-    found = {}
+    found: dict[str, str] = {}
     for host in (value.partition(":")[0] for key, value in app.container.parameters if key == "add-host"):
         name, _, team = host.partition(".")
         if _USED.fullmatch(used := f"{team}/{name}") and (existing is None or f"/{used}" in existing):

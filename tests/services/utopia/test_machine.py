@@ -133,6 +133,19 @@ def test_an_application_finds_its_database_by_name(folder):
         eventually(lambda: running.last_lines() == ["17 rows"], 60, lambda: str(running.last_lines()))
 
 
+def test_an_application_finds_a_private_one_by_its_short_name_and_alias(folder):
+    cache = Application("cache", "shop", port=6379, private=True, ports={"dns": 53}, udp=("dns",))
+    server = images.build(folder("while true; do nc -l -p 6379 -e echo hit; done"))
+    script = "for name in cache my_cache cache.shop; do until nc $name 6379 2>&1 | grep hit; do sleep 0.2; done; done"
+    client = Application("cart", "shop", uses=("cache",), aliases={"my_cache": "cache"}, command=script)
+    with (
+        container.started(server, local.options(cache)) as used,
+        container.started(BASE, local.options(client)) as running,
+    ):
+        assert used.port(53, udp=True)
+        eventually(lambda: running.last_lines() == ["hit"] * 3, 60, lambda: str(running.last_lines()))
+
+
 def test_init_finds_a_server_without_cat_that_is_built_from_a_wider_context(folder, tmp_path, monkeypatch):
     made = folder("true")
     (tmp_path / "shared").write_text("fine")
