@@ -130,22 +130,22 @@ def _copied(args: argparse.Namespace, screen: Screen) -> str:
 
 
 def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment) -> str:
-    """Return the file for the folder's Dockerfile."""
+    """Return the file for the folder's Dockerfile. Write that first, if it is missing."""
     from dataclasses import replace
 
     from utopia import definition
+    from utopia.cli import _source
     from utopia.cli._request import registry_of
     from utopia.definition.marathon import health_host
-    from utopia.machine import detection, images, recipe, starter
+    from utopia.machine import detection, images, recipe
     from utopia.screen import layout
 
-    if not (args.context or (folder / "Dockerfile").is_file()):
-        proposal = starter.proposal(folder)
-        steps = ["add a Dockerfile", "or copy from a running application: utopia init --from TEAM/NAME"]
-        raise UtopiaError(f"there is no Dockerfile in {folder}", Exit.INVALID, lines=proposal, next_steps=steps)
+    commands = _procfile(screen, folder) | ({"command": args.command} if args.command else {})
+    has_recipe = args.context or (folder / "Dockerfile").is_file()
+    draft = None if has_recipe else _source.drafted(folder, commands.get("command", ""), saved.registry)
     team, name, reason = _identity(args, screen, folder, saved)
     given: dict[str, Any] = {"name": name, "team": team, "build": args.context, "config": dict(args.config)}
-    given |= _procfile(screen, folder) | ({"command": args.command} if args.command else {})
+    given |= commands
     try:
         app = definition.read(definition.file_text(given), args.file, "")
     except definition.DefinitionError as error:
@@ -154,6 +154,8 @@ def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
             f"{args.file} would not be valid", "correct -a TEAM/NAME, --command or --config", lines=lines
         ) from error
     config = {**_for_the_start(args, screen, folder), **app.config}
+    if draft:
+        _source.write(screen, folder, draft)
     for text in recipe.of(folder, app.build or definition.Build()).warnings():
         screen.warn(text)
     with screen.progress("Building and starting the container to detect its settings...") as show:

@@ -1,0 +1,50 @@
+"""Give a folder of source code its Dockerfile, for `init`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from utopia.dockerfiles import languages
+from utopia.dockerfiles.draft import Draft
+from utopia.dockerfiles.project import Project
+from utopia.errors import Exit, UtopiaError
+from utopia.machine import build_context, starter
+from utopia.screen.output import Screen
+
+
+def drafted(folder: Path, command: str, registry: str) -> Draft:
+    """Return the draft. Raise UtopiaError with what the folder has instead."""
+    project = Project(folder, command, registry)
+    what = f"there is no Dockerfile in {folder}"
+    if own := project.having("Containerfile", "[dD]ockerfile"):
+        raise UtopiaError(what, Exit.INVALID, cause=f"found {own[0]}", next_steps=["make it a file named Dockerfile"])
+    if draft := languages.draft(project):
+        return draft
+    found = " and ".join(f"{name} ({file})" for name, file in languages.found(project).items())
+    inner = [each.name for each in sorted(folder.glob("[!.]*")) if not found and each.is_dir() and _is_project(each)]
+    steps = ["add a Dockerfile", *([f"or run `utopia init` in {', '.join(inner[:10])}"] if inner else [])]
+    raise UtopiaError(
+        what,
+        Exit.INVALID,
+        lines=starter.proposal(folder),
+        cause=f"found {found or 'no known project'}; `init` writes one only for Python, Node, Go and static sites",
+        next_steps=[*steps, "or copy from a running application: utopia init --from TEAM/NAME"],
+    )
+
+
+def _is_project(folder: Path) -> bool:
+    return bool(Project(folder).having("Dockerfile") or languages.found(Project(folder)))
+
+
+def write(screen: Screen, folder: Path, draft: Draft) -> None:
+    """Create the files. They stay if the build fails, so that their owner can correct them."""
+    texts = {".dockerignore": draft.dockerignore, "Dockerfile": draft.dockerfile}
+    new = [name for name in texts if not (folder / name).exists()]
+    for name in new:
+        (folder / name).write_text(texts[name], encoding="utf-8", errors="replace", newline="\n")
+    screen.line(f"Found {draft.found}. Created {' and '.join(reversed(new))}.")
+    for note in draft.notes:
+        screen.warn(note)
+    present = Project(folder).having(".git", *(each.removeprefix("**/") for each in draft.ignored))
+    if copied := [name for name in present if not build_context.is_ignored(folder, folder / "Dockerfile", name)]:
+        screen.warn(f"your .dockerignore lets {', '.join(copied)} into the image; add a line for each")
