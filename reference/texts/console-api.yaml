@@ -86,7 +86,8 @@ body runs.input: The command starts when the client has connected to its input, 
 body runs.term: "`TERM`, for a command with `input` that gets a terminal."
 body runs.job: A job of `utopia.yaml`, instead of `command`.
 body runs.timeout: "Seconds for `command`. Default: one hour"
-body deployments.expected_apps: "For `deploy`: applications in `uses` that may be missing, because you deploy them too."
+body deployments.expected_apps: "For `deploy` and `remove`: the other applications that you deploy or remove."
+body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one."
 body deployments.expected_secrets: "For the plan of `deploy`: secrets that you will set before the start."
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
 body runs.entrypoint: "The words before `command`, instead of the image's `ENTRYPOINT`. Default: `entrypoint` of utopia.yaml"

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from utopia import definition, yaml_file
-from utopia.cli import _files
+from utopia.cli import _files, _set
 from utopia.console import environments
 from utopia.console.client import Console
 from utopia.console.environments import Environment
@@ -53,6 +53,10 @@ def text(args: argparse.Namespace) -> str:
     try:
         return yaml_file.read(path)
     except FileNotFoundError:
+        if args.file == "utopia.yaml" and (found := _set.paths(Path(), 0)):
+            every = [f"or all of them: utopia {args.command_name} --all"] if "all" in args else []
+            what = f"this folder has no {path}, but {', '.join(map(str, found))}"
+            raise UsageError(what, "choose one: --file FILE", *every) from None
         raise UsageError(
             f"there is no {path} in {path.absolute().parent}", "utopia init", "or choose an application: -a TEAM/NAME"
         ) from None

@@ -43,6 +43,14 @@ def image_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--build", action=argparse.BooleanOptionalAction, help="always build the image, or never")
 
 
+def all_option(parser: argparse.ArgumentParser) -> None:
+    """Add `--all`. `--a` stays the abbreviation of `--app` that it was before."""
+    parser.add_argument(
+        "--all", action="store_true", help="each utopia.yaml and NAME.utopia.yaml here and in subfolders"
+    )
+    parser.add_argument("--a", dest="app", default=argparse.SUPPRESS, help=argparse.SUPPRESS)
+
+
 def wait_option(parser: argparse.ArgumentParser) -> None:
     """Add `--wait`. Every command that starts a deployment needs it, because the refusal suggests it."""
     parser.add_argument("--wait", type=duration, default=0, metavar="10m", help="wait for earlier deployments to end")

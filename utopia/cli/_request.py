@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -26,13 +27,26 @@ def deploy(
     about = console.get("/v1/about")
     app = _context.checked(args, screen, text, about["environment"])
     _context.check_app(args, args.file, app.id)
-    request = {"do": "deploy", "file": text, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
+    return completed(args, screen, console, app, about=about, start={"file": text}), app
+
+
+def completed(
+    args: argparse.Namespace,
+    screen: Screen,
+    console: Console,
+    app: Application,
+    *,
+    about: dict[str, Any],
+    start: dict[str, Any],
+) -> dict[str, Any]:
+    """Return the request for a checked file. `start` has its text, and what the request expects of a set."""
+    request = {"do": "deploy", **start, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
     if app.files:
         request["files"] = {each.source: each.content for each in app.files.values()}
     if _must_build(args, screen, console, app, request):
-        _check_secrets(console, app, about["environment"])
+        check_secrets(console, app, about["environment"], start.get("expected_secrets", ()))
         request["image"] = _pushed(args, screen, console, about, app)
-    return request, app
+    return request
 
 
 def is_built_here(app: Application, folder: Path) -> bool:
@@ -64,10 +78,10 @@ def _must_build(
     return False
 
 
-def _check_secrets(console: Console, app: Application, environment: str) -> None:
+def check_secrets(console: Console, app: Application, environment: str, expected: Iterable[str]) -> None:
     """Raise the error that the plan would give, but before the build, which takes long."""
     known = console.get(app_path(app.id, "secrets"))["secrets"] if app.secrets else []
-    if missing := sorted(app.secrets.keys() - {each["name"] for each in known}):
+    if missing := sorted(app.secrets.keys() - {each["name"] for each in known} - set(expected)):
         what, steps = variables.not_set({name: app.secrets[name] for name in missing}, environment)
         more = {"missing_secrets": missing}
         raise UtopiaError(f"{what}; nothing was changed", Exit.INVALID, next_steps=steps, more=more)

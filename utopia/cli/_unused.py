@@ -73,6 +73,8 @@ def options(parser: argparse.ArgumentParser, args: argparse.Namespace) -> Iterat
     reasons = dict.fromkeys(_NEVER.get(command, ()), f"on `{parser.prog}`")
     if "app" in given and command not in _READ_THE_FILE:
         reasons.setdefault("file", "with --app")
+    if "all" not in given:
+        reasons["local_secrets"] = "without --all"
     for stronger, weaker in _REPLACES.get(command, {}).items():
         if stronger in given:
             reasons = dict.fromkeys(weaker, f"with {_spelled(stronger)}") | reasons

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import duration, image_options, wait_option
+from utopia.cli._parser import all_option, duration, image_options, wait_option
 from utopia.screen.output import Screen
 
 HELP = "Deploy, show the progress, and roll back on failure"
@@ -25,6 +25,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument("--no-rollback", action="store_true", help="keep failing instances, to inspect them")
     parser.add_argument("--overwrite", action="store_true", help="undo changes that were made outside `utopia`")
+    all_option(parser)
+    parser.add_argument(
+        "--local-secrets", action="store_true", help="with --all: copy missing secrets from this machine"
+    )
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -32,6 +36,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli import _context, _plan_file, _request
     from utopia.cli._deployment import Deployment
 
+    if getattr(args, "all", False):
+        from utopia.cli import _set_deploy
+
+        return _set_deploy.deploy(args, screen)
     console = _context.console(args)
     if args.plan:
         app, request = _plan_file.read(args.plan)

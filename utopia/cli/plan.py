@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import image_options
+from utopia.cli._parser import all_option, image_options
 from utopia.errors import Exit
 from utopia.screen.output import Screen
 
@@ -16,6 +16,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     image_options(parser)
     parser.add_argument("--overwrite", action="store_true", help="undo changes that were made outside `utopia`")
     parser.add_argument("--out", metavar="PLAN", help="save the plan for `utopia deploy --plan PLAN`")
+    all_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -23,6 +24,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli import _context, _plan_file, _request
     from utopia.cli._deployment import Deployment, check_capacity
 
+    if getattr(args, "all", False):
+        from utopia.cli import _set_deploy
+
+        return _set_deploy.plan(args, screen)
     console = _context.console(args)
     request, app = _request.deploy(args, screen, console)
     deployment = Deployment(screen=screen, console=console, app=app.id)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from utopia.cli._parser import wait_option
+from utopia.cli._parser import all_option, wait_option
 from utopia.errors import UsageError
 from utopia.screen.output import Screen
 
@@ -16,15 +16,19 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--yes", action="store_true", help="do not ask")
     wait_option(parser)
+    all_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the removal."""
-    from utopia.cli import _context
+    from utopia.cli import _context, _set_remove
     from utopia.cli._deployment import Deployment
 
+    is_set = getattr(args, "all", False)
     if not (args.yes or screen.asks):
-        raise UsageError("there is no terminal to ask; nothing was changed", "utopia remove --yes")
+        raise UsageError("there is no terminal to ask; nothing was changed", f"utopia remove{' --all' * is_set} --yes")
+    if is_set:
+        return _set_remove.remove(args, screen)
     app = _context.app(args)
 
     def agree(plan: dict[str, Any]) -> bool:

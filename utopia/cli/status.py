@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from utopia.errors import Exit
+from utopia.errors import Exit, UtopiaError
 from utopia.screen.output import Screen
 
 HELP = "Show all applications of your teams, or one with its instances"
@@ -27,8 +27,9 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     console = _context.console(args)
     one = args.app or (Path(args.file).is_file() and not args.all)
     app = _context.app(args) if one else ""
+    members = {} if app else _members(args, screen)
     while True:
-        document, lines, status = _one(console, app) if app else _every(console)
+        document, lines, status = _one(console, app) if app else _every(console, members)
         screen.json(document)
         if not args.watch:
             screen.lines(lines)
@@ -46,12 +47,39 @@ def _one(console: Any, app: str) -> tuple[Any, list[str], int]:
     return document, lines, Exit.PROBLEM if document["problem"] else Exit.OK
 
 
-def _every(console: Any) -> tuple[Any, list[str], int]:
+def _members(args: argparse.Namespace, screen: Screen) -> dict[str, str]:
+    """Return the file of each application in this folder's set. A broken file must not prevent the report."""
+    from utopia.cli import _context, _set
+
+    found = {}
+    for path in map(Path.as_posix, _set.paths(Path()) if args.all or _set.paths(Path(), 0) else ()):
+        try:
+            found[_context.identity(_context.text(_set.changed(args, file=path)), path)] = path
+        except UtopiaError:
+            screen.warn(f"{path} names no application; see `utopia validate --all`")
+    return found
+
+
+def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
     from utopia.screen import reports
 
     teams = console.get("/v1/me")["teams"]
-    apps = console.get("/v1/apps")["apps"]
-    own = [app for app in apps if app["team"] in teams] if teams else apps
+    apps = [(f"{app['team']}/{app['name']}", app) for app in console.get("/v1/apps")["apps"]]
+    own = [
+        app | ({"file": members[name]} if name in members else {})
+        for name, app in apps
+        if app["team"] in teams or not teams
+    ]
+    of_set = _of_set(members, dict(apps)) if members and list(members.values()) != ["utopia.yaml"] else []
     if not own:
-        return own, ["There are no applications.", "next: utopia init"], Exit.OK
-    return own, reports.apps(own), Exit.PROBLEM if any(app["problem"] for app in own) else Exit.OK
+        return own, ["There are no applications.", *(of_set or ["next: utopia init"])], Exit.OK
+    return own, reports.apps(own) + of_set, Exit.PROBLEM if any(app["problem"] for app in own) else Exit.OK
+
+
+def _of_set(members: dict[str, str], apps: dict[str, Any]) -> list[str]:
+    from utopia.screen import layout, reports
+
+    states = {name: app["problem"] or f"{reports.healthy(app)} healthy" for name, app in apps.items()}
+    rows = layout.table([(name, path, states.get(name, "not deployed")) for name, path in members.items()])
+    steps = ["next: utopia deploy --all"] if members.keys() - apps.keys() else []
+    return ["", "The set in this folder:", *layout.indented(rows), *steps]

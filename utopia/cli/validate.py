@@ -6,6 +6,7 @@ import argparse
 import time
 from pathlib import Path
 
+from utopia.cli._parser import all_option
 from utopia.errors import Exit
 from utopia.screen.output import Screen
 
@@ -13,7 +14,8 @@ HELP = "Check utopia.yaml and the house rules offline, and report all errors at 
 
 
 def add_arguments(_parser: argparse.ArgumentParser) -> None:
-    """Add no options."""
+    """Add the options."""
+    all_option(_parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -23,6 +25,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.definition import DefinitionError
     from utopia.screen import runs
 
+    if getattr(args, "all", False):
+        return _all(args, screen)
     text = _context.text(args)
     if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, Path(args.file)):
         screen.warn(problem)
@@ -48,4 +52,24 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     screen.json({"app": app, "environments": names, **found, "jobs": jobs})
     screen.line(f"{args.file} is valid: {app}" + (f", with settings for {', '.join(names)}" if names else ""))
     screen.lines([*rules, *(["", *runs.next_runs(jobs)] if jobs else [])])
+    return Exit.OK
+
+
+def _all(args: argparse.Namespace, screen: Screen) -> int:
+    """Check each file of the set, and then the files against each other."""
+    from utopia import definition
+    from utopia.cli import _context, _set
+
+    errors, texts = _set.Errors(screen), {}
+    for own in _set.files(args):
+        with errors.of(own.file):
+            run(own, screen)
+            texts[own.file] = _context.text(own)
+    errors.check()
+    names = {name for path, text in texts.items() for name in definition.environment_names(text, path)}
+    apps = {
+        name: {path: definition.read(text, path, name) for path, text in texts.items()} for name in ("", *sorted(names))
+    }
+    _set.check_conflicts(*apps.values())
+    _set.ordered(screen, [_set.Member(path, texts[path], app) for path, app in apps.get(args.env, apps[""]).items()])
     return Exit.OK

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from typing import Any, TextIO
 
 from utopia.errors import DeclinedError, UtopiaError
-from utopia.screen import harmless, layout
+from utopia.screen import harmless, layout, naming
 
 _RED, _BOLD, _PLAIN = "\x1b[31m", "\x1b[1m", "\x1b[0m"
 
@@ -31,6 +31,7 @@ class Screen:
         self.as_json = as_json
         self._last = ""  # line
         self.file = "utopia.yaml"  # that findings are about
+        self._member: dict[str, str] = {}  # of a set
         self._decoders = [codecs.getincrementaldecoder("utf-8")("replace") for _ in range(2)]  # for `output`
         self.stops = False
         self.lost: OSError | None = None if sys.stdout else BrokenPipeError(errno.EPIPE, "it is closed")
@@ -46,13 +47,29 @@ class Screen:
         """Return whether a person can answer questions."""
         return not self.as_json and sys.stdin.isatty() and sys.stdout.isatty()
 
+    @contextmanager
+    def about(self, file: str, app: str = "") -> Iterator[None]:
+        """In the block, documents and suggested commands name this member of a set."""
+        before = self.file, self._member
+        self.file, self._member = file, {"file": file} | ({"app": app} if app else {})
+        try:
+            yield
+        finally:
+            self.file, self._member = before
+
+    def _named(self, steps: Iterable[str]) -> list[str]:
+        member = self._member
+        return [naming.named(each, member["file"], member.get("app", "")) if member else each for each in steps]
+
     def json(self, document: Any) -> None:
         """Print a document for programs. Without `--json`, print nothing."""
         if self.as_json:
-            self._write(sys.stdout, f"{json.dumps(document)}\n")
+            self._write(sys.stdout, f"{json.dumps(self._member | document if self._member else document)}\n")
 
     def lines(self, lines: Iterable[str]) -> None:
         """Print lines for people."""
+        if self._member and (lines := list(lines)) and lines[0].startswith(("next: ", "undo: ")):
+            lines = self._named(lines)
         if not self.as_json:
             for line in lines:
                 self._write(sys.stdout, f"{harmless.coloured(line)}\n")
@@ -144,7 +161,7 @@ class Screen:
 
     def failure(self, document: layout.Json) -> None:
         """Print what failed."""
-        first, *rest = layout.error(document)
+        first, *rest = layout.error({**document, "next": self._named(document.get("next") or ())})
         self._errors([_styled(first), *rest])
 
     def ask(self, question: str, keys: str) -> str:

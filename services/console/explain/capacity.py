@@ -16,17 +16,23 @@ from services.console.platform.marathon import App
 from services.console.platform.mesos import Agent
 
 Json = dict[str, Any]
+Left = Mapping[str, Mapping[str, float]]  # host -> resource -> free amount
 
 UNKNOWN: Json = {"fits": True, "text": "unknown", "lines": [], "hosts": []}
 
 
 async def capacity(
-    console: Console, definition: Json, live: App | None, workers: Mapping[str, tuple[Json, App | None]] | None = None
+    console: Console,
+    definition: Json,
+    live: App | None,
+    workers: Mapping[str, tuple[Json, App | None]] | None = None,
+    left: Left | None = None,
 ) -> Json:
     """Return whether the instances of a definition fit, next to those that run now.
 
     `hosts`: where new ones would start, the best first. If they do not fit: `lines` with details, `cause` and `next`.
     `workers`: the new definition and the live application of each further process. They get what is left.
+    `left`: what the earlier applications of a set will leave on their hosts. The answer then has it for the next one.
     """
     try:
         agents, known = await asyncio.gather(mesos.usable(console, definition), drains.read(console))
@@ -35,7 +41,14 @@ async def capacity(
     closed = drains.closed(known, definition)
     failing = failing_hosts.avoided(await drains.failing(console), definition)
     agents = [each for each in agents if each.hostname not in closed and each.hostname not in failing]
+    if left:
+        agents = [replace(each, free={**each.free, **left.get(each.hostname, {})}) for each in agents]
     found = await asyncio.to_thread(_assess_all, definition, agents, live, workers or {})
+    if left is not None and found["fits"]:
+        parts = [(definition, live), *(workers or {}).values()]
+        found["left"] = {**left, **await asyncio.to_thread(_left_after, parts, agents)}
+    elif left:
+        found["lines"] = [*found["lines"], "This is after the earlier applications of the set have started."]
     if failing and not found["fits"]:
         found |= {"lines": [*found["lines"], *failing_hosts.lines(failing)], "next": [failing_hosts.NEXT]}
     if found["fits"] or not closed:
@@ -43,6 +56,17 @@ async def capacity(
     own = drains.pinned_to(definition)
     cause = f"its host {own} is drained" if own in closed else found["cause"] if agents else "all hosts are drained"
     return {**found, "lines": [*found["lines"], drained.left_out(closed)], "cause": cause}
+
+
+def _left_after(parts: Sequence[tuple[Json, App | None]], agents: Sequence[Agent]) -> Left:
+    """Return the free resources of the hosts on which these definitions change them."""
+    before = {each.hostname: each.free for each in agents}
+    for new, live in parts:
+        agents = [
+            replace(host.agent, free=host.free) for host in simulate(Need.of(new), agents, present(new, live)).hosts
+        ]
+    changed = (each for each in agents if each.free != before[each.hostname])
+    return {each.hostname: {name: max(0.0, free) for name, free in each.free.items()} for each in changed}
 
 
 def _assess_all(

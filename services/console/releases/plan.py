@@ -11,7 +11,7 @@ from services.console.config import notes, secret_checks
 from services.console.config import state as config_state
 from services.console.config.revisions import Revision
 from services.console.errors import ConsoleError, Exit
-from services.console.explain.capacity import capacity
+from services.console.explain.capacity import Left, capacity
 from services.console.platform import drains, image_programs, recovery, secrets
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
@@ -80,7 +80,8 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         removal = draft.remove(facts)
         kept = [*notes.staying(config), *await secret_checks.staying(console, app)]
         removal = replace(removal, changes=[*removal.changes, *kept])
-        warnings = list(neighbours.still_used(app, await surroundings.callers(console, app)))
+        callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]
+        warnings = list(neighbours.still_used(app, callers))
         return Plan(facts=facts, draft=removal, capacity=UNKNOWN, warnings=warnings)
     # Before the slow steps, during which the watch may end with a rollback.
     watch = await watches.read(console.store, app, facts.release) if request.kind.reads_file and facts.release else None
@@ -159,7 +160,8 @@ async def _draft(
             spec = replace(spec, edges=settings.edges)
         drafting = partial(from_release.drafted, request, facts, release)
     (image, lookup), host = await asyncio.gather(
-        digests.pinned(settings, spec, facts.spec, returns=request.kind.returns), _first_host(console, facts, spec)
+        digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
+        _first_host(console, facts, spec, request.left),
     )
     return drafting(spec.with_image(image), host), {image: lookup}
 
@@ -190,14 +192,14 @@ async def _taken_names(console: Console, facts: Facts, spec: Spec) -> list[Findi
     ]
 
 
-async def _first_host(console: Console, facts: Facts, spec: Spec) -> str:
+async def _first_host(console: Console, facts: Facts, spec: Spec, left: Left | None) -> str:
     """Return the best host for `data` that has none yet, also if the application is stopped."""
     placed = facts.placed(spec.scaled(1))
     if placed.host or not spec.application.data:
         return ""
     if facts.live is None and (host := await recovery.host_of_newer(console, facts.app)):
         return host  # a restore has forgotten the application, but it still runs on its data
-    hosts = (await capacity(console, placed.definition(), facts.live))["hosts"]
+    hosts = (await capacity(console, placed.definition(), facts.live, left=left))["hosts"]
     present = [instance.host for instance in facts.live.instances] if facts.live else []
     return str(next(iter(hosts or present), ""))
 
@@ -206,9 +208,9 @@ async def _room(console: Console, request: Request, facts: Facts, drafted: Draft
     live = facts.workers[request.worker] if request.worker and not drafted.definition else facts.live
     if drafted.changed and drafted.definition and drafted.spec:
         beside = {name: (each.definition(), facts.workers.get(name)) for name, each in drafted.spec.workers().items()}
-        return await capacity(console, drafted.definition, live, beside)
+        return await capacity(console, drafted.definition, live, beside, request.left)
     if drafted.changed and live and drafted.instances > live.wanted:
-        return await capacity(console, {**live.definition, "instances": drafted.instances}, live)
+        return await capacity(console, {**live.definition, "instances": drafted.instances}, live, left=request.left)
     return UNKNOWN
 
 

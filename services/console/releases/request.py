@@ -46,10 +46,12 @@ class Request(HasKind):
     backup: str = ""
     # deploy: the content of each source in `files` of utopia.yaml, in base64
     files: dict[str, str] = field(default_factory=dict, repr=False)
-    # deploy: applications in `uses` (TEAM/NAME) that the client deploys together with this one
+    # deploy and remove: the applications (TEAM/NAME) that the client deploys or removes together with this one
     expected_apps: tuple[str, ...] = ()
     # deploy: secrets that the client sets between the plan and the start. Only a plan believes this
     expected_secrets: tuple[str, ...] = ()
+    # deploy: `capacity.left` of the plan before it in a set, or empty for the first. Only a plan believes this
+    left: dict[str, dict[str, float]] | None = field(default=None, repr=False)
 
     @property
     def worker(self) -> str:

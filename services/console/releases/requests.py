@@ -38,7 +38,7 @@ async def start(console: Console, app: str, request: Request, by: str, *, may_st
 
     `may_stop`: a rollback stops a deployment in progress.
     """
-    plan = await planning.make(console, app, replace(request, expected_secrets=()), automatic=by == PLATFORM)
+    plan = await planning.make(console, app, replace(request, expected_secrets=(), left=None), automatic=by == PLATFORM)
     if plan.stops and may_stop:
         await stop(console, app, by)
         return Started(planning.document(console, plan), True)

@@ -1,0 +1,125 @@
+"""Run `plan --all` and `deploy --all`. Nothing changes until every image is built and every plan has passed."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack
+from dataclasses import replace
+from pathlib import Path
+
+from utopia.cli import _context, _image, _request, _set, _set_secrets, _set_steps
+from utopia.cli._deployment import Deployment, check_capacity
+from utopia.cli._set import Member
+from utopia.cli._set_steps import Json, Step
+from utopia.definition import sets
+from utopia.errors import Exit
+from utopia.screen.output import Screen
+
+
+def plan(args: argparse.Namespace, screen: Screen) -> int:
+    """Show all plans. Raise UtopiaError if one does not pass."""
+    found = _Set(args, screen)
+    steps = found.planned(found.deployments())
+    changing = [step.deployment.app for step in steps if step.plan["changed"]]
+    screen.gap()
+    screen.line(f"`deploy --all` would change {', '.join(changing)}." if changing else "Nothing to change.")
+    return Exit.OK
+
+
+def deploy(args: argparse.Namespace, screen: Screen) -> int:
+    """Deploy the members in their order. Raise UtopiaError at the first failure."""
+    found = _Set(args, screen)
+    deployments = [
+        replace(each, timeout=args.timeout, wait=args.wait, verdict=args.verdict) for each in found.deployments()
+    ]
+    with ExitStack() as places:
+        for each in deployments:  # before the builds: a faster build must not overtake
+            places.enter_context(each.queued("deploy"))
+        steps = found.planned(deployments, {"why": args.why, "rollback": not args.no_rollback})
+        screen.gap()
+        _set_secrets.copy(screen, found.console, found.secrets)
+        return _set_steps.run(screen, steps)
+
+
+class _Set:
+    """The members, after all checks that need no build. `secrets`: those that come from this machine."""
+
+    def __init__(self, args: argparse.Namespace, screen: Screen) -> None:
+        files = _set.files(args)
+        self._args, self._screen, self._errors = args, screen, _set.Errors(screen)
+        self.console = _context.console(args)
+        self._about = self.console.get("/v1/about")
+        self._members = self._read(files)
+        self.secrets = self._secrets()
+
+    def _read(self, files: Sequence[argparse.Namespace]) -> list[Member]:
+        members = []
+        for own in files:
+            with self._errors.of(own.file):
+                text = _context.text(own)
+                app = _context.checked(own, self._screen, text, self._about["environment"])
+                members.append(Member(own.file, text, app))
+        self._errors.check()
+        _set.check_conflicts({each.path: each.app for each in members}, domain=self._about["domain"])
+        return _set.ordered(self._screen, members)
+
+    def _secrets(self) -> dict[str, list[str]]:
+        found, environment = {}, self._about["environment"]
+        for each in self._members:
+            with self._errors.of(each.path, each.app.id):
+                if names := _set_secrets.offered(self.console, each.app):
+                    found[each.app.id] = names
+                _request.check_secrets(self.console, each.app, environment, names)
+        self._errors.check()
+        if found:
+            _set_secrets.agree(self._args, self._screen, found, environment)
+        return found
+
+    def deployments(self) -> list[Deployment]:
+        """Return one for each member, in their order."""
+        return [Deployment(screen=self._screen, console=self.console, app=each.app.id) for each in self._members]
+
+    def planned(self, deployments: Sequence[Deployment], more: Mapping[str, object] | None = None) -> list[Step]:
+        """Build and plan all members, and raise UtopiaError if one fails. `more`: for the requests of `deploy`."""
+        steps, requests = [], self._requests()
+        left: Json = {}  # on the hosts, after the members before
+        for member, deployment, request in zip(self._members, deployments, requests, strict=True):
+            self._screen.gap()
+            request.update(more or {})
+            with self._errors.of(member.path, member.app.id):
+                made = deployment.plan(request | {"left": left})
+                if more:
+                    _set_steps.check_free(deployment, made)
+                if running := made["running"]:
+                    self._screen.line(f"{running['by']} is deploying release {running['release']} of {made['app']}.")
+                else:
+                    check_capacity(made)
+                    left = made["capacity"].get("left", left)
+                    request["image"] = made["image"]  # a tag may move until its turn
+                steps.append(Step(member, deployment, request, made))
+        self._errors.check()
+        return steps
+
+    def _requests(self) -> list[Json]:
+        requests, names = [], {each.app.id for each in self._members}
+        for each in self._members:
+            own = _set.changed(self._args, file=each.path)
+            if _image.is_built_here(each.app, Path(each.path).parent):
+                self._screen.gap()
+                self._screen.line(f"The image of {each.app.id}:")
+            elif each.app.image:  # the tag of a commit means nothing to postgres:17
+                own = _set.changed(own, tag="", build=False)
+                if self._args.tag:
+                    self._screen.remark(f"--tag does not apply to {each.app.id}, which has `image: {each.app.image}`.")
+            expected = {
+                "expected_apps": sorted(sets.used(each.app) & names),
+                "expected_secrets": self.secrets.get(each.app.id),
+            }
+            with self._errors.of(each.path, each.app.id):
+                start = {"file": each.text, **{key: value for key, value in expected.items() if value}}
+                requests.append(
+                    _request.completed(own, self._screen, self.console, each.app, about=self._about, start=start)
+                )
+        self._errors.check()
+        return requests

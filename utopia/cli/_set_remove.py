@@ -1,0 +1,62 @@
+"""Run `remove --all`: callers go first, after one question for the whole set."""
+
+from __future__ import annotations
+
+import argparse
+
+from utopia import definition
+from utopia.cli import _context, _set, _set_steps
+from utopia.cli._deployment import Deployment
+from utopia.cli._set import Member
+from utopia.cli._set_steps import Step
+from utopia.errors import DeclinedError, Exit, UtopiaError
+from utopia.screen.output import Screen
+
+
+def remove(args: argparse.Namespace, screen: Screen) -> int:
+    """Remove the members that exist. Raise UtopiaError at the first failure."""
+    files, console, errors = _set.files(args), _context.console(args), _set.Errors(screen)
+    about, members, steps = console.get("/v1/about"), {}, []
+    for own in files:
+        with errors.of(own.file):
+            member = _member(own, about["environment"])
+            members[member.app.id] = member
+    errors.check()
+    for member in _set.ordered(screen, list(members.values()), backwards=True):
+        screen.gap()
+        with errors.of(member.path, member.app.id):
+            deployment = Deployment(screen=screen, console=console, app=member.app.id, wait=args.wait)
+            steps += _planned(member, deployment, list(members))
+    errors.check()
+    if not steps:
+        screen.lines(["", "Nothing to change."])
+        return Exit.OK
+    question = f"Remove {', '.join(step.deployment.app for step in steps)}?"
+    if args.yes or (
+        screen.confirm_name(question, about["environment"]) if about["production"] else screen.confirm(question)
+    ):
+        return _set_steps.run(screen, steps)
+    raise DeclinedError
+
+
+def _member(args: argparse.Namespace, environment: str) -> Member:
+    """Return the member. As for one application, only its name must be valid."""
+    text = _context.text(args)
+    try:
+        return Member(args.file, text, definition.read(text, args.file, environment))
+    except definition.DefinitionError:
+        team, name = _context.identity(text, args.file).split("/")
+        return Member(args.file, text, definition.Application(name, team))
+
+
+def _planned(member: Member, deployment: Deployment, together: list[str]) -> list[Step]:
+    request = {"do": "remove", "expected_apps": together}
+    try:
+        plan = deployment.plan(request)
+    except UtopiaError as error:
+        if error.what != f"{deployment.app} does not exist here":
+            raise
+        deployment.screen.line(f"{error.what}.")
+        return []
+    _set_steps.check_free(deployment, plan)
+    return [Step(member, deployment, request, plan)]

@@ -1,0 +1,57 @@
+"""Give an environment the secrets that it lacks and this machine has, such as those from a Compose file."""
+
+from __future__ import annotations
+
+import argparse
+import base64
+from collections.abc import Mapping, Sequence
+
+from utopia.cli._repeating import command
+from utopia.console.client import Console, app_path
+from utopia.definition import Application
+from utopia.errors import DeclinedError, Exit, UtopiaError
+from utopia.machine import secrets
+from utopia.screen import layout
+from utopia.screen.output import Screen
+
+Names = Mapping[str, Sequence[str]]  # by TEAM/NAME
+
+
+def offered(console: Console, app: Application) -> list[str]:
+    """Return the secrets of the file that only this machine has."""
+    return _lacking(console, app.id, sorted(app.secrets.keys() & secrets.read(app.id).keys())) if app.secrets else []
+
+
+def _lacking(console: Console, app: str, names: Sequence[str]) -> list[str]:
+    known = {each["name"] for each in console.get(app_path(app, "secrets"))["secrets"]} if names else set()
+    return [name for name in names if name not in known]
+
+
+def _lines(names: Names) -> list[str]:
+    return layout.table([(app, ", ".join(each)) for app, each in names.items()])
+
+
+def agree(args: argparse.Namespace, screen: Screen, names: Names, environment: str) -> None:
+    """Raise UtopiaError unless the developer wants them there: values for a laptop may be too weak for production."""
+    what = f"{environment} lacks secrets that this machine has"
+    is_settled = args.command_name == "plan" or args.local_secrets
+    if not (is_settled or screen.asks):
+        steps = [f"{command('deploy --all --local-secrets', args)}    copies them"]
+        steps.append("or set other values: utopia secret set NAME -a TEAM/NAME")
+        raise UtopiaError(f"{what}; nothing was changed", Exit.INVALID, lines=_lines(names), next_steps=steps)
+    screen.json({"local_secrets": names})
+    screen.gap()
+    screen.lines([f"{what}. `deploy --all --local-secrets` copies them:", *layout.indented(_lines(names))])
+    if not (is_settled or screen.confirm("Copy them, if all plans pass?")):
+        raise DeclinedError
+
+
+def copy(screen: Screen, console: Console, names: Names) -> None:
+    """Set those that are still missing."""
+    for app, wanted in names.items():
+        if due := _lacking(console, app, wanted):
+            values = {
+                name: base64.b64encode(value).decode() for name, value in secrets.read(app).items() if name in due
+            }
+            console.request("PATCH", app_path(app, "secrets"), {"set": values})
+            screen.line(f"Set {', '.join(values)} for {app}.")

@@ -1,0 +1,102 @@
+"""Change the applications of a set one after another, and report what runs afterwards."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from utopia.cli._deployment import Deployment
+from utopia.cli._set import Member
+from utopia.console.client import app_path
+from utopia.errors import Exit, UtopiaError
+from utopia.screen import layout, reports
+from utopia.screen.output import Screen
+
+Json = dict[str, Any]
+
+_DONE = {"deploy": "deployed", "remove": "removed"}
+_STOPPED: dict[int, str] = {Exit.CONTINUES: "continues", Exit.INTERRUPTED: "interrupted", Exit.UNREACHABLE: "unknown"}
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """The change of one member, and the plan that was shown for it."""
+
+    member: Member
+    deployment: Deployment
+    request: Json
+    plan: Json
+
+
+def check_free(deployment: Deployment, plan: Json) -> None:
+    """Raise UtopiaError if another deployment would stop the set half way."""
+    if (running := plan["running"]) and not deployment.wait:
+        raise UtopiaError(
+            f"{running['by']} is deploying release {running['release']} of {plan['app']}; nothing was changed",
+            Exit.IN_PROGRESS,
+            next_steps=["try again later, or wait with `--wait 10m`"],
+            more={"running": running},
+        )
+
+
+def run(screen: Screen, steps: Sequence[Step]) -> int:
+    """Run the steps until one fails. Raise UtopiaError with its status, or if an application has a problem."""
+    results: dict[str, str] = {}
+    for number, step in enumerate(steps, 1):
+        app, do = step.deployment.app, step.request["do"]
+        screen.gap()
+        screen.line(f"[{number}/{len(steps)}] {app}")
+        if status := _status(screen, step):
+            _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
+            again = "the same command continues there; it skips what is done"
+            raise UtopiaError(f"`{do} --all` has stopped at {app}", status, next_steps=[again])
+        results[app] = _DONE[do] if step.plan["changed"] else "unchanged"
+    if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
+        what = f"the set is deployed, but there is a problem with {', '.join(sick)}"
+        raise UtopiaError(what, Exit.PROBLEM, next_steps=[f"utopia why -a {app}" for app in sick])
+    return Exit.OK
+
+
+def _status(screen: Screen, step: Step) -> int:
+    with screen.about(step.member.path, step.deployment.app):
+        try:
+            return step.deployment.run(step.request)
+        except UtopiaError as error:
+            error.what = error.what.replace("nothing was changed", f"{step.deployment.app} was not changed")
+            screen.error(error)
+            return error.status
+        except KeyboardInterrupt:
+            return Exit.INTERRUPTED
+
+
+def _report(screen: Screen, steps: Sequence[Step], results: Mapping[str, str]) -> list[Json]:
+    """Show and return each member's state as the platform has it: an early one may have failed since its step."""
+    rows, is_away = [], "unknown" in results.values()
+    for step in steps:
+        app = step.deployment.app
+        row: Json = {"app": app, "file": step.member.path, "result": results.get(app, "not started")}
+        row |= {"release": None, "problem": "", "state": "does not run"}
+        if row["result"] != "removed":
+            row |= {"state": "unknown"} if is_away else _state(step.deployment)
+        is_away = is_away or row["state"] == "unknown"  # each further request would wait as long
+        rows.append(row)
+    screen.json({"results": rows})
+    screen.gap()
+    screen.lines(layout.table([("", "result", "now"), *((row["app"], row["result"], row["state"]) for row in rows)]))
+    return rows
+
+
+def _state(deployment: Deployment) -> Json:
+    try:
+        found = deployment.console.get(app_path(deployment.app))
+    except UtopiaError as error:
+        if error.status == Exit.INVALID:  # it does not exist
+            return {}
+        deployment.screen.warn(f"cannot read the state of {deployment.app}: {error.what}")
+        return {"state": "unknown"}
+    facts = [f"release {found['release']}" if found["release"] else "no release", f"{reports.healthy(found)} healthy"]
+    facts += ["deploying" if found["deploying"] else "", found["problem"]]
+    is_job = found.get("failed_jobs") and found["problem"].endswith(" failed")  # no deployment repairs a past run
+    problem = "" if is_job else found["problem"]
+    return {"release": found["release"], "problem": problem, "state": ", ".join(filter(None, facts))}

@@ -1,0 +1,22 @@
+"""Name the application in suggested commands. In a set, a plain `utopia rollback` would mean another one. Pure."""
+
+from __future__ import annotations
+
+import re
+import shlex
+
+_READ_A_FILE = ("deploy", "plan", "run", "validate")
+_OF_AN_APPLICATION = ("config", "data", "exec", "job", "logs", "releases", "remove", "restart", "rollback", "rules")
+_NAMES = "|".join((*_READ_A_FILE, *_OF_AN_APPLICATION, "scale", "secret", "status", "why"))
+_COMMAND = re.compile(rf"(?:^ *|: +|`)utopia ({_NAMES})\b.*?(?=  | < | -- |[`,;]|$)")
+
+
+def named(step: str, file: str, app: str) -> str:
+    """Return a next step with `-f FILE` or `-a TEAM/NAME` in its commands."""
+
+    def with_option(found: re.Match[str]) -> str:
+        if re.search(r" (-a|--all)\b", found[0]):
+            return found[0]
+        return f"{found[0]} -f {shlex.quote(file)}" if found[1] in _READ_A_FILE or not app else f"{found[0]} -a {app}"
+
+    return _COMMAND.sub(with_option, re.sub(r"(?<![\w./])utopia\.yaml", lambda _: file, step))
