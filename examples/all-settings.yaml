@@ -33,7 +33,10 @@ update:
   watch: 30s                  # after "live", a crash or failing requests still roll back; 0: off
   stop: 20s                   # time to shut down after the stop signal
 
-routes: [cart.example.com]    # host names, paths or wildcards; default: cart.DOMAIN
+routes:                       # host names, paths or wildcards; default: cart.DOMAIN
+  - cart.example.com
+  - {route: cart.example.com/stats, port: metrics, strip: true}   # also http2
+  - {route: www.cart.example.com, redirect: cart.example.com}
 edge: {https_only: true}      # also timeout, allow and http2
 config:                       # not secret; environment variables
   CURRENCY: EUR

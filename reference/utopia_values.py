@@ -53,6 +53,15 @@ _SECRET = _named(_OWN_VARIABLE, nullable(record({"file": _FOLDER, **_ACCESS}, ["
     _OWN_VARIABLE, dict, bool
 )
 _SOURCE = record({"env": _text(_VARIABLE, bool), "file": _TEXT}) | {"minProperties": 1, "maxProperties": 1}
+_YES = typed(bool, str, pattern="^([Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee])$")
+_HOST = "[A-Za-z0-9][A-Za-z0-9.-]*"
+_ROUTE = _text(rf"(\*\.)?{_HOST}(/[\w.~-]+)*/?", float, bool)
+_OF_ROUTE = {"port": _text("[a-z0-9-]+", int), "http2": _YES, "strip": _YES, "redirect": _text(f"{_HOST}/?", float)}
+_LONG_ROUTE = {
+    **record({"route": _ROUTE} | {key: nullable(each) for key, each in _OF_ROUTE.items()}, ["route"]),
+    **_ROUTE,
+    "type": ["object", *type_names(_ROUTE)],
+}
 # By module and name of the function. For those of `take_map`, it is the schema of the whole mapping.
 _SCHEMAS: dict[str, Schema] = {
     "values.app_name": NAME | {"not": {"enum": list(values._IN_API)}},
@@ -75,7 +84,7 @@ _SCHEMAS: dict[str, Schema] = {
     "values.text": _TEXT,
     "values.variable": _named(_OWN_VARIABLE, _SCALAR),
     "values.word": _WORD,
-    "values.yes": typed(bool, str, pattern="^([Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee])$"),
+    "values.yes": _YES,
     "reading_backup.backup": _FOLDER,  # the lambda for `folder`
     "reading_backup._timeout": _TIME,
     "reading_calls.alias": _named(f"(?!localhost$){calls.HOST_NAME}", _APPLICATION),
@@ -87,7 +96,7 @@ _SCHEMAS: dict[str, Schema] = {
     "reading_container.hostname": _text("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?", float, bool),
     "reading_container.user": _USER,
     "reading_edge._networks": _listed(_text(r"[0-9]{1,3}(\.[0-9]{1,3}){3}(/[0-9.]+)?")) | {"minItems": 1},
-    "reading_edge.route_list": _listed(_text(r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]*(/[\w.~-]+)*/?", float, bool)),
+    "reading_edge.route_list": _listed(_ROUTE) | {"items": _LONG_ROUTE},
     "reading_runs._schedule": _text(r" *(\S+( +\S+){4}|@[A-Za-z]+) *"),
     "reading_runs._timezone": _text(r"[A-Za-z][\w+/-]*"),
     "reading_secrets.secrets": _listed(_SECRET),

@@ -25,7 +25,12 @@ data: >-
   A folder of the container that stays on one host, or a list of them. It allows one instance, and no `processes`. See
   docs/develop/data.md.
 routes: "A list of host names, also with a path or `*.`. See docs/develop/routes.md. Default: `NAME.DOMAIN`"
-tcp: A port of the edges, for an application that does not speak HTTP. Not with `routes`.
+routes[].route: The host name, path or wildcard of a route with options.
+routes[].port: "A name or number from `ports`. Default: `port`"
+routes[].http2: Speak only HTTP/2 to that port.
+routes[].strip: Remove the route's path from each request.
+routes[].redirect: Redirect to this host name.
+tcp: A port of the edges that leads to `port`, for other protocols than HTTP. With it, `routes` has no default.
 uses: The applications that this one calls, such as `[db, pay/invoices]`. Their host names are `db` and `invoices.pay`.
 aliases: "More host names for entries of `uses`, such as `{my_db: db}`."
 callers: The other teams and their applications that may use this one, such as `[pay, ads/banner]`.
@@ -75,11 +80,11 @@ update.patience: Roll back after this time without progress.
 update.stop: The time to shut down after the stop signal.
 update.watch: For this time after "live", a crash or failing requests still roll back. 0 turns this off.
 
-edge: How the edges treat requests, on all routes. With `tcp`, only `allow` works. See docs/develop/routes.md.
+edge: How the edges treat requests, on all routes. Only `allow` also holds for `tcp`. See docs/develop/routes.md.
 edge.https_only: Redirect HTTP to HTTPS.
 edge.timeout: "The longest wait for the answer, and between two parts of it. Default: that of the edges"
 edge.allow: "The IPv4 addresses and networks that may connect. Default: all"
-edge.http2: Speak only HTTP/2 to the application, without TLS, as gRPC needs.
+edge.http2: Speak only HTTP/2 to `port`, without TLS, as gRPC needs.
 
 release: "A command that runs once before new instances start. `release: ./migrate` is short for `command`. See docs/develop/jobs.md."
 release.command: A text or a list of words.

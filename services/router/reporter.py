@@ -88,6 +88,7 @@ class Reporter:
                 unreached[server.task] = f"cannot reach {server.address}:{server.port}: {failure}"
             elif failure is not None:
                 reached.add(server.task)
+        reached -= {server.task for server in servers if server not in self._reach.results}  # all its ports count
         out = self._killing - {server.task for _, _, server in serving}
         return Report(self._name, out, frozenset(reached - unreached.keys()), unreached, follows_moves=True)
 

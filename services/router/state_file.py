@@ -24,7 +24,8 @@ from utopia import atomic
 log = logging.getLogger(__name__)
 
 VERSION = 4
-_LATER = {name: getattr(PLAIN, name) for name in ("timeout", "http2", "internal")}  # shapes of 0.2.0 lack these
+# Shapes of older releases lack these.
+_LATER = {name: getattr(PLAIN, name) for name in ("timeout", "http2", "internal", "redirect", "names_prefix")}
 
 
 @dataclass

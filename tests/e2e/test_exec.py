@@ -1,10 +1,13 @@
-"""`utopia exec` on the cluster: through the edge, a console, and the sandboxed server of an agent."""
+"""`utopia exec` and `forward` on the cluster: through the edge, a console, and the sandboxed server of an agent."""
 
 from __future__ import annotations
 
+import json
 import random
 import subprocess
 import sys
+from contextlib import closing
+from http.client import HTTPConnection
 from pathlib import Path
 
 import pytest
@@ -17,6 +20,40 @@ from bootstrap.topology.model import Cluster
 pytestmark = pytest.mark.e2e
 
 UTOPIA = str(Path(sys.executable).with_name("utopia"))
+SERVERS = "for p in 8000 9000; do mkdir -p /tmp/$p; echo $p > /tmp/$p/port; httpd -p $p -h /tmp/$p; done; sleep 3000"
+PORTS = {
+    "command": ["sh", "-c", SERVERS],
+    "port": 8000,
+    "tcp": 15871,
+    "ports": {"second": 9000},
+    "routes": [
+        {"route": "inside.example/second", "port": "second", "strip": True},
+        {"route": "old.inside.example", "redirect": "inside.example"},
+    ],
+}
+
+
+def get(address: str, port: int, path: str = "/port", host: str = "inside.example") -> tuple[int, str]:
+    """Return the status, and the target of a redirect or else the body."""
+    with closing(HTTPConnection(address, port, timeout=60)) as connection:
+        connection.request("GET", path, headers={"Host": host})
+        answer = connection.getresponse()
+        return answer.status, answer.getheader("Location") or answer.read().decode().strip()
+
+
+def check_ports(local: Cluster, folder: Path) -> None:
+    edge, http = str(local.with_role("ingress")[0].address), local.port("ingress", "http")
+    assert get(edge, http, "/second/port") == (200, "9000")
+    assert get(edge, http, host="old.inside.example") == (301, "http://inside.example/port")
+    assert get(edge, 15871) == (200, "8000")
+    words = [UTOPIA, "forward", "inside", "0:9000", "--json"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, cwd=folder) as forward:
+        try:
+            started = json.loads(forward.stdout.readline())
+            assert "local" in started, started
+            assert get("127.0.0.1", int(started["local"].partition(":")[2])) == (200, "9000")
+        finally:
+            forward.terminate()
 
 
 def test_a_command_runs_and_a_lost_one_is_stopped(local: Cluster, tmp_path: Path) -> None:
@@ -26,7 +63,7 @@ def test_a_command_runs_and_a_lost_one_is_stopped(local: Cluster, tmp_path: Path
         )
         return done.returncode, done.stdout, done.stderr
 
-    settings = {"name": "inside", "team": "exec", "image": IMAGE, "command": ["sleep", "3000"], "cpu": 0.1}
+    settings = {"name": "inside", "team": "exec", "image": IMAGE, "cpu": 0.1, **PORTS}
     (tmp_path / "utopia.yaml").write_text(yaml.safe_dump({**settings, "memory": 32, "update": {"watch": 0}}))
     try:
         deployed = utopia("deploy")
@@ -40,5 +77,6 @@ def test_a_command_runs_and_a_lost_one_is_stopped(local: Cluster, tmp_path: Path
             lost.kill()
         check = ("exec", "--", "test", "-e", f"/proc/{pid}")
         eventually(lambda: utopia(*check) == (1, b"", b""), 90, "the command of the lost session still runs")
+        check_ports(local, tmp_path)
     finally:
         utopia("remove", "--yes")

@@ -117,12 +117,11 @@ def test_the_readme_shows_what_the_first_deployment_prints() -> None:
 
 def test_the_example_has_every_setting() -> None:
     example = (paths.CHECKOUT / "examples" / "all-settings.yaml").read_text()
-    settings = example.replace("tcp: 15432  ", "# tcp: 15432")  # host names exclude it
-    settings = settings.replace("data: /var", "# data: /var")  # `processes` excludes it
+    settings = example.replace("data: /var", "# data: /var")  # `processes` excludes it
     settings = settings.replace("\nbackup: ", "\n# backup: ")  # it needs `data`
     app = definition.read(settings.replace("instances: 1 ", "instances: 0 "), "utopia.yaml", "prod")
     page = (DOCS / "develop" / "containers.md").read_text()
     builds = page.partition("```yaml\n")[2].partition("```")[0]  # `image` excludes it
-    shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "tcp", "data", "backup"}
+    shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "data", "backup"}
     unused = {field.name for field in dataclasses.fields(app)} - shown - {"lines", "cpu_capped"}  # no settings
-    assert unused == {"more_data", "secret_access", "udp"}  # parts of other settings
+    assert unused == {"more_data", "route_options", "secret_access", "udp"}  # parts of other settings

@@ -82,6 +82,16 @@ class Edge:
 
 
 @dataclass(frozen=True, slots=True)
+class RouteOptions:
+    """`port`: a name in `ports`, which `http2` is about. `strip` removes the route's path. `redirect`: a host name."""
+
+    port: str = ""
+    http2: bool = False
+    strip: bool = False
+    redirect: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class BuildSecret:
     """Where the building machine has the value of a secret: in the variable `env`, or in `file`."""
 
@@ -206,6 +216,7 @@ class Application:
     udp: tuple[str, ...] = ()
     callers: tuple[str, ...] = ()
     aliases: Mapping[str, str] = field(default_factory=dict)
+    route_options: Mapping[str, RouteOptions] = field(default_factory=dict)  # of the routes that have any
 
     @property
     def id(self) -> str:

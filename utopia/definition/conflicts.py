@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from utopia.definition import command, references
+from utopia.definition import command, references, route_options, routes
 from utopia.definition.application import Application
 from utopia.definition.finding import Finding
 from utopia.definition.items import Item
@@ -64,6 +64,13 @@ def _of_requests(app: Application) -> Iterator[Conflict]:
         yield "routes", "a host name", f"with an empty list, the application is still at {app.name}.DOMAIN"
     if not app.port and not app.ports:
         yield "callers", "`port` or `ports`, too", "without a port, nothing can call the application"
+    to_main = route_options.to_main_port(app, app.routes)
+    if app.tcp and app.ports and to_main and not any(each.port for each in app.route_options.values()):
+        needs = f"its port, such as {{route: {to_main[0]}, port: {next(iter(app.ports))}}}"
+        yield "routes", needs, f"otherwise HTTP requests go to port {app.port}, like the connections of `tcp`"
+    for route, each in app.route_options.items():
+        if route == routes.wildcard_of(each.redirect) and each.redirect not in app.routes:
+            yield "routes", f"{each.redirect}, unless another application has it", f"{route} redirects it to itself"
     if app.edge.http2 and app.health and app.health.path:
         why = "`health.path` is requested with HTTP/1.1, which most gRPC servers do not answer"
         yield "edge.http2", "a server that also speaks HTTP/1.1, or `health.tcp` or `health.command`", why

@@ -17,6 +17,7 @@ SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see c
 
 # For our router. The names follow marathon-lb's, so a router of an older release closes the port instead of opening it.
 ROUTES = "HAPROXY_0_UTOPIA_ROUTES"  # separated by blanks, with paths and wildcards. It also means: no service ports
+ROUTE_OPTIONS = "HAPROXY_0_UTOPIA_ROUTE_OPTIONS"  # for ROUTES: ROUTE[,port=INDEX[,http2]][,strip][,redirect=HOST]
 TIMEOUT = "HAPROXY_0_UTOPIA_TIMEOUT"  # seconds
 HTTP2 = "HAPROXY_0_UTOPIA_HTTP2"
 SERVED = "HAPROXY_ENABLED"  # "false": no edge serves any port

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import calls, command, container_setup, labels, routes
+from utopia.definition import calls, command, container_setup, labels, route_options, routes
 from utopia.definition.application import Application, Health, ReleaseCommand, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -76,23 +76,31 @@ def marathon(
 
 def host_names(app: Application, domains: Sequence[str]) -> tuple[str, ...]:
     """Return the routes of the application. The default is NAME.DOMAIN for each domain."""
-    if app.port is None or app.private or app.tcp:
+    if app.port is None or app.private or (app.tcp and not app.routes):
         return ()
-    return app.routes or tuple(f"{app.name}.{domain}" for domain in domains)
+    return route_options.ordered(app) or tuple(f"{app.name}.{domain}" for domain in domains)
 
 
 def health_host(app: Application, domains: Sequence[str] = ()) -> str:
     """Return the header Host of health checks: the first host name, or else the name for other applications."""
     if not domains or "localhost" in domains:  # users of a lab request this name, and so does `utopia run`
         domains = ("localhost",)
-    return routes.host(routes.example(host_names(app, domains))) or internal_name(app.id)
+    own = route_options.to_main_port(app, host_names(app, domains))
+    return routes.host(routes.example(own)) or internal_name(app.id)
+
+
+def rule_routes(app: Application, among: Sequence[str]) -> list[str]:
+    """Return the routes for the application's rule, which sends HTTP to `port`. Without any, it has no rule."""
+    found = [route for route in among if route not in app.route_options]
+    return found or ([internal_name(app.id)] if among and not app.tcp else [])
 
 
 def edge_labels(app: Application) -> dict[str, str]:
     """Return the labels for our router. Plain host names need none: they are in a rule, which Bamboo reads, too."""
     edge = app.edge
     found = {
-        labels.ROUTES: " ".join(route for route in app.routes if not routes.is_plain(route)),
+        labels.ROUTES: " ".join(route_options.labelled(app)),
+        labels.ROUTE_OPTIONS: route_options.label(app),
         labels.HTTPS_ONLY: labels.ON if edge.https_only else "",
         labels.TIMEOUT: str(edge.timeout or ""),
         labels.ALLOW: " ".join(edge.allow),

@@ -31,6 +31,7 @@ def worker(app: Application, name: str) -> Application:
         private=False,
         callers=(),
         routes=(),
+        route_options={},
         edge=Edge(),
         tcp=None,
         release=None,

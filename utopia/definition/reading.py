@@ -130,6 +130,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         backup=reading_backup.backup(top, data),
         lines=lines,
     )
+    application = reading_edge.with_route_options(application, top)
     _check_environments(top)
     top.close()
     _check_together(application, top)
@@ -223,8 +224,6 @@ def _check_together(application: Application, top: Section) -> None:
         top.section("processes").reject(processes.MAIN, WrongError("another name", why=why))
     if application.data and application.processes:
         top.reject("processes", WrongError("no `data`", why="only one instance may write to the folder"))
-    if application.routes and application.tcp:
-        top.reject("tcp", WrongError("no `routes`", why="host names are for HTTP; other protocols need a port"))
 
 
 def _check_environments(top: Section) -> None:

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
 from ipaddress import IPv4Network
 
-from utopia.definition import routes, values
-from utopia.definition.application import Edge
+from utopia.definition import route_options, routes, values
+from utopia.definition.application import Application, Edge, RouteOptions
 from utopia.definition.items import Item
 from utopia.definition.section import Section
 from utopia.definition.values import WrongError
 
-MOST = 100  # networks, and routes with a path or wildcard. The router limits the size of labels
+MOST = 100  # networks, and routes with a path, wildcard or options. The router limits the size of labels
 _LONGEST_PATH = 200
 _PATH = re.compile(r"(/(?!\.\.?(/|$))[a-z0-9_.~-]+)*", re.ASCII)
 _OF_HTTP = ("https_only", "timeout", "http2")
@@ -20,10 +24,76 @@ _ROUTE = "a host name without protocol or port, such as shop.example.com, shop.e
 
 def route_list(item: Item) -> tuple[str, ...]:
     """Return the routes in small letters, without a slash at their end."""
-    found = values.listed(_route)(item)
-    if sum(not routes.is_plain(each) for each in found) > MOST:
-        raise WrongError(f"at most {MOST} routes with a path or `*`")
+    names, long = [], set()
+    for each in item.content if isinstance(item.content, list) else ():
+        if not isinstance(each.content, dict):
+            names.append(each)
+            continue
+        with suppress(KeyError, WrongError):  # `with_route_options` reports it
+            long.add(_route(each.content["route"]))
+            names.append(each.content["route"])
+    short = Item(item.line, names) if isinstance(item.content, list) else item
+    try:
+        found = values.listed(_route)(short)
+    except WrongError as wrong:
+        wrong.fix = wrong.fix if short == item else ""  # it would drop the options
+        raise
+    if twice := [route for route, times in Counter(map(_route, names)).items() if times > 1 and route in long]:
+        raise WrongError(f"{twice[0]} only once", why="a route leads to one place")
+    if sum(each in long or not routes.is_plain(each) for each in found) > MOST:
+        raise WrongError(
+            f"at most {MOST} routes with a path or `*`", why="those with options count, too" if long else ""
+        )
     return found
+
+
+def with_route_options(app: Application, top: Section) -> Application:
+    """Return the application with the options of the routes that are written as mappings."""
+    entries = [(*_options(app, section), section) for section in top.entries("routes")[:MOST]]
+    app = replace(app, route_options={route: each for route, each, _ in entries if route and each != RouteOptions()})
+    for route, _, section in entries:
+        if route_options.is_endless(app, route):
+            section.reject("redirect", WrongError("another host name", why="the redirects would never end"))
+    return app
+
+
+def _options(app: Application, section: Section) -> tuple[str, RouteOptions]:
+    route = section.take_required("route", _route, "shop.example.com")
+    port = section.take("port", partial(_port, app), None)
+    found = RouteOptions(
+        port=port or "",
+        http2=section.take("http2", values.yes, False),
+        strip=section.take("strip", values.yes, False),
+        redirect=section.take("redirect", _target, ""),
+    )
+    section.close()
+    if found.strip and route and "/" not in route:
+        section.reject("strip", WrongError(f"a route with a path, such as {route}/api"))
+    if found.redirect and section.has("port"):
+        section.reject("port", WrongError("no `redirect`", why="the edge itself answers a redirected request"))
+    if section.has("http2") and (port == "" or not section.has("port")):
+        section.reject("http2", WrongError("a `port` from `ports`", why="the main port has `edge.http2`"))
+    return route, found
+
+
+def _port(app: Application, item: Item) -> str:
+    """Return the name of a port that is given by its name or number. That of `port` is empty."""
+    if item.content in (values.MAIN_PORT, str(app.port)):
+        return ""
+    ports = {name: number for name, number in app.ports.items() if name not in app.udp}
+    for name, number in ports.items():
+        if item.content in (name, str(number)):
+            return name
+    why = f"it has {', '.join(ports)}" if ports else "declare it first, for example ports: {admin: 9000}"
+    raise WrongError("the name or number of a TCP port in `ports`", why=why)
+
+
+def _target(item: Item) -> str:
+    given = item.content.lower().removesuffix("/") if isinstance(item.content, str) else ""
+    if values.is_host_name(given) and ("." in given or given == "localhost"):  # `true` and `301` are no targets
+        return given
+    why = "the request keeps its protocol, port and path; for HTTPS, set `edge.https_only`"
+    raise WrongError("a host name, such as shop.example.com", why=why, fix=given.partition("://")[2])
 
 
 def edge(top: Section) -> Edge:
@@ -40,9 +110,10 @@ def edge(top: Section) -> Edge:
         section.reject("allow", WrongError("at least one network", why="to allow all, remove the setting"))
     if found != Edge() and not top.has("port"):
         top.reject("edge", WrongError("`port`, too", why="requests go to this port of the application"))
-    for key in _OF_HTTP if top.has("tcp") else ():
+    for key in _OF_HTTP if top.has("tcp") and not top.has("routes") else ():
         if getattr(found, key):
-            section.reject(key, WrongError("no `tcp`", why="it is for HTTP; of `edge`, only `allow` works with `tcp`"))
+            why = "it is for HTTP; of `edge`, only `allow` works with `tcp`"
+            section.reject(key, WrongError("`routes`, too", why=why))
     return found
 
 

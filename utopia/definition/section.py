@@ -123,6 +123,12 @@ class Section:
                 below.reject(name, WrongError("a name of a-z, 0-9 and '-', at most 63 characters"))
         return [(name, below.section(name, short=short)) for name in below._items if names.is_label(name)]
 
+    def entries(self, key: str) -> list[Section]:
+        """Return the mappings in the list `key`."""
+        items = self._items[key].content if key in self._items else None
+        mappings = [each for each in items if isinstance(each.content, dict)] if isinstance(items, list) else []
+        return [Section(each, self._findings, {}, f"{self._prefix}{key}.") for each in mappings]
+
     def reject(self, key: str, wrong: WrongError) -> None:
         """Report that a setting is wrong."""
         self.reject_item(self._prefix + key, self._items.get(key, Item(0, None)), wrong)

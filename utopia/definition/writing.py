@@ -86,7 +86,7 @@ def settings_of(app: Application) -> dict[str, Any]:
         "data": list(app.folders) if app.more_data else app.data,
         "files": {path: _of_file(each) for path, each in app.files.items()},
         "backup": _of_part(app.backup) if app.backup else None,
-        "routes": list(app.routes),
+        "routes": [_of_route(app, route) for route in app.routes],
         "edge": _of_edge(app.edge),
         "tcp": app.tcp,
         "private": app.private or None,
@@ -122,6 +122,12 @@ def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> A
 
 def _of_file(file: File) -> Any:
     return file.source if file.access == Access() else {"source": file.source, **_given(asdict(file.access))}
+
+
+def _of_route(app: Application, route: str) -> Any:
+    if route not in app.route_options:
+        return route
+    return {"route": route} | {name: value for name, value in asdict(app.route_options[route]).items() if value}
 
 
 def _of_edge(edge: Edge) -> dict[str, Any]:

@@ -54,6 +54,7 @@ def settings(app: Application) -> dict[str, Any]:
     if not found.pop("cpu_capped"):
         del found["cpu"]
     del found["update"]["grow"]
+    del found["route_options"]  # `routes` stays a list of texts, so that a pattern applies to each
     for part in (found, *found["processes"].values()):
         if health := part["health"]:
             health["tcp"] = health.pop("kind") == "tcp"

@@ -15,7 +15,7 @@ from services.console.platform import registries, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import failures, recent, workers
-from utopia.definition import Application, routes
+from utopia.definition import Application, route_options
 
 SECONDS = 1.0  # for each source: `status` must answer without them
 WINDOW = 60  # s of requests that describe the present
@@ -39,8 +39,8 @@ async def seen(console: Console, app: App) -> App:
 
 
 async def unrouted(console: Console, app: App, settings: Application) -> dict[str, str]:
-    """Return the routes with a path or wildcard that the edge refuses, each with the reason."""
-    wanted = [route for route in settings.routes if not routes.is_plain(route)]
+    """Return the routes with a path, wildcard or options that the edge refuses, each with the reason."""
+    wanted = route_options.labelled(settings)
     try:
         async with asyncio.timeout(SECONDS):
             key = ("unrouted", app.id, app.version)

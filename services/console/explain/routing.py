@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from services.console.explain.problem import Problem
 from services.console.phrases import count, exact_duration
-from utopia.definition import Application, routes
+from utopia.definition import Application, route_options
 
 OTHER_ROUTES = "change `routes` in utopia.yaml, or ask an operator"
 
@@ -20,9 +20,11 @@ def summary(app: Application) -> dict[str, str]:
         f"timeout {exact_duration(edge.timeout or 0)}": edge.timeout,
         f"only from {', '.join(edge.allow)}": edge.allow,
     }
-    is_simple = len(app.routes) < 2 and all(map(routes.is_plain, app.routes))
+    is_simple = len(app.routes) < 2 and not route_options.labelled(app)
     lines = {
-        "routes": "" if is_simple else ", ".join(app.routes),
+        "routes": "" if is_simple else ", ".join(route_options.described(app, route) for route in app.routes),
+        "tcp": f"port {app.tcp} of the edges" if app.tcp and app.routes else "",
+        "ports": ", ".join(f"{name} {number}" for name, number in app.written_ports.items()),
         "edge": "; ".join(text for text, is_on in switches.items() if is_on),
     }
     return {name: text for name, text in lines.items() if text}
@@ -39,4 +41,5 @@ def restricted(app: Application | None) -> list[Problem]:
     if app is None or not app.edge.allow:
         return []
     others = "The edge closes the connections of all others" if app.tcp else "All others get 403"
+    others += ", or answers 403" if app.tcp and app.routes else ""
     return [Problem(f"Only clients in {', '.join(app.edge.allow)} may connect (`edge.allow`). {others}.")]

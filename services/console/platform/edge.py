@@ -9,7 +9,8 @@ from typing import Any, NamedTuple
 
 import aiohttp
 
-from utopia.definition import Application, internal_name
+from utopia.definition import Application, internal_name, route_options, routes
+from utopia.definition.marathon import rule_routes
 
 SECONDS = 10.0  # at most, until all edges have the route
 PAUSE = 0.2
@@ -38,7 +39,10 @@ async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any])
 async def probe_application(edges: Sequence[str], host: str, app: Application) -> Probe:
     """Probe by its host name, or by its internal name if a redirect or another application would answer there."""
     path = app.health.path if app.health else ""
-    if app.edge.https_only or (app.routes and host not in app.routes):
+    if app.routes and not rule_routes(app, app.routes):  # its internal name leads nowhere
+        host, slash, path = routes.example(route_options.ordered(app)[:1]).partition("/")
+        return await probe(edges, host, slash + path, knows_host=False)
+    if app.edge.https_only or host in app.route_options or (app.routes and host not in app.routes):
         return await probe(edges, internal_name(app.id), path, knows_host=False)
     return await probe(edges, host, path)
 

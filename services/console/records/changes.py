@@ -16,7 +16,7 @@ from services.console.records import migration
 from services.console.records.compare import INSTANCES, STRATEGY, Flat, Path, flat
 from services.console.records.masking import masked
 from services.console.records.spec import Spec
-from utopia.definition import Application
+from utopia.definition import Application, route_options
 from utopia.definition.application import Access
 
 _ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
@@ -185,7 +185,8 @@ def split(image: str) -> tuple[str, str]:
 
 
 def _settings(spec: Spec) -> Flat:
-    app = spec.application
+    routes = tuple(route_options.described(spec.application, route) for route in spec.routes)
+    app = replace(spec.application, route_options={})
     found = dict(_walk((), replace(app, data=", ".join(app.folders), more_data=(), udp=(), secret_access={}, files={})))
     found.update(_walk(("ports",), app.written_ports))
     found.update(_walk(("secrets",), app.secret_access))
@@ -198,7 +199,7 @@ def _settings(spec: Spec) -> Flat:
     if found.pop(("health", "kind"), "") == "tcp":
         found["health", "tcp"] = True
     uses = tuple(name.removeprefix(f"{spec.application.team}/") for name in spec.uses)
-    return found | {("routes",): spec.routes or None, ("uses",): uses or None, ("data", "host"): spec.host or None}
+    return found | {("routes",): routes or None, ("uses",): uses or None, ("data", "host"): spec.host or None}
 
 
 def _whole(own: Flat, other: Flat) -> Flat:

@@ -40,7 +40,7 @@ def live(job: Job, seconds: float, requests: str = "", address: str = "", *, job
         text = f"All instances{job.process and f' of {job.process}'} were restarted {after}."
         text += f" Release {job.release} is live." if job.makes_release else ""
     else:
-        where = job.url or address
+        where = " and ".join(filter(None, (job.url, address)))
         text = f"Release {job.release} is live {after}{f': {where}' if where else '.'}"
     if job.previous and job.makes_release and job.undoable:
         undo = f"utopia rollback {job.previous}" if job.kind.returns else "utopia rollback"

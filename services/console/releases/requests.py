@@ -24,6 +24,7 @@ from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import checks, house, way_back
 from services.console.rules.finding import Proposal
+from utopia.definition.marathon import rule_routes
 
 
 class Started(NamedTuple):
@@ -133,7 +134,10 @@ def _check(console: Console, plan: Plan) -> None:
 def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
     facts, drafted = plan.facts, plan.draft
     routes_before = facts.record.routes if facts.record else []
-    changes_routes = request.kind.removes or (drafted.definition is not None and drafted.routes != routes_before)
+    rule = rule_routes(drafted.spec.application, drafted.routes) if drafted.spec else drafted.routes
+    rule_before = rule_routes(facts.spec.application, routes_before) if facts.spec else routes_before
+    differ = (drafted.routes, rule) != (routes_before, rule_before)
+    changes_routes = request.kind.removes or (drafted.definition is not None and differ)
     return Job(
         id=uuid.uuid4().hex,
         app=facts.app,
@@ -147,8 +151,8 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
         instances=drafted.instances,
         instances_before=facts.live.wanted if facts.live else 0,
         previous=facts.release,
-        routes=drafted.routes if changes_routes else None,
-        routes_before=routes_before,
+        routes=rule if changes_routes else None,
+        routes_before=rule_before,
         patience=drafted.patience,
         rolls_back=request.rollback,
         changed=_suspects(drafted.changes),

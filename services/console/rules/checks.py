@@ -32,6 +32,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     edge.has_router,
     edge.leaves_platform_hosts,
     edge.keeps_protocol,
+    edge.keeps_port_order,
     neighbours.used_exist,
     calls.have_scheduler,
     calls.are_admitted,

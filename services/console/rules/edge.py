@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from services.console.rules.finding import Finding, Proposal
-from utopia.definition import Edge, routes
+from utopia.definition import Edge, route_options, routes
 
 _BAMBOO = "its edges run Bamboo, which only knows host names and would ignore this"
 _UNCONFIRMED = "its edges run Bamboo, which cannot confirm new settings"
@@ -23,8 +23,8 @@ def has_router(proposal: Proposal) -> Iterator[Finding]:
     if app.edge not in (Edge(), proposal.before and proposal.before.application.edge):
         steps = (f"undo the change of `edge` in utopia.yaml, or {_SWITCH}",)
         yield Finding("edge", f"`edge` cannot work on {environment}", _UNCONFIRMED, steps)
-    if special := [route for route in app.routes if not routes.is_plain(route)]:
-        steps = (f"use whole host names in `routes`, or {_SWITCH}",)
+    if special := [route_options.described(app, route) for route in route_options.labelled(app)]:
+        steps = (f"use whole host names without options in `routes`, or {_SWITCH}",)
         yield Finding("routes", f"{', '.join(special)} cannot work on {environment}", _BAMBOO, steps)
 
 
@@ -47,3 +47,14 @@ def keeps_protocol(proposal: Proposal) -> Iterator[Finding]:
             f"the edges change to {'HTTP/2' if http2 else 'HTTP/1.1'} at once; old instances without it fail requests"
         )
         yield Finding("edge.http2", what, refuses=False)
+
+
+def keeps_port_order(proposal: Proposal) -> Iterator[Finding]:
+    """Warn if a route will reach another port of the old instances: the edges know ports by their position."""
+    app = proposal.spec.application
+    old = dict(enumerate(proposal.before.application.ports.items(), 1)) if proposal.before else {}
+    for route, options in app.route_options.items():
+        was = old.get(route_options.index(app, options.port)) if options.port else None
+        if was and was[0] != options.port and was[1] != app.ports.get(options.port):
+            what = f"{route} leads to port {was[0]} of old instances until they stop; add new `ports` at the end"
+            yield Finding("ports", what, refuses=False)

@@ -11,7 +11,7 @@ from services.console.platform.context import Console
 from services.console.records.documents import Json
 from services.console.records.spec import Spec
 from services.console.rules.finding import Finding
-from utopia.definition.marathon import edge_labels
+from utopia.definition.marathon import edge_labels, rule_routes
 
 
 async def findings(console: Console, spec: Spec, definition: Json, before: Spec | None) -> list[Finding]:
@@ -22,7 +22,8 @@ async def findings(console: Console, spec: Spec, definition: Json, before: Spec 
     asked = [_answer("definition", "the scheduler", marathon.objections(console.marathon, definitions))]
     # The labels of another tool may have problems that prevent nothing, and a rollback must start what ran.
     if spec.verbatim is None and (before is None or _at_edge(before) != _at_edge(spec)):
-        asked.append(_answer("routes", "the edge", router.objections(console.router, app_id, main, spec.routes)))
+        hosts = rule_routes(spec.application, spec.routes)
+        asked.append(_answer("routes", "the edge", router.objections(console.router, app_id, main, hosts)))
     return [finding for found in await asyncio.gather(*asked) for finding in found]
 
 

@@ -117,22 +117,34 @@ def change(layout: Layout, wanted: Wanted, certificates: str = "") -> Change:
         result.reload.append("ports")
     if layout.certificates != certificates:
         result.reload.append("certificates")
-    result.steps += _map_steps(layout.maps, maps(wanted, claimed))
+    result.steps += _map_steps(layout.maps, maps(wanted, claimed, layout.maps))
     result.steps += drains
     return result
 
 
-def maps(wanted: Wanted, claims: Mapping[str, str]) -> Maps:
-    """Return the maps with sections instead of backends. Leave out backends without a section."""
+def maps(wanted: Wanted, claims: Mapping[str, str], before: Maps | None = None) -> Maps:
+    """Return the maps with sections instead of backends. Leave out backends without a section.
 
-    def named(entries: Mapping[str, str]) -> dict[str, str]:
-        return {key: claims[backend] for key, backend in entries.items() if backend in claims}
+    A route that moves to such a backend keeps its section of `before`, if that still serves the same application.
+    """
+    apps = {claims[name]: backend.app for name, backend in wanted.backends.items() if name in claims}
+    old = before or Maps()
+
+    def stays(section: str, backend: str) -> bool:
+        return backend in wanted.backends and apps.get(section) == wanted.backends[backend].app
+
+    def named(entries: Mapping[str, str], until_now: Mapping[str, str]) -> dict[str, str]:
+        return {
+            key: claims.get(backend) or until_now[key]
+            for key, backend in entries.items()
+            if backend in claims or stays(until_now.get(key, ""), backend)
+        }
 
     return Maps(
-        hosts=named(wanted.maps.hosts),
-        paths=named(wanted.maps.paths),
-        prefixes=named(wanted.maps.prefixes),
-        apps={claims[name]: backend.app for name, backend in wanted.backends.items() if name in claims},
+        hosts=named(wanted.maps.hosts, old.hosts),
+        paths=named(wanted.maps.paths, old.paths),
+        prefixes=named(wanted.maps.prefixes, old.prefixes),
+        apps=apps,
     )
 
 
@@ -185,7 +197,7 @@ def note_maps(layout: Layout, wanted: Wanted) -> None:
             section_of.app = backend.app
     if layout.acls == wanted.acls and layout.listeners == wanted.listeners:
         layout.acls, layout.listeners = wanted.acls, wanted.listeners  # only their applications may differ
-    layout.maps = maps(wanted, layout.claims)
+    layout.maps = maps(wanted, layout.claims, layout.maps)
 
 
 def faults(layout: Layout) -> list[str]:

@@ -39,6 +39,8 @@ class Shape:
     timeout: int = 0  # seconds that the application may be silent; 0: the template's default
     http2: bool = False  # to the application, without TLS
     internal: str = ""  # the host name for other applications. No certificate has it, so `https_only` spares it
+    redirect: str = ""  # a host name. Such a backend has no servers
+    names_prefix: bool = False  # `strip` is in the header X-Forwarded-Prefix
 
 
 PLAIN = Shape()

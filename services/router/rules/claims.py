@@ -12,6 +12,7 @@ from services.router.rules import acl, labels
 from services.router.rules.codec import Rule
 from services.router.rules.labels import plain_address
 from services.router.rules.owners import Claim, Kind, Source
+from services.router.rules.ways import Way
 from services.router.settings import Settings
 from utopia.definition import routes
 
@@ -53,6 +54,8 @@ class Reader:
         web = first if first.mode == "http" else Shape(networks=first.networks)
         tcp = first if first.mode == "tcp" else Shape("tcp", "roundrobin", networks=first.networks)
         others = self._rule(rule, web, refused) if rule else []
+        # During a deployment, the rule still has a host name that now has options.
+        others = [claim for claim in others if not any(claim.key in port.options for port in found.ports)]
         others += self._listen(number, 0, tcp, "*") if number else []
         claims += [replace(claim, open=not found.closed) for claim in others]
         has_port = app.service_ports or app.mappings or any(task.ports for task in app.tasks)
@@ -118,7 +121,9 @@ class Reader:
             if port.asks and not number:
                 self._problem("labels", f"HAPROXY_{index}_PORT: a TCP service needs a port")
             return claims
-        claims += [self._site(site, index, port.shape) for site in port.sites]
+        for site in port.sites:
+            way = port.options.get(site) or Way(index, port.shape)
+            claims.append(self._site(site, way.index, way.shape))
         if not port.hosts and port.port is None:
             claims += [self._claim("prefixes", path, index, port.shape) for path in port.paths]
         return claims

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from itertools import chain, islice
 from reprlib import repr as shown  # a label can be megabytes long
@@ -15,13 +15,15 @@ from reprlib import repr as shown  # a label can be megabytes long
 from services.common.numbers import whole
 from services.router.haproxy.model import BALANCE, HOST, PATH, PLAIN, Shape
 from services.router.marathon.view import App
+from services.router.rules import ways
 from utopia.definition import routes
 
 LABEL = re.compile(r"HAPROXY_(?:([0-9]{1,3})_)?([A-Z][A-Z0-9_]*)")
 ROUTES = "UTOPIA_ROUTES"  # see utopia.definition.labels
+_OPTIONS = "UTOPIA_ROUTE_OPTIONS"
 KNOWN = frozenset(
     {
-        *(ROUTES, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
+        *(ROUTES, _OPTIONS, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
         *("GROUP", "ENABLED", "VHOST", "PATH", "MODE", "PORT", "BIND_ADDR", "BALANCE", "STICKY", "REDIRECT_TO_HTTPS"),
         *("USE_HSTS", "BACKEND_NETWORK_ALLOWED_ACL"),
         *("HTTP_BACKEND_PROXYPASS_PATH", "HTTP_BACKEND_REVPROXY_PATH", "HTTP_BACKEND_REDIR"),
@@ -29,7 +31,7 @@ KNOWN = frozenset(
 )
 HTTP_ONLY = frozenset(
     {
-        *(ROUTES, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
+        *(ROUTES, _OPTIONS, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
         *("VHOST", "PATH", "STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS"),
         *("HTTP_BACKEND_PROXYPASS_PATH", "HTTP_BACKEND_REVPROXY_PATH", "HTTP_BACKEND_REDIR"),
     }
@@ -71,6 +73,7 @@ class Port:
     tls: bool = False  # clients expect TLS at its port of the edge
     asks: bool = False  # the labels name a route, and not only settings
     routes: tuple[str, ...] | None = None  # of utopia.yaml, as keys of maps. With them, it has no service port
+    options: Mapping[str, ways.Way] = field(default_factory=dict, hash=False)  # of some of `routes`
 
     @property
     def sites(self) -> Iterator[str]:
@@ -122,6 +125,8 @@ def read(app: App, groups: Collection[str]) -> Labels:
         meant, refused = _is_meant(found, groups), found.get("ENABLED", "true").lower() not in TRUE
         if ours and meant and not refused:
             port, notes = _port(index, own, _has_http_check(app, index))
+            if port and any(way.index != index and way.index in by_index for way in port.options.values()):
+                port, notes = None, [f"HAPROXY_{index}_{_OPTIONS} would bypass the labels of another port"]
             problems += notes
             if port is None:
                 refused, understood = True, False
@@ -252,12 +257,14 @@ def _port(index: int, found: Mapping[str, str], http_check: bool) -> tuple[Port 
         notes.append(f"{prefix}SSL_CERT is not supported, so the application has no port of the edge")
     mode = found.get("MODE", "http" if found.keys() & {"VHOST", "PATH", ROUTES} or http_check else "tcp").lower()
     shape = _shape(prefix, found, mode, wrong)
+    options, odd = ways.read(found.get(_OPTIONS, ""), keys if index == 0 else (), shape or PLAIN)
+    wrong += [f"{prefix}{_OPTIONS}: {shown(entry)} is not a route with options" for entry in odd[:MOST_SHOWN]]
     if wrong or shape is None:
         return None, [*notes, *wrong]
     if mode == "tcp":
         notes += [f"{prefix}{name} has no effect on a TCP service" for name in sorted(found.keys() & HTTP_ONLY)]
     asks = bool(found.keys() & {"VHOST", "PATH", "PORT", ROUTES}) or found.get("MODE", "").lower() == "tcp"
-    return Port(index, shape, hosts, paths, port, address, tls, asks, keys if ROUTES in found else None), notes
+    return Port(index, shape, hosts, paths, port, address, tls, asks, keys if ROUTES in found else None, options), notes
 
 
 def _not_supported(prefix: str, found: Mapping[str, str]) -> tuple[list[str], list[str]]:

@@ -194,10 +194,15 @@ class _Builder:
         """Return the backend of a port; other settings than those of an earlier route make a backend of their own."""
         suffix = "cluster" if claim.shape.mode == "http" else "tcp"
         name = f"{claim.app.id.replace('/', '::')}-{suffix}" + (f"-{claim.index}" if claim.index else "")
+        if claim.shape.redirect:
+            name = f"{claim.app.id.replace('/', '::')}-redirect-{hashlib.sha256(claim.key.encode()).hexdigest()[:9]}"
+        elif claim.shape.names_prefix:  # the name must not depend on other routes or settings
+            name += "-" + hashlib.sha256(claim.shape.strip.encode()).hexdigest()[:6]
         if name in self._backends and self._backends[name].shape != claim.shape:
             name += "-" + hashlib.sha256(repr(claim.shape).encode()).hexdigest()[:6]
         if name not in self._backends:
-            self._backends[name] = Backend(name, claim.app.id, claim.shape, self._servers(claim.app, claim.index))
+            servers = () if claim.shape.redirect else self._servers(claim.app, claim.index)
+            self._backends[name] = Backend(name, claim.app.id, claim.shape, servers)
         return name
 
     def _joined(self, members: list[Claim]) -> str:

@@ -46,3 +46,10 @@ def test_routes_of_a_release_and_a_route_that_the_edge_refuses(tmp_path: Path) -
         shop.deploy("shop/api", utopia_yaml("shop/api", edge="{https_only: true}"))
         assert shop.follow("shop/api", 2)[1]["status"] == 0
         assert lab._get(lab.router.port, "/api/routes")["/shop/api"]["routes"] == ["api.localhost", "api.shop"]
+
+        routes = "[{route: old.example, redirect: ui.example}, {route: ui.example, port: ui}]"
+        shop.deploy("shop/api", utopia_yaml("shop/api", tcp="15000", ports="{ui: 81}", routes=routes))
+        assert "http://ui.example and api.shop:15000" in shop.follow("shop/api", 3)[1]["text"]
+        assert "/shop/api" not in lab.rules(), "it would send HTTP to the first port"
+        with pytest.raises(AnswerError, match="already leads to shop/api"):
+            pay.deploy("pay/web", utopia_yaml("pay/web", routes="old.example"))

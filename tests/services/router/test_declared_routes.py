@@ -13,12 +13,13 @@ from pathlib import Path
 from threading import Thread
 
 import pytest
-from router_lab import HOST, START_SECONDS, app, free_port, listens, task, until
+from router_lab import HOST, START_SECONDS, app, call, free_port, listens, task, until, vhost
 from self_signed import certificate
 
 from bootstrap.base import engine
 from services.console.platform import edge as probing
 from utopia import definition
+from utopia.definition.marathon import rule_routes
 
 pytestmark = pytest.mark.services
 
@@ -47,17 +48,18 @@ def deploy(edge, marathon):
     ruled = set()
     until(lambda: edge.health()["zookeeper"]["connected"], edge.health)
 
-    def run(identity, port, **more):
+    def run(identity, port, second=None, **more):
         team, name = identity.split("/")
         read = definition.read(json.dumps({"name": name, "team": team, "port": 80, **more}), "utopia.yaml", "")
         made = definition.marathon(read, "image")
-        hosts = [*filter(definition.routes.is_plain, read.routes), f"{name}.{team}"]
-        if not read.tcp:
+        if in_rule := rule_routes(read, read.routes):
+            hosts = dict.fromkeys([*filter(definition.routes.is_plain, in_rule), f"{name}.{team}"])
             rule = {"id": made["id"], "acl": f"hdr(host) -i {' '.join(hosts)}"}
             assert edge.ask("/api/services", "POST", body=rule).status == 200
             ruled.add(made["id"])
         service_ports = [free_port(), free_port()]
-        tasks = [task(f"{name}.{port}", port, port)]
+        tasks = [task(f"{name}.{port}", port, second or port)]
+        made["env"] |= {"BAMBOO_TCP_PORT": str(service_ports[0])} if read.tcp else {}
         marathon.put(app(made["id"], tasks, labels=made["labels"], env=made["env"], ports=service_ports))
         until(lambda: f"{name}.{port}" in edge.ask("/api/routes").text, edge.problems)
         edge.settled()
@@ -101,11 +103,11 @@ def test_paths_and_wildcards(edge, deploy, tasks):
 
 
 def test_allowed_networks_hold_on_every_way(edge, deploy, tasks, settings):
-    routes = ["in.example", "shared.example/in", "*.in.example"]
+    routes = ["in.example", "shared.example/in", "*.in.example", {"route": "db.example", "port": "db"}]
     _, service_ports = deploy("shop/in", tasks.start("in"), routes=routes, edge={"allow": [INSIDE]}, ports={"db": 81})
-    for host, path in (("in.example", "/"), ("shared.example", "/in"), ("a.in.example", "/"), ("in.shop", "/")):
+    for host in ("in.example", "shared.example", "a.in.example", "in.shop", "db.example"):
         for port, tls in ((edge.http, False), (settings["https_port"], True)):
-            assert [status(port, host, path, source, tls=tls) for source in (HOST, INSIDE)] == [403, 200]
+            assert [status(port, host, "/in", source, tls=tls) for source in (HOST, INSIDE)] == [403, 200]
     assert edge.get("in.example", headers={"X-Forwarded-For": INSIDE}).status == 403
     assert edge.get("other.example", "/shop/in/").status == 404
     assert not any(map(listens, service_ports))
@@ -135,6 +137,66 @@ def test_https_only_spares_other_applications(edge, deploy, tasks, settings):
     served = tasks.served["safe"]
     found = asyncio.run(probing.probe_application([f"{HOST}:{edge.http}"], "safe.example", read))
     assert (len(found.serving), found.failing, tasks.served["safe"]) == (1, {}, served + 1)
+
+
+def test_tcp_beside_routes_to_a_second_port(edge, deploy, tasks):
+    routes = [{"route": "mq.example", "port": "ui"}, {"route": "all.example/m.q", "port": "ui", "strip": True}]
+    read, (tcp, _) = deploy(
+        "shop/mq", tasks.start("amqp"), tasks.start("ui"), tcp=15000, ports={"ui": 81}, routes=routes
+    )
+    assert call(tcp, "/").json()["name"] == "amqp"
+    assert [edge.name("mq.example"), edge.name("mq.shop"), edge.name("x.example", "/shop/mq/")] == ["ui", None, None]
+    for path, left in {"/m.q": "/", "/M.q/?a=/m.q": "/?a=/m.q", "/m.q/m.q/A%20b": "/m.q/A%20b"}.items():
+        seen = edge.get("all.example", path, headers={"X-Forwarded-Prefix": "/other"}).json()
+        assert (seen["name"], seen["path"], seen["headers"]["x-forwarded-prefix"]) == ("ui", left, "/m.q")
+    assert edge.get("mq.example", "/m.q/a").json()["path"] == "/m.q/a"
+    found = asyncio.run(probing.probe_application([f"{HOST}:{edge.http}"], "mq.example", read))
+    assert (len(found.serving), found.failing, edge.problems()) == (1, {}, [])
+
+
+def test_redirects(edge, deploy, tasks, marathon, settings):
+    routes = ["new.example", "old.example/stays"]
+    routes += [{"route": each, "redirect": "new.example"} for each in ("old.example", "*.old.example")]
+    routes += [{"route": "new.example/blog", "redirect": "blog.example", "strip": True}]
+    deploy("shop/new", tasks.start("new"), routes=routes)
+    long = f"/A%20b?c={'d' * 3000}"
+    for (method, host, path), expected in {
+        ("GET", "old.example", long): (301, f"http://new.example{long}"),
+        ("POST", "eu.old.example:10080", "//a"): (308, "http://new.example:10080//a"),
+        ("HEAD", "new.example", "/blog/a?b"): (301, "http://blog.example/a?b"),
+    }.items():
+        answer = edge.get(host, path, method=method)
+        assert (answer.status, answer.headers["location"]) == expected
+    secure = http.client.HTTPSConnection(HOST, settings["https_port"], context=ssl._create_unverified_context())
+    secure.request("GET", "/a", headers={"Host": "old.example"})
+    assert secure.getresponse().headers["location"] == "https://new.example/a"
+    secure.close()
+    assert edge.name("old.example", "/stays") == edge.name("new.example") == "new"
+    assert "old.example" in edge.ask("/api/routes").json()["/shop/new"]["routes"], "so it gets a certificate"
+    marathon.put(vhost("/pay/late", "old.example", []))
+    assert "old.example belongs to /shop/new" in str(until(edge.problems, "another team gets the name"))
+
+
+def test_a_route_that_gets_options_always_answers(edge, deploy, tasks, marathon):
+    port = tasks.start("www")
+    deploy("shop/www", port, routes=["www.example"])
+    read = definition.read("{name: www, team: shop, port: 80, routes: [{route: www.example, redirect: a.b}]}", "", "")
+    marathon.put(app("/shop/www", [task(f"www.{port}", port)], labels=definition.marathon(read, "image")["labels"]))
+    seen = set()
+    until(lambda: seen.add(edge.get("www.example").status) or 301 in seen, lambda: seen)
+    assert seen <= {200, 301}
+
+
+def test_an_instance_is_reached_only_with_each_routed_port(edge, marathon, tasks):
+    read = definition.read(
+        "{name: a, team: b, port: 80, ports: {ui: 81}, routes: [c.d/e, {route: c.d, port: ui}]}", "", ""
+    )
+    labels, second = definition.marathon(read, "image")["labels"], free_port()
+    marathon.put(app("/b/a", [task("both", tasks.start("main"), second)], labels=labels, deployments=[{"id": "one"}]))
+    until(lambda: f":{second}" in marathon.reported.get("unreached", {}).get("both", ""), lambda: marathon.reported)
+    assert "both" not in marathon.reported["reached"]
+    tasks.start("ui", second)
+    until(lambda: "both" in marathon.reported["reached"], lambda: marathon.reported)
 
 
 def test_the_timeout_is_that_of_the_application(edge, deploy):

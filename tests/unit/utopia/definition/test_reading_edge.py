@@ -11,7 +11,7 @@ from services.router.marathon.view import App
 from services.router.rules import labels as router_labels
 from utopia import definition
 from utopia.definition import DefinitionError, Edge, processes, storing
-from utopia.definition.marathon import edge_labels, health_host
+from utopia.definition.marathon import edge_labels, health_host, rule_routes
 
 HEAD = "name: cart\nteam: shop\nport: 80\n"
 ALL = """routes: ['*.Shop.example', shop.example/API/, www.shop.example/]
@@ -59,6 +59,20 @@ def test_health_checks_use_a_real_host_name(routes, host):
         ("edge: {timeout: 70}", "timeout: 70s"),
         ("edge: {grpc: true}", "http2: true"),
         ("tcp: 15000\nedge: {http2: true}", "only `allow` works"),
+        ("routes: [{port: 80}]", "for example shop.example.com"),
+        ("routes: [{route: 'http://a.b', strip: true}]", "route: a.b"),
+        ("routes: [{route: a.b/c, stripp: true}]", "strip: true"),
+        ("routes: [{route: a.b, strip: true}]", "a route with a path"),
+        ("routes: [{route: a.b, port: 81}]", "declare it first"),
+        ("ports: {dns: 53/udp, ui: 81}\nroutes: [{route: a.b, port: dns}]", "it has ui"),
+        ("routes: [{route: a.b, http2: true}]", "`edge.http2`"),
+        ("routes: [{route: a.b, port: 80, redirect: c.d}]", "no `redirect`"),
+        ("routes: [{route: a.b, redirect: 'https://c.d/'}]", "redirect: c.d"),
+        ("routes: [{route: a.b, redirect: true}]", "a host name"),
+        ("routes: [{route: a.b, redirect: 'c.d%[src]'}]", "a host name"),
+        ("routes: [{route: a.b, redirect: A.b}]", "never end"),
+        ("routes: [c.d, {route: c.d/x, redirect: a.b}, {route: a.b, redirect: c.d}]", "never end"),
+        ("routes: [A.b, {route: a.b, redirect: c.d}]", "a.b only once"),
     ],
 )
 def test_wrong_settings(text, said):
@@ -103,3 +117,57 @@ def test_the_router_accepts_whatever_a_file_may_have():
         assert (found.problems, [site.removesuffix("/") for site in found.ports[0].sites]) == ([], special)
         accepted += bool(special)
     assert accepted > 20
+
+
+OPTIONS = """tcp: 15000
+ports: {stats: 81, admin: 82}
+edge: {https_only: true}
+routes:
+  - {route: old.example, redirect: MQ.example}
+  - {route: mq.example, port: 82}
+  - {route: mq.example/Stats/, port: stats, strip: true, http2: true}
+"""
+
+
+def test_routes_with_options_beside_tcp():
+    app = read(OPTIONS)
+    assert definition.host_names(app, ["x"]) == ("mq.example", "mq.example/stats", "old.example")
+    assert (health_host(app), rule_routes(app, app.routes)) == ("cart.shop", [])
+    assert definition.read(definition.file_text(definition.settings_of(app)), "", "") == app
+    assert storing.load(storing.plain(app)) == app
+    (port,) = router_labels.read(App("/shop/cart", labels=edge_labels(app)), ["*"]).ports
+    assert {key: (way.index, way.shape.http2, way.shape.https_only) for key, way in port.options.items()} == {
+        "mq.example": (2, False, True),
+        "mq.example/stats/": (1, True, True),
+        "old.example": (0, False, True),
+    }
+
+
+def test_a_mapping_without_options_is_a_plain_route():
+    assert read("routes: [{route: a.b, port: 80, strip: false}]") == read("routes: a.b")
+
+
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ("tcp: 15000\nports: {ui: 81}\nroutes: a.b", "{route: a.b, port: ui}"),
+        ("routes: [{route: '*.a.b', redirect: www.a.b}]", "www.a.b, unless"),
+    ],
+)
+def test_likely_mistakes_in_routes(text, said):
+    (finding,) = definition.warnings(HEAD + text, "", "")
+    assert said in finding.needs
+
+
+@pytest.mark.parametrize(
+    "entry",
+    ["a.b,redirect=%[src]", "a.b,redirect=c'd", "a.b,redirect=c\nd", "a.b/%ci,strip", "c.d,port=1", "a.b,port=2"],
+)
+def test_the_router_closes_an_application_with_other_options(entry):
+    labels = {
+        "HAPROXY_0_UTOPIA_ROUTES": "a.b a.b/%ci",
+        "HAPROXY_0_UTOPIA_ROUTE_OPTIONS": entry,
+        "HAPROXY_2_ENABLED": "no",
+    }
+    found = router_labels.read(App("/shop/cart", labels=labels), ["*"])
+    assert (found.ports, found.closed, "ROUTE_OPTIONS" in found.problems[0]) == ([], True, True)

@@ -108,12 +108,15 @@
   findings:
     - "3 tcp: a whole number from 15000 to 15999; ; "
     - "4 uses: the name of an application of your team, or TEAM/NAME; ; "
-- title: a port of the edges instead of host names
+- title: a route to a port that is not declared
   file: |
     port: 5432
     tcp: 15432
-    routes: [db.example.com]
-  findings: ["4 tcp: no `routes`; host names are for HTTP; other protocols need a port; "]
+    ports: {admin: 9000}
+    routes:
+      - route: db.example.com
+        port: ui
+  findings: ["8 routes.port: the name or number of a TCP port in `ports`; it has admin; "]
 - title: other words for true
   file: "health: {tcp: yes}"
   findings: ["3 health.tcp: true or false; ; tcp: true"]

@@ -47,7 +47,7 @@ VALUES = {
     "update": [None, {"extra": 1}, {"extra": 0}, {"patience": "9m"}, {"stop": "5s"}, {"watch": "1m"}],
     "data": [None, "/data", "/db"],
     "backup": [None, "a", "b", {"command": "a", "timeout": "1m"}, {"command": "a", "folder": "/data/b"}],
-    "routes": [None, ["a.example.com"], ["*.a.example.com/b"]],
+    "routes": [None, ["a.example.com"], ["*.a.example.com/b"], [{"route": "*.a.example.com/b", "strip": True}]],
     "edge": [None, {"https_only": True}, {"timeout": "2m"}, {"allow": "10.0.0.0/8"}, {"http2": True}],
     "tcp": [None, 15000],
     "uses": [None, ["db"]],

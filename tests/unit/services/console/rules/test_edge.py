@@ -42,7 +42,13 @@ def test_the_plan_names_each_change(platform):
 
 
 @pytest.mark.parametrize(
-    "more", [{"edge": {"allow": "10.0.0.0/8"}}, {"routes": "a.example/b"}, {"routes": "*.a.example"}]
+    "more",
+    [
+        {"edge": {"allow": "10.0.0.0/8"}},
+        {"routes": "a.example/b"},
+        {"routes": "*.a.example"},
+        {"routes": [{"route": "a.example", "redirect": "b.example"}]},
+    ],
 )
 def test_bamboo_refuses_what_it_would_ignore(platform, more):
     asyncio.run(platform.deploy(**more))
@@ -87,3 +93,18 @@ def test_why_and_status(platform):
     assert found["notes"][0]["text"].startswith("Only clients in 10.0.0.0/8 may connect")
     shown = one_app("local", asyncio.run(reports.state(platform.console, "shop/cart")))
     assert {"routes: a.example/a, a.example/b", "edge: only from 10.0.0.0/8"} <= set(shown)
+
+
+def test_a_route_moves_to_a_second_port_and_back(platform):
+    both = {"tcp": 15000, "ports": {"stats": 81, "ui": 82}, "instances": 0}
+    routes = [{"route": "a.example", "port": "ui"}]
+    asyncio.run(platform.deploy(**both, routes="a.example"))
+    assert "routes: a.example -> a.example (to port ui)" in lines(asyncio.run(platform.deploy(**both, routes=routes)))
+    assert (platform.job.routes_before, platform.job.routes) == (["a.example"], [])
+    assert asyncio.run(platform.plan("deploy", file=file(**both, routes=routes)))["changed"] is False
+    shown = one_app("local", asyncio.run(reports.state(platform.console, "shop/cart")))
+    assert {"routes: a.example (to port ui)", "tcp: port 15000 of the edges", "ports: stats 81, ui 82"} <= set(shown)
+    shifted = asyncio.run(platform.plan("deploy", file=file(**both | {"ports": {"ui": 82}}, routes=routes)))
+    assert "leads to port stats of old instances" in str(lines(shifted))
+    asyncio.run(platform.do("rollback"))
+    assert (platform.job.routes_before, platform.job.routes) == ([], ["a.example"])
