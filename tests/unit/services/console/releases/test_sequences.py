@@ -31,7 +31,10 @@ VALUES = {
     "hostname": [None, "host"],
     "files": [None, {"/f": "a"}, {"/f": "b"}, {"/f": {"source": "a", "mode": "600"}}],
     "port": [8080, 80],
-    "ports": [None, {"metrics": 9000}],
+    "ports": [None, {"metrics": 9000}, {"metrics": "9000/udp"}],
+    "private": [None, True],
+    "aliases": [None, {"my_db": "db"}],
+    "callers": [None, ["pay"]],
     "health": [None, "/", "/up", {"command": ["ok"]}, {"every": "7s"}, {"failures": 5}, {"start": "10s"}],
     "cpu": [None, 0.1, 1],
     "memory": [None, 64],
@@ -93,7 +96,7 @@ def unvaried(values):
 
 
 def test_every_setting_is_varied():
-    usual = dict.fromkeys(VALUES, USUAL) | {"backup": USUAL | {"data": "/data"}}
+    usual = dict.fromkeys(VALUES, USUAL) | {"backup": USUAL | {"data": "/data"}, "aliases": USUAL | {"uses": "db"}}
     every = [application(usual[key] | {key: value}) for key, values in VALUES.items() for value in values]
     assert None not in every
     # The image is in the request. `release` has no `extra` or `patience`. rules/test_container.py varies the folders.
