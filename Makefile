@@ -167,6 +167,7 @@ bench: .venv/ready  ## what a run, a launch and a route cost, each against a flo
 	@$(BIN)/python tests/bench/bench_registry.py
 	@$(BIN)/python tests/bench/bench_scheduler.py
 	@$(BIN)/python tests/bench/bench_jobs.py
+	@$(BIN)/python tests/bench/bench_links.py
 	@$(BIN)/python tests/bench/bench_help.py
 	@$(BIN)/python tests/bench/bench_dashboard.py
 	@$(BIN)/python tests/bench/bench_launch.py

@@ -115,7 +115,7 @@ roles:
 
   mesos-agent:
     summary: Runs tasks, in Docker containers or as commands
-    components: [mesos, mesos-agent]
+    components: [mesos, utopia-links, mesos-agent]
     needs: [mesos-master]
     beside: [docker]
     ports: {http: 5051/tcp, data: 5052/tcp}
@@ -127,19 +127,22 @@ roles:
     certificate: ["agent.{domain}"]
     requires:
       memory: 512
-      compact: 50
+      compact: 80
       disk: {mesos-agent.flags.work_dir: 10}
       data: [mesos-agent.flags.work_dir]
       run: [mesos-agent.flags.work_dir]
-    artifacts: [mesos]
+    artifacts: [mesos, service-wheels, services]
     worker: true
+    units: [utopia-links]
     doors: {http: /metrics/snapshot}
     passwords:
       mesos-operator: {user: operator}
       mesos-reader: {user: reader}
       mesos-executor-key: {gap: an agent takes it when it starts without tasks}
     folders: {mesos-agent.flags.work_dir: {has: the agent's identity and tasks}}
-    wipe: {mesos-agent: [/etc/utopia-data, flags.work_dir/meta, flags.work_dir/slaves]}  # its identity, and sandboxes
+    wipe:
+      mesos-agent: [/etc/utopia-data, flags.work_dir/meta, flags.work_dir/slaves]  # its identity, and sandboxes
+      utopia-links: [/etc/utopia-links, /var/lib/utopia-links]
     providers: [mesos]
 
   marathon:
@@ -148,7 +151,7 @@ roles:
     needs: [mesos-master]
     counts: [1, 3, 5]
     ports: {http: 8080/tcp}
-    callers: {http: [marathon, ingress, console, backup, operator]}
+    callers: {http: [marathon, mesos-agent, ingress, console, backup, operator]}
     probe: marathon
     secrets: [zookeeper-marathon, mesos-framework, marathon-operator]
     requires: {memory: 1024, compact: 55}

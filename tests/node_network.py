@@ -124,7 +124,7 @@ class Network:
             raise
         return made
 
-    def _socket(self, host: str) -> socket.socket:
+    def _socket(self, host: str, kind: int = socket.SOCK_STREAM) -> socket.socket:
         """Return a socket of the host's namespace. A thread of its own enters it, and ends."""
         found: list[socket.socket] = []
 
@@ -132,7 +132,7 @@ class Network:
             with Path(f"/run/netns/{self.name(host)}").open() as namespace:
                 if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), 0):
                     raise OSError(ctypes.get_errno(), f"the network of {host} cannot be entered")
-            found.append(socket.socket())
+            found.append(socket.socket(type=kind))
 
         thread = threading.Thread(target=make)
         thread.start()

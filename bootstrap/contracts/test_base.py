@@ -74,7 +74,7 @@ def test_ports(
     }
     agent, edge = "mesos-agent" in node.roles, "ingress" in node.roles
     allowed |= firewall.opened_ports(cluster) | {firewall.PROOF_PORT, firewall.PROOF_CONTAINER_PORT}
-    allowed.add(_LLMNR)
+    allowed |= {_LLMNR, *([firewall.INTERNAL_PORT] if edge else [])}
     # Without our filter, no setting lists the fixed ports of applications in the host's network.
     tasks_from = TASKS_FROM if node.name in firewall.filtered(cluster) else 0
     strange = sorted(

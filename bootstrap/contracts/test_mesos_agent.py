@@ -16,11 +16,14 @@ from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get, send
+from bootstrap.health.proof import STALE_FEED
 from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.catalogue import Entry
+from bootstrap.topology.firewall import PROOF_PORT
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
+from services.common import node_proof
 
 ROLE = "mesos-agent"
 
@@ -159,6 +162,15 @@ def test_closed_to_containers(node: Node, smoke: Smoke) -> None:
         "a container can connect to a port of the platform: see its output in the sandbox of the task, and "
         "`nft list table inet utopia` on this node"
     )
+
+
+@settles
+def test_links(node: Node) -> None:
+    """A scheduler keeps its rules for calls between applications current"""
+    stale = node_proof.parse(get(str(node.address), PROOF_PORT, "/proof", seconds=SECONDS).body).unproven.get(
+        STALE_FEED
+    )
+    assert not stale, stale
 
 
 def test_docker_task(node: Node, smoke: Smoke) -> None:

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from bootstrap.health import proof
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import open_ports
-from bootstrap.topology import wireguard
+from bootstrap.topology import links, wireguard
 from bootstrap.topology.model import Node
 from services.common.node_proof import Proof
 
@@ -58,5 +58,8 @@ def _judge(view: View, node: Node, result: Proof) -> list[Health]:
     elif wireguard.ROLE in node.roles and result.failing is not None:
         found.append(Health(wireguard.ROLE, node.name, "ok", "encrypted"))
     if _AGENT in node.roles and result.failing is not None:
-        found.append(finding(_ENGINE, "; ".join(["a test container works", *result.unproven.values()])))
+        engine = finding(_ENGINE, "; ".join(["a test container works", *result.unproven.values()]))
+        if (stale := result.unproven.get(proof.STALE_FEED)) and problems.keys() <= set(_OF_ANY_NODE):
+            engine = Health(_ENGINE, node.name, "degraded", stale, view.journal(node.name, links.COMPONENT))
+        found.append(engine)
     return found

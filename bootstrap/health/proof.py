@@ -16,6 +16,7 @@ from services.common.node_proof import Proof
 
 _FRESH_SECONDS = 300.0  # longer than the node itself waits
 _FRESH_AT_ONCE = 100  # each agent calls the registry
+STALE_FEED = "feed"  # the step that is unproven while no scheduler answers the agent
 _NO_EDGE = "edges"  # the step that fails if no edge answers the agent
 
 

@@ -15,6 +15,7 @@ OFF = "`settings: {firewall: {enabled: false}}`"  # for messages
 EVERY_NODE, _OPERATOR, USERS, NETWORK = CALLERS
 # Of node-proof, and of the container that it starts on agents. Applications get no port below 1024.
 PROOF_PORT, PROOF_CONTAINER_PORT = 841, 842
+INTERNAL_PORT = 844  # in a closed environment, the edges answer for NAME.TEAM only here
 _AGENT, _MASTER, _MARATHON = "mesos-agent", "mesos-master", "marathon"
 _TASKS = "31000-32000"  # the range of an agent, if the topology does not set one
 _SERVICES = "10000-20000"  # service ports of applications at the edges
@@ -38,7 +39,7 @@ class Rule:
     @property
     def for_applications(self) -> bool:
         """Return whether the port leads to applications. These are the only ports of nodes for containers."""
-        return USERS in self.callers or self.what in ("tasks", "services")
+        return USERS in self.callers or self.what in ("tasks", "services", "internal-names")
 
     def as_json(self, cluster: Cluster) -> dict[str, Any]:
         """Return the rule with addresses. Those of "operator" and "users" are unknown."""
@@ -80,6 +81,7 @@ def rules(roles: Mapping[str, Role], tasks: Iterable[str] = (_TASKS,)) -> tuple[
         found += [Rule(_AGENT, "tasks", ports, protocol, (EVERY_NODE, _OPERATOR)) for ports in tasks]
     if sites.INGRESS in roles:
         found.append(Rule(sites.INGRESS, "services", _SERVICES, "tcp", (_AGENT, _OPERATOR)))
+        found.append(Rule(sites.INGRESS, "internal-names", str(INTERNAL_PORT), "tcp", (_AGENT, "console", _OPERATOR)))
     return (*found, *(rule for rule in _OF_PROOFS if rule.role in roles))
 
 

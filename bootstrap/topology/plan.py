@@ -18,6 +18,7 @@ from bootstrap.topology import (
     edge_address,
     edge_certificates,
     firewall,
+    links,
     logins,
     other_registries,
     parts,
@@ -42,7 +43,7 @@ _LOGS = "logs"
 _AGGREGATOR = "log-aggregator"
 _SHIPPER_LOGIN = "elasticsearch-shipper"
 # In addition to those of the roles.
-_OWN_UNITS = ("haproxy-stand-in", "log-canary", "node-proof", "salt-api", "salt-master", "salt-minion")
+_OWN_UNITS = ("haproxy-stand-in", "log-canary", "node-proof", "salt-api", "salt-master", "salt-minion", links.COMPONENT)
 _SMOKE_ROLES = (_MARATHON, sites.INGRESS, _AGENT)  # an application can be deployed and called if all of them exist
 
 
@@ -232,6 +233,7 @@ def _pillar(cluster: Cluster) -> dict[str, Any]:
         "console": console.of(cluster),
         "registry": registry.of(cluster),
         "firewall": firewall.pillar(cluster),
+        "links": links.of(cluster),
         "proof": {"port": firewall.PROOF_PORT, "container_port": firewall.PROOF_CONTAINER_PORT},
         "elasticsearch": _elasticsearch(cluster),
         "logs": _logs(cluster),

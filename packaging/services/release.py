@@ -33,6 +33,7 @@ SCHEDULERS_STORE = tuple(
 MORE = {
     "backup": ("utopia/atomic.py", "utopia/image_name.py", "utopia/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
     "console": ("utopia/", "wheels/", "scripts/", "manual/"),
+    "links": ("utopia/atomic.py",),
     "router": ("utopia/atomic.py", *DEFINITION),
     "scheduler": ("utopia/atomic.py", *DEFINITION),
 }

@@ -15,6 +15,7 @@ config:
   service_ports: true  # applications with marathon-lb's labels answer on their service ports
   tcp_ports: [1024, 65535]  # lowest and highest that applications may have
   domains: {}  # domain: the only group of applications that may use it. {shop.example: /shop}
+  public_names: []  # public host names that equal NAME.TEAM of their application. A closed environment hides all others
   resync_seconds: 60  # time between two complete readings of Marathon, in case an event was lost
   drain_seconds: 60  # most seconds for open requests of a removed server
   reload_seconds: 2  # least time between two reloads

@@ -79,6 +79,7 @@ class Settings:
     webhooks: tuple[str, ...] = ()  # how their addresses may begin. Empty: notifications are off
     webhooks_ca: str = ""  # PEM; besides the system's CAs
     exec: bool = False  # the agents' setting. They enforce it; with this copy, no run waits for input in vain
+    internal_port: int = 0  # of the edges of a closed environment: they answer for NAME.TEAM only there
 
 
 def load(path: str | Path) -> Settings:

@@ -120,6 +120,9 @@ class Settings:
     old_processes_megabytes: int | None = None  # of all replaced processes together; None: a third of the machine's
     redirect_ports: dict[str, int] = field(default_factory=dict)  # behind forwarded ports: HTTP's -> that of HTTPS
     platform_ports: tuple[int, ...] = ()  # of other services on the edges
+    internal_port: int | None = None  # like http_port, for consoles and for containers of older releases
+    closed: bool = False  # NAME.TEAM leads to its application only at internal_port
+    public_names: tuple[str, ...] = ()  # public host names that equal NAME.TEAM of their application
 
     @property
     def api_address(self) -> tuple[str, int]:
@@ -130,7 +133,8 @@ class Settings:
     @property
     def reserved_ports(self) -> frozenset[int]:
         """Return the ports that no application can have as a TCP service."""
-        return frozenset({self.http_port, self.https_port, self.stats_port, self.api_address[1], *self.platform_ports})
+        own = {self.http_port, self.https_port, self.internal_port or self.http_port, self.stats_port}
+        return frozenset({*own, self.api_address[1], *self.platform_ports})
 
     @property
     def domain_samples(self) -> dict[str, str]:
@@ -211,6 +215,8 @@ def _rules(made: Settings) -> list[str]:
     errors += [f"port {port}: must be 1 to 65535" for port in ports if not 0 < port < 65536]
     if len(set(ports)) != len(ports):
         errors.append("http_port, https_port and stats_port: must differ")
+    if not all(map(is_domain, made.public_names)):
+        errors.append("public_names: must be host names in lower case, such as example.shop")
     if len(made.tcp_ports) != 2 or not 0 < made.tcp_ports[0] <= made.tcp_ports[1] < 65536:
         errors.append("tcp_ports: must be the lowest and the highest port, [1024, 65535]")
     for domain, group in made.domains.items():

@@ -45,9 +45,11 @@ REPAIRED = {
     "engine stopped": ("systemctl stop docker.socket docker", "Docker does not answer"),
     "containerd stopped": ("systemctl stop containerd", "cannot run a container"),
     "certificates removed": ("rm -r /etc/docker/certs.d/registry.*", "cannot pull"),
+    "links stopped": ("systemctl stop utopia-links", "utopia-links does not run"),
     "proof stopped": ("systemctl stop node-proof", "no proof that it works"),
 }
 PHASES = {"filter emptied": "firewall", "forwarding off": "base", "proof stopped": "base"}  # for the others: docker
+PHASES["links stopped"] = "mesos-agent"
 HARMLESS = {"engine restarted": "systemctl restart docker", "image pruned": "docker rmi --force utopia/task:1"}
 
 

@@ -44,7 +44,8 @@ def test_every_component_of_a_node_has_states(rendered):
         for node, answer in nodes_of(rendered, env):
             found = {chunk["__sls__"].split(".")[0] for chunk in answer["chunks"]}
             roles = [table[role] for role in ("base", *node.roles)]
-            assert found == {name for role in roles for name in role.beside_roles(node.roles).components}
+            wanted = {name for role in roles for name in role.beside_roles(node.roles).components}
+            assert wanted <= found <= wanted | {"utopia-services"}  # utopia-links includes it where it runs
 
 
 def test_every_sls_of_the_tree_was_rendered(rendered):

@@ -23,8 +23,8 @@ _SECONDS = 180.0
 
 
 def admit_consoles(context: Context, phase: Phase) -> PhaseResult:
-    """Let the new consoles read the `data` folders of agents that leave. The agents themselves are not restarted."""
-    returns = apply_all(context, phase, phase.nodes, ["mesos.install", "mesos-agent.data"])
+    """Connect agents that leave with the new consoles and schedulers. The agents themselves are not restarted."""
+    returns = apply_all(context, phase, phase.nodes, ["mesos.install", "utopia-links", "mesos-agent.data"])
     return PhaseResult(changes={name: result.changes for name, result in returns.items()})
 
 

@@ -45,6 +45,7 @@ systemctl kill --kill-who=all --signal=KILL mesos-agent 2>/dev/null || true
 if docker info >/dev/null 2>&1; then
     docker ps --all --quiet --filter 'name=^/?(mesos-|utopia-proof$)' | xargs -r docker rm --force --volumes >/dev/null
 fi
+nft delete table inet utopia-links 2>/dev/null || true
 """
 
 

@@ -7,12 +7,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bootstrap.topology import component_settings
+from bootstrap.topology import component_settings, links
 from bootstrap.topology.model import Cluster, Opening, is_lab
 from bootstrap.topology.older import FIRST, SECOND
 
 Path = tuple[str, ...]
 
+_BEFORE_LINKS = (FIRST, SECOND, "0.3.0")  # their applications may call what they do not name
 _SCHEDULER = ("utopia-scheduler", "config")
 _POLICY = (*_SCHEDULER, "policy", "/")
 # What stays open -> the settings that keep it open. Today's defaults close it.
@@ -69,6 +70,8 @@ def providers(topology: Any, first: str) -> Any:
 def settings(cluster: Cluster, first: str) -> Cluster:
     """Return a cluster with the defaults of release `first`, and with the openings that they leave."""
     cluster = _with_limit_of_connections(cluster)
+    if first not in _BEFORE_LINKS and cluster.production and links.can_close(cluster):
+        cluster = _with_default(cluster, (links.COMPONENT, "closed"), value=True)
     if first in (FIRST, SECOND):  # their pipelines may send definitions that today's rules reject
         cluster = _with_default(cluster, (*_SCHEDULER, "lenient_definitions"), value=True)
     if first != FIRST:

@@ -39,6 +39,8 @@ DERIVED: Mapping[str, str] = {
     "utopia-router.config.http_port": _TABLE,
     "utopia-router.config.https_port": _TABLE,
     "utopia-router.config.platform_ports": _TOPOLOGY,
+    "utopia-router.config.internal_port": _TOPOLOGY,
+    "utopia-router.config.closed": "the setting closed of utopia-links is for agents and edges",
     "utopia-router.config.api_credentials_file": _FILE,
     "utopia-router.config.api_certificate": _FILE,
     "utopia-router.config.api_key": _FILE,

@@ -123,10 +123,14 @@ class _Handler(BaseHTTPRequestHandler):
             super().handle()
 
     def do_GET(self) -> None:
-        self._send(self.server.prover.result() if self.path == "/proof" else self._witness())
+        self._send(self._with_feed(self.server.prover.result()) if self.path == "/proof" else self._witness())
 
     def do_POST(self) -> None:
-        self._send(self.server.prover.fresh() if self.path == "/proof" else None)
+        self._send(self._with_feed(self.server.prover.fresh()) if self.path == "/proof" else None)
+
+    def _with_feed(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Add the present state: after an outage of the schedulers, that of the last round would be wrong."""
+        return result | {"unproven": result["unproven"] | agent_steps.stale_feed(Settings.read(self.server.file))}
 
     def _witness(self) -> dict[str, Any] | None:
         """The request names no target, so no client can send an edge to another place."""

@@ -36,14 +36,15 @@ async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any])
     return not (await probe(edges, host, path)).failing
 
 
-async def probe_application(edges: Sequence[str], host: str, app: Application) -> Probe:
+async def probe_application(edges: Sequence[str], host: str, app: Application, internal_port: int = 0) -> Probe:
     """Probe by its host name, or by its internal name if a redirect or another application would answer there."""
     path = app.health.path if app.health else ""
     if app.routes and not rule_routes(app, app.routes):  # its internal name leads nowhere
         host, slash, path = routes.example(route_options.ordered(app)[:1]).partition("/")
         return await probe(edges, host, slash + path, knows_host=False)
     if app.edge.https_only or host in app.route_options or (app.routes and host not in app.routes):
-        return await probe(edges, internal_name(app.id), path, knows_host=False)
+        inside = [f"{edge}:{internal_port}" for edge in edges] if internal_port else edges
+        return await probe(inside, internal_name(app.id), path, knows_host=False)
     return await probe(edges, host, path)
 
 

@@ -219,7 +219,9 @@ class Deployment:
         """End a deployment that is complete in Marathon, if a request through the edges confirms it."""
         console, job, settings = self._console, self.job, await self._settings(app)
         if job.url and app.wanted and console.settings.edges and not self._record.journal.final:
-            found = await edge.probe_application(console.settings.edges, job.host, settings)
+            found = await edge.probe_application(
+                console.settings.edges, job.host, settings, console.settings.internal_port
+            )
             if found.failing and not found.serving:
                 self._probes += 1
                 if self._probes >= PROBES:

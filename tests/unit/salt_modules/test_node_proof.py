@@ -5,6 +5,7 @@ import importlib
 import json
 import socket
 import threading
+import time
 from contextlib import ExitStack
 from dataclasses import asdict, replace
 from ipaddress import IPv4Address
@@ -69,6 +70,39 @@ def test_status_metrics_and_the_scheduler_get_the_result(lab):
     assert asyncio.run(node_proof.fetch("127.0.0.1", lab.port, 10)).failing == {"pull": "no pull"}
     asyncio.run(exported.collect(metrics := Metrics(), f"127.0.0.1:{lab.port}"))
     assert b'utopia_proof_step_failed{step="pull"} 1' in metrics.text()
+
+
+def links_status(settings, **changes):
+    for folder in ("etc", "run"):
+        settings.path(f"{folder}/utopia-links").mkdir(parents=True, exist_ok=True)
+    settings.path("etc/utopia-links/config.json").touch()
+    file = settings.path("run/utopia-links/status.json")
+    file.write_text(json.dumps({"at": time.monotonic(), "faults": [], "heard": -100, "silence": "", **changes}))
+    return file
+
+
+def test_a_stale_feed_shows_only_while_it_lasts(lab, settings):
+    links_status(settings, silence="status 401")
+    assert wrong(lab.cluster)["docker", "agent-1"].endswith("s old: status 401")
+    links_status(settings)
+    assert wrong(lab.cluster) == {}
+
+
+def test_links_that_are_stopped_stuck_or_faulty_fail_the_proof(settings, monkeypatch):
+    def problem():
+        agent_steps.run(settings, found := node_steps.Findings())
+        return found.problems.get("links", "")
+
+    monkeypatch.setattr(agent_steps, "_RESTART_SECONDS", 0)
+    assert not problem()
+    file = links_status(settings)
+    assert not problem()
+    file.unlink()
+    assert "does not run" in problem()
+    links_status(settings, at=-100)
+    assert "has not checked" in problem()
+    links_status(settings, faults=["nft failed"])
+    assert "nft failed" in problem()
 
 
 def test_an_old_result_is_not_healthy(lab):

@@ -16,7 +16,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from . import docker_data, docker_files, docker_gate, docker_log, docker_private, envelope, probes
+from . import docker_data, docker_files, docker_gate, docker_links, docker_log, docker_private, envelope, probes
 from .docker_client import CLIENT_FAILED, DockerClient, State
 from .docker_disk import folders, quota
 from .docker_run import RunSettings, compose, network_of
@@ -112,6 +112,7 @@ class DockerTask(Task):
 
     def _start(self, options: list[str]) -> subprocess.Popen[bytes]:
         program, environment = self._line.program, os.environ | self._line.environment
+        options = docker_links.linked(options, network_of(self._info["container"]), self._stopping)
         arguments = [*options, *program]
         if self._is_gated:
             arguments = docker_gate.prepare(self._docker, options, program, environment, self._stopping)

@@ -41,6 +41,21 @@ def test_the_scheduler_accepts_what_it_accepted(load, first, lenient):
     assert component_settings.of(load("small", first), "utopia-scheduler")["config"]["lenient_definitions"] is lenient
 
 
+@pytest.mark.parametrize(
+    ("env", "first", "more", "closed"),
+    [
+        ("prod", "0.4.0", {}, True),
+        ("prod", "0.3.0", {}, False),
+        ("small", "0.4.0", {}, False),
+        ("prod", "0.4.0", {"settings": {"utopia-links": {"closed": False}}}, False),
+        ("prod", "0.3.0", {"settings": {"utopia-links": {"closed": True}}}, True),
+        ("prod", "0.4.0", {"providers": {"ingress": "bamboo"}}, False),
+    ],
+)
+def test_only_new_production_environments_are_closed_by_default(load, env, first, more, closed):
+    assert plan.make(load(env, first, lambda topology: topology.update(more))).pillar["links"]["closed"] is closed
+
+
 def test_the_shown_settings_close_one_opening_each(load):
     openings = load("small", "0.1.0").openings
     assert len(openings) == 7

@@ -89,6 +89,8 @@ utopia-console: >-
   login private_teams webhooks webhooks_ca
 utopia-exporter: >-
   statistics
+utopia-links: >-
+  closed except packages
 utopia-registry: >-
   packages keep_days uid gid
 utopia-router: >-
@@ -99,7 +101,7 @@ utopia-router: >-
   config.check_milliseconds config.certificates_dir config.haproxy_binary config.haproxy_user config.haproxy_chroot
   config.maps_dir config.runtime_socket config.master_socket config.state_file config.stats_port config.syslog_address
   config.template config.hard_stop_after config.coalesce_milliseconds config.maxconn config.fixed_routes
-  config.cut_old_connections config.redirect_ports
+  config.cut_old_connections config.redirect_ports config.public_names
 utopia-scheduler: >-
   open_files config.framework_name config.failover_timeout config.disable_http config.seal_variables
   config.lenient_definitions config.mesos_role config.mesos_user config.policy./.users config.policy./.host_paths

@@ -15,6 +15,8 @@ from node_steps import ERRORS, Findings, Settings, UnprovenError, call
 
 CONNECT_SECONDS = 3  # as HAProxy's `timeout connect`
 _PING_SECONDS, _ENGINE_SECONDS, _SERVE_SECONDS = 15, 60, 12
+_LINKS_SETTINGS, _LINKS_STATUS = "/etc/utopia-links/config.json", "/run/utopia-links/status.json"
+_RESTART_SECONDS, _STALE_SECONDS = 10, 60  # of utopia-links
 _NAME = "utopia-proof"
 _PULLED = "base/debian"  # the registry always has it
 # Arguments: a token, and names. The limit ends a container that a stopped service left behind.
@@ -26,6 +28,9 @@ httpd -p 8080 -h /tmp && exec sleep 120
 
 def run(settings: Settings, found: Findings) -> None:
     """Do the steps of an agent."""
+    if settings.path(_LINKS_SETTINGS).exists():
+        with found.step("links", "calls between applications do not follow changes"):
+            _links(settings)
     with found.step("engine", "Docker does not answer"):
         _engine(settings, "GET /_ping", seconds=_PING_SECONDS)
     if "engine" in found.problems:
@@ -43,6 +48,15 @@ def run(settings: Settings, found: Findings) -> None:
             _remove(settings)
 
 
+def stale_feed(settings: Settings) -> dict[str, str]:
+    """Return the step `feed` if no scheduler answers utopia-links. The cause may be on another node."""
+    with suppress(FileNotFoundError):  # the step `links` reports that
+        status = json.loads(settings.path(_LINKS_STATUS).read_bytes())
+        if status["silence"] and (age := time.monotonic() - status["heard"]) > _STALE_SECONDS:
+            return {"feed": f"its rules for calls between applications are {age:.0f} s old: {status['silence']}"}
+    return {}
+
+
 def get(connection: http.client.HTTPConnection, path: str) -> str:
     """Return the start of a page, and close the connection. Raise one of ERRORS."""
     with closing(connection):
@@ -56,6 +70,19 @@ def get(connection: http.client.HTTPConnection, path: str) -> str:
 def page(settings: Settings, agent: str) -> str:
     """Return the page of an agent's test container, through its published port."""
     return get(http.client.HTTPConnection(agent, settings.container_port, CONNECT_SECONDS), "/")
+
+
+def _links(settings: Settings) -> None:
+    file, deadline = settings.path(_LINKS_STATUS), time.monotonic() + _RESTART_SECONDS
+    while not file.exists():
+        if time.monotonic() > deadline:
+            raise OSError("utopia-links does not run")
+        time.sleep(0.1)
+    status = json.loads(file.read_bytes())
+    if (age := time.monotonic() - status["at"]) > _STALE_SECONDS:
+        raise OSError(f"utopia-links has not checked its rules for {age:.0f} s")
+    if status["faults"]:
+        raise OSError("; ".join(status["faults"]))
 
 
 def _try_container(settings: Settings, found: Findings) -> None:

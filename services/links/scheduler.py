@@ -1,0 +1,60 @@
+"""Send this agent's report to a scheduler, and wait for its next feed."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import random
+import time
+from collections import deque
+
+import aiohttp
+import orjson
+
+from services.common import daemon, links, secret_keys
+from services.common.settings import SettingsError, secret
+from services.links.settings import Settings
+
+log = logging.getLogger(__name__)
+
+_TIMEOUT = aiohttp.ClientTimeout(total=links.WAIT_SECONDS + 10, sock_connect=3)
+_PAUSE_SECONDS = (0.3, 1.0)  # a range, so that agents do not return together
+
+
+class Scheduler:
+    """`silence`: why the last request failed, or "". `heard`: when the last one succeeded, by the monotonic clock."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.silence, self.heard = "", time.monotonic()
+        self._settings = settings
+        self._tls = daemon.client_tls(settings.ca)
+        self._urls = deque(random.sample(settings.schedulers, len(settings.schedulers)))
+
+    async def exchange(self, session: aiohttp.ClientSession, report: links.Report) -> links.Feed | None:
+        """Return a new feed, or None. After a failure, the next call goes to the next scheduler."""
+        try:
+            feed = await self._post(session, report)
+        except (aiohttp.ClientError, OSError, ValueError, SettingsError) as error:
+            cause = error.os_error if type(error) is aiohttp.ClientConnectorError else error
+            reason = f"{self._urls[0]}: {str(cause) or 'no answer in time'}"
+            if not self.silence:
+                log.warning("the last rules stay in force, because there is no feed from %s", reason)
+            self.silence = reason
+            self._urls.rotate()
+            await asyncio.sleep(random.uniform(*_PAUSE_SECONDS))  # noqa: S311 - no secret
+            return None
+        if self.silence:
+            log.info("%s answers", self._urls[0])
+        self.silence, self.heard = "", time.monotonic()
+        return feed
+
+    async def _post(self, session: aiohttp.ClientSession, report: links.Report) -> links.Feed | None:
+        keys = secret_keys.parse(secret(self._settings.key_file))  # each time, so that a rotation needs no restart
+        headers = {"Authorization": links.authorization(self._settings.name, keys), "Content-Type": "application/json"}
+        url, body = self._urls[0] + links.PATH, links.encode(report)
+        async with session.post(
+            url, data=body, headers=headers, ssl=self._tls, timeout=_TIMEOUT, allow_redirects=False
+        ) as answer:
+            if answer.status not in (200, 204):
+                raise OSError(f"status {answer.status}")
+            return links.parse_feed(orjson.loads(await answer.read())) if answer.status == 200 else None
