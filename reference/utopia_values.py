@@ -15,7 +15,7 @@ from typing import Any
 from reference.descriptions import Descriptions
 from reference.schemas import Schema, nullable, record, type_names, typed
 from utopia import names
-from utopia.definition import calls, reading_container, values
+from utopia.definition import calls, databases, reading_container, values
 
 
 def _text(pattern: str, *also: type) -> Schema:
@@ -46,6 +46,7 @@ _TIME = _text("(?!0+[smh])[0-9]{1,5}[smh]")
 _COMMAND = typed(str, list, float, bool, pattern=r"\S", minItems=1, items=_SCALAR)
 _VARIABLE = values._VARIABLE.pattern
 _OWN_VARIABLE = f"(?!MARATHON_|MESOS_|UTOPIA_|(BAMBOO_TCP_PORT|{values._LOADING.pattern})$){_VARIABLE}"
+VARIABLE = _text(_OWN_VARIABLE)
 _USER = _text(reading_container.USER, int, bool)
 _ACCESS = {"owner": _USER, "mode": _text("(0o?)?[0-7]{3}", int) | {"exclusiveMaximum": 778}}
 _FILE = record({"source": _text("[^/].*", float, bool), **_ACCESS}, ["source"]) | _text(r"[^/].*", dict, float, bool)
@@ -95,6 +96,7 @@ _SCHEMAS: dict[str, Schema] = {
     "reading_container.folders": _listed(_FOLDER) | {"minItems": 1, "maxItems": reading_container.MOST_FOLDERS},
     "reading_container.hostname": _text("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?", float, bool),
     "reading_container.user": _USER,
+    "reading_databases._engine": _text("|".join(databases.ENGINES)),
     "reading_edge._networks": _listed(_text(r"[0-9]{1,3}(\.[0-9]{1,3}){3}(/[0-9.]+)?")) | {"minItems": 1},
     "reading_edge.route_list": _listed(_ROUTE) | {"items": _LONG_ROUTE},
     "reading_runs._schedule": _text(r" *(\S+( +\S+){4}|@[A-Za-z]+) *"),

@@ -43,9 +43,12 @@ class _Recorder(Section):
         self._taken.setdefault(key, inner.schema)
         return inner
 
-    def sections(self, key: str, most: int, *, short: str = "") -> list[tuple[str, Section]]:
+    def sections(
+        self, key: str, most: int, *, short: str = "", of_variables: bool = False
+    ) -> list[tuple[str, Section]]:
         inner = _Recorder(self._texts, short)
-        named = typed(dict, propertyNames={"pattern": utopia_values.NAME["pattern"]}, maxProperties=most)
+        name = utopia_values.VARIABLE if of_variables else utopia_values.NAME
+        named = typed(dict, propertyNames={"pattern": name["pattern"]}, maxProperties=most)
         self._taken.setdefault(key, lambda: {**named, "additionalProperties": inner.schema()})
         return [("name", inner)]
 

@@ -5,10 +5,7 @@ port: 8000
 health: /health
 instances: 2
 memory: 192
-uses: [orders-db]
-config:
-  DATABASE_URL: postgres://orders-db.examples:15433/orders
-secrets: [PGPASSWORD, SECRET_KEY]
+databases: {DATABASE_URL: postgres}
 release: django-admin migrate
 processes:
   worker: {command: django-admin confirm, memory: 96}

@@ -7,6 +7,7 @@ heading certificates: Certificates
 heading company_login: Logins and people
 heading config: Config and secrets
 heading data: Data and backups
+heading databases: Data and backups
 heading deployments: Deployments
 heading exec: Runs and shells
 heading people: Logins and people
@@ -154,6 +155,8 @@ GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
 GET /v1/apps/{team}/{name}/logs: A stream of log lines, marks and notes.
 GET /v1/calls: >-
   The environment's `mode`, the `silent` hosts, the `calls` in `uses`, and the `refused` ones, each with `text` and `next`.
+GET /v1/databases: >-
+  `{"databases": [{"app", "engine", "version", "state", "host", "users"}], "backups"}`.
 GET /v1/data: >-
   `{"folders": [{"app", "host", "bytes", "state"}], "unanswered": [{"host", "reason"}]}`. `former` lists the folders that
   restores have set aside, with a `name`.

@@ -81,6 +81,11 @@ class Settings:
     exec: bool = False  # the agents' setting. They enforce it; with this copy, no run waits for input in vain
     internal_port: int = 0  # of the edges of a closed environment: they answer for NAME.TEAM only there
 
+    @property
+    def has_backups(self) -> bool:
+        """Return whether an operator has set a destination."""
+        return bool(self.backup and self.backup.urls)
+
 
 def load(path: str | Path) -> Settings:
     """Read and check the file. Raise SettingsError with every error."""

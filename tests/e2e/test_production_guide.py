@@ -23,7 +23,7 @@ PRINTED = {  # step -> what its output contains
     "Change a setting, and scale the worker": ["No migrations to apply", "2 of 2 running"],
     "Run commands": ["deleted 0 orders that were older than 90 days", "[X] 0001_initial", "succeeded", "\n90\n"],
     "Go back": ["KEEP_DAYS", "tea: confirmed\n"],
-    "Clean up": ["examples/orders was removed", "examples/orders-db was removed"],
+    "Clean up": ["examples/orders was removed", "Deleted examples/orders-postgres"],
 }
 
 

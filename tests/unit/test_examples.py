@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from utopia import definition
+from utopia.definition import databases
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
 FILES = sorted(EXAMPLES.rglob("utopia.yaml"))
@@ -26,7 +27,7 @@ def test_folders_are_complete(file):
 def test_called_applications_exist(app):
     """Every host name in `config` belongs to an application in `uses`, with its port."""
     called = set(re.findall(r"//([\w.-]+(?::\d+)?)", " ".join(app.config.values())))
-    used = [APPS[f"{app.team}/{name}"] for name in app.uses]
+    used = [APPS[f"{app.team}/{name}"] for name in databases.other_uses(app)]
     assert called == {
         f"{each.name}.{each.team}:{each.tcp}" if each.tcp else f"{each.name}:{each.port}" for each in used
     }

@@ -19,6 +19,7 @@ from utopia.screen.output import Screen
 Json = dict[str, Any]
 
 _ASK_SECONDS = 1.0  # between requests while others are ahead
+_DATABASE_SECONDS = 900.0  # for which a deployment waits for that of its database by another client
 _OUTDATED = "was changed since this plan was made"  # the words of all consoles
 
 
@@ -114,6 +115,11 @@ class Deployment:
         """
         with self.queued(request["do"]):
             while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
+                if plan.get("databases"):
+                    check_capacity(plan)
+                    if status := self._provide(plan["databases"][0]):
+                        return status
+                    continue
                 try:
                     started = self._started(self._agreed(request, plan, question, agree))
                 except UtopiaError as error:
@@ -130,6 +136,38 @@ class Deployment:
         self.screen.gap()
         self.screen.line("Nothing to change.")
         return Exit.OK
+
+    def _provide(self, due: Json) -> int:
+        """Deploy a database that the plan needs, or wait for the client that does. Return the exit status."""
+        from utopia.cli import _database_image
+
+        app, request = due["app"], due["request"]
+        own = Deployment(screen=self.screen, console=self.console, app=app, timeout=self.timeout)
+        self.screen.gap()
+        if due["running"]:
+            self.screen.line(f"Waiting for the deployment of {app}.")
+            own._wait(deadline := time.monotonic() + (self.wait or _DATABASE_SECONDS))
+            if time.monotonic() > deadline:
+                raise _waited(f"the database {app} is not ready")
+            time.sleep(_ASK_SECONDS)  # its lock outlasts its last event
+            return Exit.OK
+        if build := due["build"]:
+            image = _database_image.pushed(self.screen, self.console, app.split("/")[0], build["engine"], build["tag"])
+            request = {**request, "image": image}
+        self.screen.line(f"Deploying the database {app}.")
+        try:
+            started = own._started(request)
+        except UtopiaError as error:
+            if error.more.get("running") or _OUTDATED in error.what:  # the next plan waits for the other client
+                return Exit.OK
+            self.screen.file = f"the settings of {app}"
+            raise
+        with self.screen.about(self.screen.file, app):
+            status = own._followed(started)
+        self.screen.gap()
+        if status:
+            self.screen.line(f"{self.app} was not changed. The same command continues when {app} can start.")
+        return status
 
     def _agreed(
         self, request: Mapping[str, Any], plan: Json, question: str, agree: Callable[[Json], bool] | None

@@ -28,6 +28,19 @@ class Parser(argparse.ArgumentParser):
         raise UsageError(message, f"{self.prog} --help")
 
 
+class CommandParser(Parser):
+    """Keeps the words after `--` as they are. argparse would mix them with a name before them."""
+
+    def parse_known_args(self, args: Any = None, namespace: Any = None) -> Any:
+        words: Sequence[str] = list(args)
+        if "--" not in words or self.get_default("command") is None:
+            return super().parse_known_args(words, namespace)
+        at = words.index("--")
+        found, rest = super().parse_known_args(words[:at], namespace)
+        found.command = words[at + 1 :]
+        return found, rest
+
+
 def common(parser: argparse.ArgumentParser, *, below: bool = False) -> None:
     """Add the options that every command accepts. `below`: to a command of a command, which must not reset them."""
     no, file = (argparse.SUPPRESS, argparse.SUPPRESS) if below else ("", "utopia.yaml")

@@ -32,6 +32,9 @@ _NEVER_EMPTY = {
     "remove": ("app",),
     "data remove": ("app", "former"),
     "data restore": ("app",),
+    "database import": ("app", "source"),
+    "database upgrade": ("app", "to"),
+    "database remove": ("app",),
 }
 _NO_INPUT = {  # commands into which people pipe something by mistake -> what they use instead
     "deploy": "it deploys the file of -f",

@@ -165,6 +165,8 @@ def _import(args: argparse.Namespace, screen: Screen) -> int:
         elif app and (name in app.config or (name == "PORT" and app.port)):
             is_secret[name] = False
             problem = f"{name} comes from `{'config' if name in app.config else 'port'}` in {args.file}; leave it out"
+        elif app and name in app.databases:
+            is_secret[name], problem = False, f"{name} comes from `databases` in {args.file}; leave it out"
         elif app and name in app.secrets:
             is_secret[name], problem = bool(value), f"{name} is a secret in {args.file}"
         elif not args.plain and looks_secret(name, value):

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import argparse
 import shlex
-from collections.abc import Sequence
 from typing import Any
 
-from utopia.cli._parser import Parser, common, duration
+from utopia.cli._parser import CommandParser, common, duration
 from utopia.errors import Exit, UsageError
 from utopia.screen.output import Screen
 
@@ -16,22 +15,9 @@ _SHOWN = 20  # runs in the list
 _EXAMPLES = ("utopia job run -- python manage.py check    a command", "utopia job run nightly    a job of utopia.yaml")
 
 
-class _Action(Parser):
-    """Keeps the words after `--` as they are. argparse would mix them with the name of a job."""
-
-    def parse_known_args(self, args: Any = None, namespace: Any = None) -> Any:
-        words: Sequence[str] = list(args)
-        if "--" not in words or self.get_default("command") is None:
-            return super().parse_known_args(words, namespace)
-        at = words.index("--")
-        found, rest = super().parse_known_args(words[:at], namespace)
-        found.command = words[at + 1 :]
-        return found, rest
-
-
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the actions: `run`, `list`, `logs` and `stop`."""
-    actions = parser.add_subparsers(required=True, metavar="run|list|logs|stop", parser_class=_Action)
+    actions = parser.add_subparsers(required=True, metavar="run|list|logs|stop", parser_class=CommandParser)
     usage = "utopia job run [OPTIONS] -- COMMAND...\n       utopia job run [OPTIONS] NAME"
     start = actions.add_parser("run", usage=usage, help="run a command or a job now, and exit with its status")
     start.add_argument("name", nargs="*", metavar="NAME", help="a job of utopia.yaml")

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import argparse
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from itertools import islice
 from typing import TYPE_CHECKING
 
@@ -14,6 +16,7 @@ from utopia.screen.output import Screen
 if TYPE_CHECKING:
     from utopia.console.environments import Environment
     from utopia.definition import Application
+    from utopia.machine.container import Container
 
 HELP = "Run the application on this machine, as on the platform"
 _KILLED = 137  # the exit status after SIGKILL
@@ -29,7 +32,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Show the log until Ctrl-C."""
     from utopia.cli import _context, _image
-    from utopia.machine import container, local, secrets
+    from utopia.machine import local, secrets
 
     saved = _context.environment(args)
     app = _context.checked(args, screen, _context.text(args), saved.name)
@@ -46,7 +49,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         screen.line(f"  {path} is kept between runs; to empty it: docker volume rm {volume}")
     if app.disk:
         screen.line("  `disk` is a limit only on the platform")
-    with container.started(image, local.options(app, values, original)) as running:
+    with _started(screen, app, saved, image, values=values, original=original) as running:
         health, shown = "", 0
         try:
             health = local.wait_until_healthy(running, app, saved.domains, screen.warn)
@@ -78,6 +81,28 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         raise local.ended(running, app)
 
 
+@contextmanager
+def _started(
+    screen: Screen, app: Application, saved: Environment, image: str, *, values: dict[str, bytes], original: str
+) -> Iterator[Container]:
+    """Run the databases, and then the application, for the time of the block."""
+    from dataclasses import replace
+
+    from utopia.cli._request import registry_of
+    from utopia.databases import running as databases
+    from utopia.machine import container, local
+
+    with databases.started(screen, app, registry_of(saved, saved.registry)) as (passwords, network):
+        options = local.options(app, values | passwords, original)
+        options = replace(options, more=[*options.more, *network])
+        if app.databases and app.release:  # the new database has no tables
+            screen.line("Running the release command...")
+            for at, text in local.released(image, app, values | passwords, original, network):
+                _show(screen, at, text)
+        with container.started(image, options) as running:
+            yield running
+
+
 def _configured(app: Application, args: argparse.Namespace) -> tuple[Application, dict[str, bytes]]:
     """Return the application with the variables of `--config`, and the values that it has for `secrets`."""
     from dataclasses import replace
@@ -86,7 +111,7 @@ def _configured(app: Application, args: argparse.Namespace) -> tuple[Application
 
     given = _variables.from_file(args.config, wanted=lambda name: not (name == "PORT" and app.port))
     secret = {name: given.pop(name).encode() for name in app.secrets if name in given}
-    if both := sorted(given.keys() & app.config.keys()):
+    if both := sorted(given.keys() & {*app.config, *app.databases}):
         what = f"{args.config} and {args.file} both set {', '.join(both)}"
         raise UtopiaError(what, Exit.INVALID, next_steps=["remove each name from one of the files"])
     return replace(app, config={**app.config, **given}), secret

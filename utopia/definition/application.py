@@ -163,6 +163,17 @@ class Process:
 
 
 @dataclass(frozen=True, slots=True)
+class Database:
+    """`name`: that of its own application, in the same team. What the file leaves out stays as the database has it."""
+
+    engine: str
+    name: str
+    version: str = ""
+    memory: int | None = None
+    cpu: float | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class Application:
     """An application in one environment.
 
@@ -175,6 +186,7 @@ class Application:
     `secret_access`: by name, for the files that have `owner` or `mode`. `files`: by their path in the container.
     `entrypoint`: None keeps that of the image, and no words remove it. `more_data`: the folders after the first.
     `private`: no edge serves it. `udp`: names in `ports`. `aliases`: for more host names, the entry of `uses`.
+    `databases`: by the variable with the URL. Their names are in `uses`, too.
     """
 
     name: str
@@ -217,6 +229,7 @@ class Application:
     callers: tuple[str, ...] = ()
     aliases: Mapping[str, str] = field(default_factory=dict)
     route_options: Mapping[str, RouteOptions] = field(default_factory=dict)  # of the routes that have any
+    databases: Mapping[str, Database] = field(default_factory=dict)
 
     @property
     def id(self) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from utopia.definition import command, references, route_options, routes
+from utopia.definition import command, databases, references, route_options, routes
 from utopia.definition.application import Application
 from utopia.definition.finding import Finding
 from utopia.definition.items import Item
@@ -30,7 +30,7 @@ def find(app: Application, document: Item) -> list[Finding]:
 def _of_variables(app: Application) -> Iterator[Conflict]:
     for prefix, part in app.parts.items():
         for name, value in part.config.items():
-            if left := references.left(value, app.secrets):
+            if left := references.left(value, databases.secret_names(app)):
                 why = (
                     f"only a plain ${{NAME}} from `secrets` is replaced, so the application gets ${{{left[0]}}} as text"
                 )
@@ -40,7 +40,7 @@ def _of_variables(app: Application) -> Iterator[Conflict]:
         has_shell = any(word.rpartition("/")[2] in _SHELLS for word in (*(entrypoint or ()), *listed["command"]))
         for key, words in listed.items():
             if not has_shell and (
-                named := references.named(" ".join(words), {*app.secrets, *app.config, *part.config})
+                named := references.named(" ".join(words), {*app.secrets, *app.databases, *app.config, *part.config})
             ):
                 yield prefix + key, f"${named[0]} in a `command` that is a text", "here, no shell replaces it"
         is_options = isinstance(part.command, str) and part.command.lstrip().startswith("-")

@@ -23,7 +23,7 @@ def variable(app: Application, original_data: str = "") -> dict[str, str]:
     """Return the variable, or nothing if the application needs none of this."""
     values = (value for part in app.parts.values() for value in part.config.values())
     setup: dict[str, Any] = {
-        "fill": bool(app.secrets) and any(references.named(value, app.secrets) for value in values),
+        "fill": bool(app.databases or (app.secrets and any(references.named(value, app.secrets) for value in values))),
         "jobs": {name: dict(job.config) for name, job in app.jobs.items() if job.config},
         "files": {path: file.content for path, file in app.files.items()},
         "access": {path: asdict(each) for path, each in access(app).items()},

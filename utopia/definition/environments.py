@@ -41,6 +41,8 @@ def _idle(base: Item | None, difference: Item | None, path: str) -> Iterator[Fin
 def _short(path: str, key: str) -> str:
     if path == "files.":
         return "source"
+    if path == "databases.":
+        return "engine"
     is_process = path == "processes." or (path.startswith("processes.") and key == "health")
     return "command" if is_process else _SHORT_FORMS.get(path + key, "")
 

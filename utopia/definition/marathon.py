@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import calls, command, container_setup, labels, route_options, routes
+from utopia.definition import calls, command, container_setup, databases, labels, route_options, routes
 from utopia.definition.application import Application, Health, ReleaseCommand, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -55,7 +55,7 @@ def marathon(
         "mem": app.memory,
         "disk": app.disk,
         "env": {**start.variables, **_variables(app), **_backup(app), **setup, **_secret_variables(app)},
-        **({"secrets": _secrets(app)} if app.secrets else {}),
+        **({"secrets": _secrets(app)} if app.secrets or app.databases else {}),
         "labels": _labels(app, domains),
         "constraints": _constraints(app, host),
         "networks": [{"mode": "container/bridge"}],
@@ -148,7 +148,7 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
 def _variables(app: Application) -> dict[str, str]:
     """Return the environment variables. Both routers read the port of the edges from BAMBOO_TCP_PORT."""
     port = {"PORT": str(app.port)} if app.port else {}
-    return port | dict(app.config) | ({"BAMBOO_TCP_PORT": str(app.tcp)} if app.tcp else {})
+    return port | dict(app.config) | databases.urls(app) | ({"BAMBOO_TCP_PORT": str(app.tcp)} if app.tcp else {})
 
 
 def _backup(app: Application) -> dict[str, str]:
@@ -162,7 +162,8 @@ def _backup(app: Application) -> dict[str, str]:
 def _secrets(app: Application) -> Json:
     """Return where the scheduler finds each value. A definition never has the values."""
     owner = app.id.partition(".")[0]  # a worker has those of its application
-    return {name: {"source": f"/{owner}/{name}"} for name in app.secrets}
+    sources = {name: f"/{owner}/{name}" for name in app.secrets} | databases.sources(app)
+    return {name: {"source": source} for name, source in sources.items()}
 
 
 def _secret_variables(app: Application) -> Json:

@@ -10,6 +10,7 @@ from utopia.definition import (
     reading_backup,
     reading_calls,
     reading_container,
+    reading_databases,
     reading_edge,
     reading_runs,
     reading_secrets,
@@ -131,6 +132,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         lines=lines,
     )
     application = reading_edge.with_route_options(application, top)
+    application = reading_databases.added(application, top)
     _check_environments(top)
     top.close()
     _check_together(application, top)

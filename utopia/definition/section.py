@@ -10,7 +10,7 @@ from typing import Literal, TypeVar
 from utopia import names
 from utopia.definition.finding import DefinitionError, Finding
 from utopia.definition.items import Item, long_form, parse
-from utopia.definition.values import WrongError
+from utopia.definition.values import WrongError, variable
 from utopia.suggestions import nearest
 
 T = TypeVar("T")
@@ -112,16 +112,24 @@ class Section:
             self.reject(key, WrongError("settings with values"))
         return Section(item, self._findings, self._lines, f"{self._prefix}{key}.")
 
-    def sections(self, key: str, most: int, *, short: str = "") -> list[tuple[str, Section]]:
-        """Return the settings for each name below `key`."""
+    def sections(
+        self, key: str, most: int, *, short: str = "", of_variables: bool = False
+    ) -> list[tuple[str, Section]]:
+        """Return the settings for each name below `key`. `of_variables`: the names are those of variables."""
+        if of_variables and (item := self._found(key)) and not isinstance(item.content, dict | None):
+            self.reject(key, WrongError(f"a variable for each, as in {{VARIABLE: {short.upper()}}}"))
+            return []
         below = self.section(key)
         if len(below._items) > most:
             self.reject(key, WrongError(f"at most {most} of them"))
             return []
+        valid = []
         for name in below._items:
-            if not names.is_label(name):
-                below.reject(name, WrongError("a name of a-z, 0-9 and '-', at most 63 characters"))
-        return [(name, below.section(name, short=short)) for name in below._items if names.is_label(name)]
+            if wrong := _wrong_name(name, of_variables=of_variables):
+                below.reject(name, wrong)
+            else:
+                valid.append(name)
+        return [(name, below.section(name, short=short)) for name in valid]
 
     def entries(self, key: str) -> list[Section]:
         """Return the mappings in the list `key`."""
@@ -168,6 +176,16 @@ class Section:
         if item is not None:
             self._lines[self._prefix + key] = item.line
         return item
+
+
+def _wrong_name(name: str, *, of_variables: bool) -> WrongError | None:
+    if not of_variables:
+        return None if names.is_label(name) else WrongError("a name of a-z, 0-9 and '-', at most 63 characters")
+    try:
+        variable(name, Item(0, ""))
+    except WrongError as wrong:
+        return wrong
+    return None
 
 
 def _written(item: Item) -> str:

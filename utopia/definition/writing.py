@@ -8,12 +8,13 @@ from typing import Any
 
 import yaml
 
-from utopia.definition import reading_secrets
+from utopia.definition import databases, reading_secrets
 from utopia.definition.application import (
     Access,
     Application,
     BackupCommand,
     Build,
+    Database,
     Edge,
     File,
     Health,
@@ -90,7 +91,8 @@ def settings_of(app: Application) -> dict[str, Any]:
         "edge": _of_edge(app.edge),
         "tcp": app.tcp,
         "private": app.private or None,
-        "uses": list(app.uses),
+        "uses": list(databases.other_uses(app)),
+        "databases": {name: _of_database(app, each) for name, each in app.databases.items()},
         "aliases": dict(app.aliases),
         "callers": list(app.callers),
         "config": dict(app.config),
@@ -118,6 +120,12 @@ def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> A
     if isinstance(part, Process) and part.health:
         settings["health"] = _of_health(part.health)
     return settings["command"] if list(settings) == ["command"] else settings
+
+
+def _of_database(app: Application, database: Database) -> Any:
+    is_default = database == Database(database.engine, f"{app.name}-{database.engine}")
+    is_alone = list(app.databases.values()).count(database) == 1
+    return database.engine if is_default and is_alone else _given(asdict(database))
 
 
 def _of_file(file: File) -> Any:

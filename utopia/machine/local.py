@@ -5,9 +5,19 @@ from __future__ import annotations
 import base64
 import subprocess
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
-from utopia.definition import Application, Health, container_setup, health_request, labels, marathon, references
+from utopia.definition import (
+    Application,
+    Health,
+    container_setup,
+    databases,
+    health_request,
+    labels,
+    marathon,
+    references,
+)
 from utopia.definition.marathon import health_host
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import container, docker, neighbours, probes
@@ -64,7 +74,9 @@ def options(app: Application, secrets: Mapping[str, bytes] | None = None, origin
     more += [f"--volume={name}:{path}" for path, name in volumes(app, original).items()]
     definition["env"].pop(labels.SETUP, None)
     texts = {name: value.decode(errors="replace") for name, value in secrets.items()}
-    definition["env"] |= {name: references.filled(value, texts) for name, value in app.config.items()}
+    definition["env"] |= {
+        name: references.filled(value, texts) for name, value in (*app.config.items(), *databases.urls(app).items())
+    }
     if app.tcp:  # other applications that run here find it at this address
         more.append(f"--publish={container.shared_address()}:{app.tcp}:{app.port}")
     more = [*(each for each in more if not each.startswith("--add-host=")), *neighbours.options(app)]
@@ -73,8 +85,8 @@ def options(app: Application, secrets: Mapping[str, bytes] | None = None, origin
     return Options(
         ports={port: port if port != app.tcp and container.is_free(port) else 0 for port in ports},
         variables={name: value for name, value in definition["env"].items() if isinstance(value, str)}
-        | {name: value.decode() for name, value in secrets.items() if not app.secrets[name]},
-        files={app.secrets[name]: value for name, value in secrets.items() if app.secrets[name]}
+        | {name: value.decode() for name, value in secrets.items() if app.secrets.get(name) == ""},
+        files={app.secrets[name]: value for name, value in secrets.items() if app.secrets.get(name)}
         | {path: base64.b64decode(file.content or "") for path, file in app.files.items()},
         access=container_setup.access(app),
         owned=app.folders if app.user else (),
@@ -83,6 +95,27 @@ def options(app: Application, secrets: Mapping[str, bytes] | None = None, origin
         command=definition.get("args", ()),
         more=[*more, *LIMITS],
     )
+
+
+def released(
+    image: str, app: Application, secrets: Mapping[str, bytes], original: str, more: Sequence[str]
+) -> Iterator[tuple[float, str]]:
+    """Run the release command, and yield its log. `more`: options of the container. Raise UtopiaError if it fails."""
+    if (release := app.release) is None:
+        return
+    once = replace(
+        app,
+        command=release.command,
+        entrypoint=app.entrypoint_of(release),
+        config={**app.config, **release.config},
+        memory=release.memory or app.memory,
+        tcp=None,
+    )
+    found = options(once, secrets, original)
+    with container.started(image, replace(found, ports={}, more=[*found.more, *more])) as running:
+        yield from running.follow()
+        if int(docker.run(["wait", running.id], what="the release command is gone")):
+            raise ended(running, once, " in its release command")
 
 
 def wait_until_healthy(

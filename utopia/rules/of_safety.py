@@ -6,7 +6,7 @@ import base64
 import re
 from collections.abc import Iterator
 
-from utopia.definition import references
+from utopia.definition import databases, references
 from utopia.names import data_folder
 from utopia.rules.subject import HIDDEN, Breach, Options, Subject
 
@@ -57,7 +57,7 @@ def no_secret_in_config(subject: Subject, options: Options) -> Iterator[Breach]:
     app, env = subject.app, subject.definition.get("env") or {}
     known = {*options.get("allow", ()), *(name for name, value in env.items() if isinstance(value, dict))}
     for prefix, name, value in ((prefix, *each) for prefix, part in app.parts.items() for each in part.config.items()):
-        refers = references.named(value, app.secrets)
+        refers = references.named(value, databases.secret_names(app))
         if name not in known and looks_secret("" if refers else name, value):
             remove = f"run `utopia config unset {name}`" if name in subject.stored and not prefix else "remove it"
             fix = f"{remove}, run `utopia secret set {name}`, and list it in `secrets`"

@@ -64,7 +64,7 @@ def settings(app: Application) -> dict[str, Any]:
     if found.pop("more_data"):
         found["data"] = list(app.folders)
     # Rules from before these settings may forbid unknown ones, so they appear only where they are used.
-    found |= {key: found[key] or None for key in ("files", "private", "aliases")}
+    found |= {key: found[key] or None for key in ("files", "private", "aliases", "databases")}
     del found["udp"]
     for part in filter(None, (found["release"], *found["processes"].values(), *found["jobs"].values())):
         part.update(config=part["config"] or None, update=_given(part["update"]) or None)

@@ -1,4 +1,4 @@
-"""Take all settings from the environment. PostgreSQL's client reads the secret PGPASSWORD itself."""
+"""Take all settings from the environment."""
 
 import os
 from urllib.parse import urlsplit
@@ -10,11 +10,12 @@ DATABASES = {
         "HOST": _database.hostname,
         "PORT": _database.port,
         "NAME": _database.path.lstrip("/"),
-        "USER": "orders",
+        "USER": _database.username,
+        "PASSWORD": _database.password,
     }
 }
 KEEP_DAYS = int(os.environ.get("KEEP_DAYS", "30"))
-SECRET_KEY = os.environ["SECRET_KEY"]
+SECRET_KEY = os.environ.get("SECRET_KEY", "")  # Django demands it only when it signs something, such as a session
 ALLOWED_HOSTS = ["*"]  # the edge passes on only the host names of this application
 INSTALLED_APPS = ["orders"]
 ROOT_URLCONF = "orders.urls"

@@ -84,7 +84,8 @@ def check_waiting(stored: Iterable[str], places: Mapping[str, Place]) -> None:
 def _keys(application: Application) -> dict[str, str]:
     """Return the setting that each variable comes from. A secret in a file counts too: one name has one meaning."""
     port = {"PORT": "port"} if application.port else {}
-    return port | dict.fromkeys(application.config, "config") | dict.fromkeys(application.secrets, "secrets")
+    named = {"config": application.config, "secrets": application.secrets, "databases": application.databases}
+    return port | {name: key for key, names in named.items() for name in names}
 
 
 def _error(lines: list[str], several: str, *next_steps: str) -> ConsoleError:

@@ -22,6 +22,7 @@ from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
+    databases,
     digests,
     draft,
     from_config,
@@ -59,6 +60,7 @@ class Plan:
     ruling: house.Ruling | None = None
     move: Json | None = None  # of `data`: `from` and `to`, and its `bytes` if they are known
     commands: Sequence[command_lines.Line] = ()
+    databases: Sequence[Json] = ()  # the deployments that must come first
 
 
 async def make(console: Console, app: str, request: Request, *, automatic: bool = False) -> Plan:
@@ -78,7 +80,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         raise stale(app)
     if request.kind.removes:
         removal = draft.remove(facts)
-        kept = [*notes.staying(config), *await secret_checks.staying(console, app)]
+        kept = [*notes.staying(config), *await secret_checks.staying(console, app), *databases.staying(facts.spec)]
         removal = replace(removal, changes=[*removal.changes, *kept])
         callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]
         warnings = list(neighbours.still_used(app, callers))
@@ -96,14 +98,20 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     around, room = await asyncio.gather(
         surroundings.gather(console, facts.spec, [spec], images), _room(console, request, facts, drafted)
     )
-    around = replace(around, absent=set(around.absent) - set(request.expected_apps))
+    first = (
+        await databases.plan(console, spec.application, facts.spec) if request.kind.reads_file else databases.Planned()
+    )
+    drafted = replace(drafted, changes=[*drafted.changes, *first.lines])
+    around = replace(around, absent=set(around.absent) - {*request.expected_apps, *first.apps})
     proposal = Proposal(spec=spec, before=facts.spec, do=request.do, data_host=facts.data_host, around=around)
     if request.kind.reads_file and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
         proposal = replace(proposal, program=await image_programs.read(console.settings, spec.application.image))
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
-    findings += await _taken_names(console, facts, spec)
-    findings += await secret_checks.findings(console, spec, request.do, request.expected_secrets)
+    findings += first.findings + await _taken_names(console, facts, spec)
+    findings += await secret_checks.findings(
+        console, spec, request.do, (*request.expected_secrets, *databases.generated(spec))
+    )
     if drafted.changed and drafted.definition and not automatic and not any(each.refuses for each in findings):
         findings += await trial.findings(console, spec, drafted.definition, facts.spec)
     ruling, copy_of = None, drafted.release.get("copy_of")
@@ -123,7 +131,9 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
     commands = command_lines.of(spec, proposal.program) if request.kind.reads_file else []
-    return replace(plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands)
+    return replace(
+        plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands, databases=first.due
+    )
 
 
 UNKNOWN: Json = {"fits": True, "text": "", "lines": []}
@@ -238,7 +248,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "changes": [change.document() for change in lines],
         "warnings": [finding.document() for finding in warnings],
         "image": drafted.spec.application.image if drafted.spec else "",
-        "changed": drafted.changed,
+        "changed": drafted.changed or bool(plan.databases),
         "rules": plan.ruling.document() if plan.ruling else None,
         "capacity": plan.capacity,
         "base": facts.base + plan.mark,
@@ -247,6 +257,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "watch": verdicts.pending(plan.watch) if plan.watch else None,
         "failed_as": _failed_as(plan),
         **({"commands": [line.document() for line in plan.commands]} if plan.commands else {}),
+        **({"databases": plan.databases} if plan.databases else {}),
         **({"move": plan.move} if plan.move else {}),
     }
 

@@ -18,7 +18,7 @@ from services.console.records.documents import LIVE, Job, Journal, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import draft, release_command
+from services.console.releases import databases, draft, release_command
 from services.console.releases import plan as planning
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
@@ -39,7 +39,11 @@ async def start(console: Console, app: str, request: Request, by: str, *, may_st
 
     `may_stop`: a rollback stops a deployment in progress.
     """
-    plan = await planning.make(console, app, replace(request, expected_secrets=(), left=None), automatic=by == PLATFORM)
+    request = replace(request, expected_secrets=(), left=None)
+    plan = await planning.make(console, app, request, automatic=by == PLATFORM)
+    is_database = request.kind.reads_file and databases.generated(plan.draft.spec)
+    if is_database and await databases.give_password(console, app, by):
+        plan = await planning.make(console, app, request)  # it names the new revision
     if plan.stops and may_stop:
         await stop(console, app, by)
         return Started(planning.document(console, plan), True)
@@ -120,6 +124,9 @@ def _check(console: Console, plan: Plan) -> None:
             status=Exit.IN_PROGRESS,
             cause=f"Marathon's deployment {facts.deployments[0]}",
         )
+    if plan.databases:
+        what, step = f"the database {plan.databases[0]['app']} must be deployed first", "utopia deploy   does both"
+        raise unchanged(what, 409, step, status=Exit.INVALID, more={"databases": plan.databases})
     if not plan.capacity["fits"]:
         raise unchanged(
             f"{facts.app} does not fit on {console.settings.environment}",

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from services.console.records import specs
-from services.console.rules import calls, container, data, edge, image, neighbours, runs
+from services.console.rules import calls, container, data, databases, edge, image, neighbours, runs
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -26,6 +26,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.follows_move,
     data.keeps_folders,
     data.keeps_identity,
+    databases.keep_server,
     neighbours.free_routes,
     neighbours.free_name,
     neighbours.free_port,

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from services.scheduler.definitions import reading
 from services.scheduler.definitions.errors import INVALID_OBJECT, Problems, not_valid
 from services.scheduler.definitions.rules_secrets import MOST_SECRETS, NAME, NAME_RULE
-from services.scheduler.definitions.shapes import anything, array, integer, mapping, record, string
+from services.scheduler.definitions.shapes import anything, array, boolean, integer, mapping, record, string
 
 MOST_VALUE = 64 * 1024  # bytes
 MOST_BYTES = 256 * 1024  # of all values of an application
@@ -22,6 +22,7 @@ _FIELDS = {
     "keep": mapping(array(_REVISION, most=1000)),
     "forget": array(anything, most=MOST_SECRETS),
     "revert": mapping(_REVISION),
+    "if_missing": boolean,
 }
 
 
@@ -31,6 +32,7 @@ class Change:
 
     `keep`: the revisions that releases name, the most important first. A secret without an entry loses its former
     values when it is set. `forget`: deletes former values. `revert`: deletes those after a revision.
+    `if_missing`: a secret that has a value keeps it.
     """
 
     by: str
@@ -39,6 +41,7 @@ class Change:
     keep: Mapping[str, Sequence[int]] = field(default_factory=dict)
     forget: tuple[str, ...] = ()
     revert: Mapping[str, int] = field(default_factory=dict)
+    if_missing: bool = False
 
 
 def parse(document: object, login: str) -> Change:
@@ -65,7 +68,13 @@ def parse(document: object, login: str) -> Change:
         problems.add("", "forget and revert each need a request of their own")
     problems.raise_as(INVALID_OBJECT)
     return Change(
-        clean.get("by") or login, values, tuple(dict.fromkeys(unset)), clean.get("keep", {}), tuple(forget), revert
+        clean.get("by") or login,
+        values,
+        tuple(dict.fromkeys(unset)),
+        clean.get("keep", {}),
+        tuple(forget),
+        revert,
+        clean.get("if_missing", False),
     )
 
 

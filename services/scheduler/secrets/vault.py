@@ -91,7 +91,8 @@ class Vault:
             users = [*current, *others()]
             after = _without(app_id, before, change, revisions.in_use(app_id, before, users), ring)
             for name in change.values:
-                after = _with_value(app_id, after, name, change, ring)
+                if not (change.if_missing and name in before):
+                    after = _with_value(app_id, after, name, change, ring)
             _check(app_id, change, revisions.newest(before), revisions.newest(after), current)
             after = revisions.pruned(after, revisions.in_use(app_id, after, users), change.keep)
             if revisions.size(after) > revisions.MOST_STORED:

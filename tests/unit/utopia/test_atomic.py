@@ -96,6 +96,7 @@ def test_no_other_module_renames_files():
     files = [
         file for package in ("bootstrap", "services", "utopia") for file in (paths.CHECKOUT / package).rglob("*.py")
     ]
+    files = [file for file in files if file.parent.parent.name != "image"]  # a database's image lacks our package
     found = {file.name for file in files if rename.search(file.read_text())}
     folders, downloads = {"mirror.py", "temporary.py", "tools.py", "wheelhouse.py"}, {"fetching.py"}
     folders |= {"disk.py", "qemu.py"}

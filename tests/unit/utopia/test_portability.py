@@ -25,7 +25,12 @@ EVERYWHERE = {
     r"|create_(connection|server)|gaierror|getaddrinfo|socket",
     "time": r"gmtime|localtime|monotonic|sleep|strftime|time",
 }
-OF_EXEC = {"streams.py", "exec_session.py", "_run_streams.py"}  # `exec` and `job run` import them only on Unix
+OF_EXEC = {
+    "streams.py",
+    "exec_session.py",
+    "_run_streams.py",
+    "_database_streams.py",
+}  # commands import them only on Unix
 UNIX = {"curses", "fcntl", "grp", "pty", "pwd", "readline", "resource", "select", "syslog", "termios", "tty"}
 
 
@@ -55,6 +60,7 @@ def unportable(node):
 
 def test_the_package_is_portable():
     files = [file for file in Path(utopia.__file__).parent.rglob("*.py") if file.name not in OF_EXEC]
+    files = [file for file in files if file.parent.parent.name != "image"]  # these run in a container
     assert [(file.name, code) for file in files for code in unportable(ast.parse(file.read_bytes()))] == []
 
 

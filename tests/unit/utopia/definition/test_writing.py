@@ -35,6 +35,7 @@ CHOICES = (
     ["place: {apart: rack, only: {zone: 1.10}}"],
     ["update: {extra: 1}", "update: {extra: 0, watch: 0}", "update: {patience: 5m, stop: 1s, watch: 2m}"],
     ["uses: [db, pay/api]", "uses: db\naliases: {my_db: db}\ncallers: [pay, ads/a]"],
+    ["databases: {D: redis}", "databases: {D: {engine: postgres, name: p, version: 17, memory: 512, cpu: 1}}"],
     ["config: {A: NO, B: ''}\nlabels: {a: b}"],
 )
 

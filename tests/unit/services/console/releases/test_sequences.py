@@ -100,7 +100,8 @@ def test_every_setting_is_varied():
     every = [application(usual[key] | {key: value}) for key, values in VALUES.items() for value in values]
     assert None not in every
     # The image is in the request. `release` has no `extra` or `patience`. rules/test_container.py varies the folders.
-    assert set(unvaried(every)) == {"name", "team", "image", "extra", "patience", "more_data"}
+    # Databases need deployments of their own: see test_databases.py.
+    assert set(unvaried(every)) == {"name", "team", "image", "extra", "patience", "more_data", "databases"}
 
 
 async def check_plans(platform, settings, keys):

@@ -1,0 +1,164 @@
+"""Plan the databases of utopia.yaml. The client deploys those that are due, because it may have to build the image."""
+
+from __future__ import annotations
+
+import platform
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+from secrets import token_hex
+
+from services.console.config import state as config_state
+from services.console.explain.capacity import capacity
+from services.console.platform import registries, secrets
+from services.console.platform.context import Console
+from services.console.records import databases
+from services.console.records.changes import Change
+from services.console.records.documents import FAILED, Json
+from services.console.records.facts import Facts, gather
+from services.console.records.spec import Spec
+from services.console.rules import house
+from services.console.rules.finding import Finding
+from services.console.settings import Settings
+from utopia import definition
+from utopia.databases import server
+from utopia.databases.server import Server
+from utopia.definition import Application
+from utopia.definition.application import Database
+from utopia.definition.databases import PASSWORD
+from utopia.rules.book import ERROR
+
+_KEY = "databases"
+
+
+@dataclass(frozen=True, slots=True)
+class Planned:
+    """`due`: the deployments that must come first. `apps`: TEAM/NAME of all the databases."""
+
+    apps: list[str] = field(default_factory=list)
+    due: list[Json] = field(default_factory=list)
+    lines: list[Change] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list)
+
+
+async def plan(console: Console, app: Application, before: Spec | None) -> Planned:
+    """Return what the deployment of a file means for its databases. Raise AwayError."""
+    wanted, settings = {each.name: each for each in app.databases.values()}, console.settings
+    found = Planned([f"{app.team}/{name}" for name in wanted], lines=staying(before, wanted))
+    if wanted and not (settings.registry and secrets.are_supported(console)):
+        what = f"`databases` cannot work on {settings.environment}"
+        found.findings.append(Finding(_KEY, what, "they need utopia-scheduler and a registry", ("ask an operator",)))
+        return found
+    for name, database in wanted.items():
+        await _add(found, console, app, database, await gather(console, f"{app.team}/{name}"))
+    if wanted and not settings.has_backups:
+        what = f"{settings.environment} has no destination for backups, so a database is lost with its host"
+        found.findings.append(Finding(_KEY, what, refuses=False))
+    return found
+
+
+def staying(before: Spec | None, wanted: Collection[str] = ()) -> list[Change]:
+    """Return a line for each database that the application no longer uses."""
+    names = {each.name for each in before.application.databases.values()} if before else set()
+    text = "{0} keeps running with its data; `utopia database remove {0}` deletes it"
+    return [Change("database", text.format(name)) for name in sorted(names - set(wanted))]
+
+
+def generated(spec: Spec | None) -> tuple[str, ...]:
+    """Return the secrets that `give_password` sets at the start of a deployment."""
+    return (PASSWORD,) if spec and server.of(spec.application) else ()
+
+
+async def give_password(console: Console, app: str, by: str) -> bool:
+    """Set the password of a database, and return whether it had none. Of two requests at once, the first one counts."""
+    if is_missing := all(each.name != PASSWORD for each in await secrets.listed(console, app)):
+        await secrets.change(console, app, {PASSWORD: token_hex(16).encode()}, (), by, more={"if_missing": True})
+    return is_missing
+
+
+async def _add(found: Planned, console: Console, app: Application, wanted: Database, facts: Facts) -> None:
+    last = databases.last_settings(facts)
+    old = server.of(last) if last else None
+    if (last or facts.data_host) and (refusal := _mismatch(facts.app, wanted, old)):
+        found.findings.append(refusal)
+        return
+    # base/debian has the release of the nodes, and a mirror may have no other.
+    release = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
+    new = old.sized(wanted) if old else server.new(app, wanted, release)
+    if not (reason := _reason(facts, old, new)):
+        if (state := databases.state(facts)) != "healthy":
+            what = f"the database {facts.app} is {state}; see `utopia status -a {facts.app}`"
+            found.findings.append(Finding(_KEY, what, refuses=False))
+        return
+    # House rules may ask for more than when it was created.
+    new = replace(new, owner=new.owner or app.owner, labels={**app.labels, **new.labels})
+    image, is_missing = (last.image, False) if last else await _image(console.settings, new)
+    base = facts.base + (await config_state.read(console.store, facts)).mark("deploy")
+    request = {
+        "do": "deploy",
+        "file": new.file(),
+        "image": image,
+        "base": base,
+        "overwrite": True,
+        "why": f"for {app.name}",
+    }
+    build = {"engine": new.engine, "tag": new.version} if is_missing else None
+    found.due.append({"app": new.id, "request": request, "build": build, "running": bool(facts.running)})
+    found.lines.append(Change("database", f"{new.name} ({new.title}, {new.memory} MiB) {reason}"))
+    if not facts.running:
+        found.findings.extend(await _obstacles(console, facts, new, image))
+
+
+def _mismatch(app: str, wanted: Database, old: Server | None) -> Finding | None:
+    rename = ("give the database another `name` in utopia.yaml",)
+    if old is None:
+        return Finding(_KEY, f"{app} is another application, or has left its data", next_steps=rename)
+    if old.engine != wanted.engine:
+        return Finding(_KEY, f"{app} is {old.title}, not {wanted.engine}", next_steps=rename)
+    if wanted.version in ("", old.version):
+        return None
+    steps = [f"write `version: {old.version}` in utopia.yaml, or leave it out"]
+    if old.is_older(replace(old, version=wanted.version)):
+        steps.append(f"utopia database upgrade {app} --to {wanted.version}")
+    what = f"{app} is {old.title}, not {wanted.version}"
+    return Finding(_KEY, what, "a deployment never changes the major version", tuple(steps))
+
+
+def _reason(facts: Facts, old: Server | None, new: Server) -> str:
+    """Return why the database needs a deployment, or an empty text."""
+    if facts.running and not facts.running.job.base:
+        return f"is being created by {facts.running.job.by}"
+    if old is None:
+        return "is created, and is empty"
+    if facts.live is None or (facts.record and facts.record.result == FAILED):
+        return f"starts again with its data on {facts.data_host}"
+    return "restarts with other limits" if new != old else ""
+
+
+async def _image(settings: Settings, new: Server) -> tuple[str, bool]:
+    """Return the operators' image or else the team's, and whether the client must build it."""
+    registry = settings.registry.pull if settings.registry else ""
+    shared, own = (
+        f"{registry}/{server.repository(team, new.engine)}:{new.version}" for team in (server.SHARED, new.team)
+    )
+    known = await registries.look_up(settings, (shared, own))
+    return (shared, False) if known[shared].digest else (own, not known[own].digest)
+
+
+async def _obstacles(console: Console, facts: Facts, new: Server, image: str) -> list[Finding]:
+    """Return why the database's own plan would be refused, so that no one builds its image in vain."""
+    spec = facts.placed(Spec(application=definition.read(new.file(), new.id, "")).with_image(image))
+    ruling = await house.rule_on(console, facts, "deploy", spec, changed=True)
+    found = [
+        Finding(
+            _KEY,
+            f"the database {new.id} breaks the house rule {each.rule}",
+            each.brief,
+            (f"change `databases` in utopia.yaml, or: utopia rules ask {each.rule} -a {new.id}",),
+        )
+        for each in ruling.verdict.violations
+        if each.level == ERROR
+    ]
+    if not (room := await capacity(console, spec.definition(), facts.live))["fits"]:
+        steps = ("give it less `memory` or `cpu` in `databases`, or ask an operator",)
+        found.append(Finding(_KEY, f"the database {new.id} does not fit", room.get("cause", ""), steps, http=409))
+    return found

@@ -1,0 +1,25 @@
+"""Check that the application of a database keeps a server that can read its data. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from services.console.rules.finding import Finding, Proposal
+from utopia.databases import server
+
+
+def keep_server(proposal: Proposal) -> Iterator[Finding]:
+    """Refuse a file that would replace a database. Warn of what another version means for the data."""
+    old, new = server.of(proposal.before.application) if proposal.before else None, server.of(proposal.spec.application)
+    if old is None:
+        return
+    if new is None or new.engine != old.engine:
+        yield Finding("name", f"{old.id} is a database", next_steps=("choose another `name` in utopia.yaml",))
+    elif new.is_older(old) and not proposal.kind.returns:
+        yield Finding("databases", f"{old.id} runs {old.title}, and {new.title} cannot read its data")
+    elif new.is_older(old):
+        what = f"{new.title} starts on the data from BEFORE the upgrade; all later changes are set aside"
+        yield Finding("data", what, refuses=False)
+    elif old.is_older(new):
+        what = f"{old.id} is down while {new.title} converts a copy of its data; the old data is kept"
+        yield Finding("data", what, refuses=False)

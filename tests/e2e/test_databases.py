@@ -1,0 +1,116 @@
+"""The example `orders` needs one deployment, and keeps its rows. The tests build on each other."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+import backup_lab
+import pytest
+import yaml
+
+from bootstrap.base import paths
+from utopia.errors import Exit
+
+pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
+
+DATABASE = "databases/orders-postgres"
+REQUEST = """import sys, urllib.request
+print(urllib.request.urlopen("http://127.0.0.1:8000", sys.argv[1].encode() or None).read().decode(), end="")"""
+
+
+@dataclass(frozen=True)
+class Orders:
+    environment: str
+    folder: Path
+
+    def utopia(self, words: str, *command: str, status: int = Exit.OK) -> str:
+        """Run a command, check its exit status, and return its output."""
+        line = [sys.executable, "-m", "utopia.cli", *words.split(), "-e", self.environment]
+        line += ["--", *command] if command else []
+        done = subprocess.run(line, cwd=self.folder, input="", capture_output=True, text=True, timeout=900, check=False)
+        print(f"$ utopia {words}\n{done.stdout[-3000:]}{done.stderr[-3000:]}")  # noqa: T201 - for a failed test
+        assert done.returncode == status
+        return done.stdout
+
+    def add(self, item: str) -> None:
+        self.utopia("exec", "python3", "-c", REQUEST, f"item={item}")
+
+    def items(self) -> list[str]:
+        """Return the rows as Django reads them."""
+        return [line.partition(":")[0] for line in self.utopia("exec", "python3", "-c", REQUEST, "").splitlines()]
+
+    def databases(self) -> list[dict[str, str]]:
+        return json.loads(self.utopia("database list --json"))["databases"]
+
+
+@pytest.fixture(scope="module")
+def environment(tmp_path_factory):
+    with backup_lab.running(tmp_path_factory.mktemp("databases"), "databases", 91, agents=2) as env:
+        yield env.name
+
+
+@pytest.fixture(scope="module")
+def orders(environment, tmp_path_factory):
+    folder = shutil.copytree(paths.CHECKOUT / "examples" / "orders", tmp_path_factory.mktemp("source") / "orders")
+    settings = yaml.safe_load((folder / "utopia.yaml").read_text()) | {"team": "databases", "update": {"watch": 0}}
+    settings["databases"] = {"DATABASE_URL": {"engine": "postgres", "version": 15}}  # also on Debian 13
+    (folder / "utopia.yaml").write_text(yaml.safe_dump(settings))
+    return Orders(environment, folder)
+
+
+def test_one_deployment(orders):
+    assert "Applying orders.0001_initial... OK" in orders.utopia("deploy")
+    orders.add("tea")
+    assert orders.utopia("database connect", "-Atc", "SELECT item FROM orders_order") == "tea\n"
+
+
+def test_a_restart_and_a_move(orders):
+    [before] = orders.databases()
+    orders.utopia(f"restart -a {DATABASE}")
+    assert orders.items() == ["tea"]
+    orders.utopia(f"data move --yes {DATABASE}")
+    assert orders.items() == ["tea"]
+    assert orders.databases()[0]["host"] != before["host"]
+
+
+def test_a_restore(orders):
+    orders.utopia(f"data backup -a {DATABASE}")
+    orders.add("later")
+    orders.utopia(f"data restore --yes -a {DATABASE}")
+    assert orders.items() == ["tea"]
+
+
+def test_a_rollback(orders):
+    orders.utopia("config set KEEP_DAYS=90")
+    orders.utopia("rollback")
+    assert orders.items() == ["tea"]
+
+
+def test_an_export_and_its_import(orders):
+    orders.utopia("database export --to whole")
+    orders.add("later")
+    (orders.folder / "cut").write_bytes((orders.folder / "whole").read_bytes()[:-50])
+    orders.utopia("database import --yes --from cut", status=Exit.PROBLEM)
+    assert orders.items() == ["later", "tea"]
+    orders.utopia("database import --yes --from whole")
+    assert orders.items() == ["tea"]
+
+
+def test_the_next_major_version(orders):
+    orders.utopia("database upgrade --yes")
+    assert orders.items() == ["tea"]
+    assert orders.utopia("database connect", "-Atc", "SHOW server_version").startswith("17.")
+    assert orders.utopia(f"exec -a {DATABASE}", "database", "list").startswith("15_")
+
+
+def test_only_its_own_removal_deletes_it(orders):
+    orders.utopia("remove --yes")
+    assert [each["state"] for each in orders.databases()] == ["healthy"]
+    orders.utopia("database remove --yes orders-postgres")
+    assert orders.databases() == []
+    assert "Found no data" in orders.utopia(f"data list -a {DATABASE}")

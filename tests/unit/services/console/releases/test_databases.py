@@ -1,0 +1,83 @@
+"""A plan names the databases that must come first, and never changes their engine or version."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+from planning_console import Planning, file, lines
+
+from services.console.errors import ConsoleError
+from services.console.platform import registries
+from services.console.rules import published
+from services.console.settings import Registry
+from utopia import definition
+from utopia.databases.server import Server
+
+OLD = Server(team="shop", name="db", engine="postgres", version="15", memory=300, only={"host": "agent-1"})
+
+
+@pytest.fixture
+def platform():
+    return Planning(registry=Registry(push="r.example.com", pull="r.example.com"))
+
+
+def plan(platform, **database):
+    return asyncio.run(platform.plan("deploy", file=file(databases={"DB": {"engine": "postgres", **database}})))
+
+
+def put(platform, server):
+    made = definition.marathon(definition.read(server.file(), "", ""), "image:15", host="agent-1")
+    platform.answers[f"/v2/apps/{server.id}"] = {"app": {**made, "version": "1"}}
+
+
+def test_a_missing_database_is_planned_but_prevents_the_start(platform):
+    found = plan(platform, version=17)
+    assert "database: cart-postgres (PostgreSQL 17, 256 MiB) is created, and is empty" in lines(found)
+    assert "no destination for backups" in str(found["warnings"])
+    assert found["databases"][0]["build"] == {"engine": "postgres", "tag": "17"}
+    with pytest.raises(ConsoleError, match="must be deployed first"):
+        asyncio.run(platform.deploy(databases={"DB": "postgres"}))
+
+
+@pytest.mark.parametrize("teams", [("base", "shop"), ("shop",)])
+def test_an_image_in_the_registry_needs_no_build(platform, monkeypatch, teams):
+    async def look_up(_settings, images):
+        return {each: registries.Lookup("sha256:1" if each.split("/")[1] in teams else "") for each in images}
+
+    monkeypatch.setattr(registries, "look_up", look_up)
+    [due] = plan(platform, version=15)["databases"]
+    assert (due["build"], due["request"]["image"]) == (None, f"r.example.com/{teams[0]}/databases/postgres:15")
+
+
+def test_only_written_limits_change_a_database(platform):
+    put(platform, OLD)
+    assert "databases" not in plan(platform, name="db")
+    [due] = plan(platform, name="db", cpu=2)["databases"]
+    assert (due["request"]["file"], due["request"]["image"]) == (replace(OLD, cpu=2.0).file(), "image:15")
+
+
+@pytest.mark.parametrize(
+    ("wanted", "expected"),
+    [({"version": 17}, "not 17"), ({"engine": "redis"}, "not redis"), ({"memory": 999_999}, "does not fit")],
+)
+def test_refusals(platform, wanted, expected):
+    put(platform, OLD)
+    with pytest.raises(ConsoleError, match=expected):
+        plan(platform, name="db", **wanted)
+
+
+def test_house_rules_apply_before_the_build(platform, monkeypatch):
+    async def read(*given, real=published.read, **more):
+        return replace(await real(*given, **more), revision=1, text="memory-bounds: {level: error, most: 300}")
+
+    monkeypatch.setattr(published, "read", read)
+    with pytest.raises(ConsoleError, match="cart-mariadb breaks the house rule memory-bounds"):
+        asyncio.run(platform.deploy(owner="o", health="/", databases={"DB": "mariadb"}))
+
+
+def test_applications_and_databases_do_not_replace_each_other(platform):
+    with pytest.raises(ConsoleError, match="shop/db is another application"):
+        plan(platform, name="db")
+    put(platform, replace(OLD, name="cart"))
+    with pytest.raises(ConsoleError, match="shop/cart is a database"):
+        asyncio.run(platform.deploy())

@@ -1,0 +1,79 @@
+"""`databases` becomes variables of its user, and applications of their own."""
+
+import pytest
+
+from utopia import definition
+from utopia.databases import server
+from utopia.definition import DefinitionError, processes
+from utopia.definition.databases import ENGINES
+from utopia.machine import local
+
+HEAD = "name: cart\nteam: shop\n"
+
+
+def read(text, environment=""):
+    return definition.read(HEAD + text, "utopia.yaml", environment)
+
+
+def test_each_process_gets_the_url_and_no_definition_has_the_password():
+    app = read("databases: {DB: postgres}\nprocesses: {mail: ./mail}")
+    for each in (app, processes.worker(app, "mail")):
+        made = definition.marathon(each, "image")
+        assert made["env"]["DB"] == "postgresql://app:${DB_PASSWORD}@cart-postgres:5432/app"
+        assert made["secrets"] == {"DB_PASSWORD": {"source": "/shop/cart-postgres/PASSWORD"}}
+        assert each.uses == ("cart-postgres",)
+
+
+def test_config_can_use_the_password_alone(engine):
+    engine()
+    text = "databases: {DB: {engine: mariadb, name: db}}\nconfig: {PASS: '${DB_PASSWORD}'}"
+    assert definition.warnings(HEAD + text, "", "") == []
+    options = local.options(read(text), {"DB_PASSWORD": b"pw"})
+    assert options.variables == {"DB": "mysql://app:pw@db:3306/app", "PASS": "pw"}
+
+
+def test_an_environment_adds_to_the_short_form_or_removes_it():
+    app = read("databases: {A: postgres, B: redis}\nenvironments: {p: {databases: {A: {memory: 999}, B: }}}", "p")
+    assert [(each.engine, each.memory) for each in app.databases.values()] == [("postgres", 999)]
+
+
+def test_the_written_file_means_the_same():
+    same = "{engine: redis, name: cart-redis}"
+    app = read(f"uses: [x]\ndatabases: {{A: postgres, B: {{engine: mariadb, version: 10.11}}, C: {same}, D: {same}}}")
+    assert definition.read(definition.file_text(definition.settings_of(app)), "", "") == app
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("postgres", "VARIABLE: ENGINE"),
+        ("[postgres]", "VARIABLE: ENGINE"),
+        ("{A: }", "for example postgres"),
+        ("{A: PostgreSQL}", "engine: postgres"),
+        ("{A: mysql}", "engine: mariadb"),
+        ("{A: 'postgres:17'}", "version: 17"),
+        ("{A: 'postgres://me:hidden@host'}", "`secrets`"),
+        ("{a-b: redis}", "environment variable"),
+        ("{A: {engine: postgres, version: 16}}", "15 or 17"),
+        ("{A: {engine: postgres, memory: 16}}", "at least 128"),
+        ("{A: {engine: redis, name: cart}}", "another `name`"),
+        ("{A: redis, B: redis}", "a `name` of its own"),
+        ("{A: redis}\nconfig: {A: x}", "two values"),
+        ("{A: redis}\nsecrets: [A_PASSWORD]", "its password"),
+    ],
+)
+def test_mistakes(text, expected):
+    with pytest.raises(DefinitionError) as error:
+        read(f"databases: {text}")
+    [finding] = error.value.findings
+    assert expected in str(finding.document())
+    assert "hidden" not in str(finding.document())
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_database_is_a_valid_private_application(engine):
+    user = read(f"owner: o\nlabels: {{a: b}}\nplace: {{only: {{zone: a}}}}\ndatabases: {{A: {engine}}}")
+    made = server.new(user, user.databases["A"], "trixie")
+    app = definition.read(made.file(), "", "")
+    assert (server.of(app), server.of(user), made.version) == (made, None, list(ENGINES[engine].versions)[1])
+    assert (definition.warnings(made.file(), "", ""), definition.host_names(app, ["example.com"])) == ([], ())

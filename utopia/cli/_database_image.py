@@ -1,0 +1,31 @@
+"""Build the image of a database, and push it to the environment's registry."""
+
+from __future__ import annotations
+
+from utopia.cli._request import registry_of
+from utopia.console.client import Console
+from utopia.databases import building, server
+from utopia.definition.databases import ENGINES
+from utopia.errors import Exit, UtopiaError
+from utopia.machine import images
+from utopia.screen.output import Screen
+
+
+def pushed(screen: Screen, console: Console, team: str, engine: str, tag: str, *, mirror: str = "") -> str:
+    """Return the name of the new image, as the platform pulls it."""
+    about = console.get("/v1/about")
+    if not about["registry"]:
+        what = f"{about['environment']} has no registry for the image; nothing was changed"
+        raise UtopiaError(what, Exit.INVALID, next_steps=["ask an operator to add the role `registry`"])
+    login, name = registry_of(console.environment, about["registry"]["push"]), server.repository(team, engine)
+    try:
+        with screen.progress(f"Building the image of {ENGINES[engine].title} {tag}...") as show:
+            image = building.build(engine, tag, building.base(login, show), show, mirror)
+    except UtopiaError as error:
+        error.next_steps = (
+            "start Docker" if error.status == Exit.ENGINE else "check that containers reach Debian's packages",
+            f"utopia database build {engine}:{tag}    an operator builds it for all teams, also from a --mirror",
+        )
+        raise
+    with screen.progress("Pushing the image...") as show:
+        return f"{about['registry']['pull']}/{name}:{tag}@{images.push(image, login, name, tag, show)}"

@@ -1,0 +1,181 @@
+"""Work with the databases that `databases` of utopia.yaml has created."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from utopia.cli._parser import CommandParser, common, duration, wait_option
+from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
+from utopia.screen import layout
+from utopia.screen.output import Screen
+
+if TYPE_CHECKING:
+    from utopia.console.client import Console
+
+HELP = "List, open, export, import, upgrade or delete databases"
+
+Json = dict[str, Any]
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the actions."""
+    known = {
+        "list": (_list, "show the databases of the team, or of all your teams"),
+        "connect": (_connect, "open psql, mariadb or redis-cli; words after -- are its arguments"),
+        "export": (_export, "write a consistent dump"),
+        "import": (_import, "replace the data by a dump, and keep the former data"),
+        "upgrade": (_upgrade, "change to a newer version, and keep the old data"),
+        "remove": (_remove, "delete a database that no application uses, with its data"),
+        "build": (_build, "for operators: build an image for all teams"),
+    }
+    actions = parser.add_subparsers(required=True, metavar="|".join(known), parser_class=CommandParser)
+    of = {name: actions.add_parser(name, help=text) for name, (_, text) in known.items()}
+    for name, each in of.items():
+        common(each, below=True)
+        each.set_defaults(action=known[name][0])
+    for name in ("connect", "export", "import", "upgrade"):
+        text = "its name, TEAM/NAME or variable; default: the application's only one"
+        of[name].add_argument("name", nargs="?", metavar="NAME", help=text)
+    of["remove"].add_argument("name", metavar="NAME", help="its name, or TEAM/NAME")
+    for name in ("import", "upgrade", "remove"):
+        of[name].add_argument("--yes", action="store_true", help="do not ask")
+    of["connect"].set_defaults(command=())
+    of["export"].add_argument("--to", default="-", metavar="FILE", help="default: standard output")
+    of["import"].add_argument("--from", dest="source", default="-", metavar="FILE", help="default: standard input")
+    text = "default: the newest; the present one only installs Debian's updates"
+    of["upgrade"].add_argument("--to", default="", metavar="VERSION", help=text)
+    of["upgrade"].add_argument("--patience", type=duration, default=3600, metavar="1h", help="undo it after this time")
+    wait_option(of["upgrade"])
+    of["build"].add_argument("image", metavar="ENGINE:VERSION", help="such as postgres:15, or postgres:17-from-15")
+    of["build"].add_argument("--mirror", default="", metavar="URL", help="of Debian; URL-security must exist, too")
+
+
+def run(args: argparse.Namespace, screen: Screen) -> int:
+    """Do one action."""
+    from utopia.cli import _context
+
+    if args.action in (_connect, _export, _import) and sys.platform == "win32":
+        raise UsageError(f"`utopia {args.command_name}` needs Linux or macOS", "on Windows, run it in WSL")
+    if "yes" in args and not (args.yes or screen.asks):
+        raise UsageError("there is no terminal to ask; nothing was changed", "run the same command with --yes")
+    return int(args.action(args, screen, _context.console(args)))
+
+
+def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    found = console.get("/v1/databases", {"team": _application(args).partition("/")[0]})
+    screen.json(found)
+    keys = ("app", "title", "state", "host")
+    rows = [(*(each[key] for key in keys), ", ".join(each["users"]) or "none") for each in found["databases"]]
+    if not rows:
+        screen.line("Found no databases. Add `databases: {DATABASE_URL: postgres}` to utopia.yaml, and deploy.")
+        return Exit.OK
+    screen.lines(layout.table([("database", "server", "state", "host", "used by"), *rows]))
+    if not found["backups"]:
+        screen.warn(f"{found['environment']} has no destination for backups")
+    return Exit.OK
+
+
+def _connect(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import _database_streams
+
+    return _database_streams.connect(args, screen, _running(args, console)["app"])
+
+
+def _export(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import _database_streams
+
+    path = Path(args.to)
+    if args.to == "-" and (args.json or sys.stdout.isatty()):
+        raise UsageError("a dump needs a file or a pipe", "add --to FILE")
+    if args.to != "-" and (not path.parent.is_dir() or (path.exists() and not path.is_file())):
+        raise UsageError(f"--to {args.to}: expected a file in a folder that exists", "for a pipe, leave out --to")
+    try:
+        _database_streams.export(screen, console, _running(args, console)["app"], args.to)
+    except BrokenPipeError:
+        return Exit.OUTPUT_LOST
+    return Exit.OK
+
+
+def _import(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import _database_streams
+
+    if args.source == "-" and sys.stdin.isatty():
+        raise UsageError("there is no dump to import", "utopia database import --from FILE")
+    app = _running(args, console)["app"]
+    if not (args.yes or screen.confirm(f"Replace all data of {app} on {console.environment.name}?")):
+        raise DeclinedError
+    _database_streams.load(screen, console, app, args.source)
+    return Exit.OK
+
+
+def _upgrade(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import _database_changes
+
+    if not 0 < args.patience <= 86400:
+        raise UsageError("--patience: expected 1s to 24h")
+    return _database_changes.upgrade(args, screen, console, _running(args, console))
+
+
+def _remove(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import _database_changes
+
+    return _database_changes.remove(args, screen, console, _chosen(args, console))
+
+
+def _build(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from itertools import combinations_with_replacement
+
+    from utopia.cli import _database_image
+    from utopia.databases import server
+    from utopia.definition.databases import ENGINES
+
+    known = dict.fromkeys(
+        f"{name}:{server.tag(name, new, old)}"
+        for name, engine in ENGINES.items()
+        for old, new in combinations_with_replacement(engine.versions, 2)
+    )
+    if args.image not in known:
+        raise UsageError(f"there is no image {args.image}", f"choose one of: {', '.join(known)}")
+    if not re.fullmatch(r"(https?://[^\s@]+)?", args.mirror):
+        raise UsageError("--mirror: expected a URL without a login, such as http://mirror.example.com/debian")
+    engine, tag = args.image.split(":")
+    image = _database_image.pushed(screen, console, server.SHARED, engine, tag, mirror=args.mirror.rstrip("/"))
+    screen.json({"image": image})
+    screen.line(f"New databases and upgrades of all teams use {image.partition('@')[0]}.")
+    return Exit.OK
+
+
+def _application(args: argparse.Namespace) -> str:
+    """Return TEAM/NAME, or an empty text outside the folder of an application."""
+    from utopia.cli import _context
+
+    return _context.app(args) if args.app or args.file != "utopia.yaml" or Path(args.file).exists() else ""
+
+
+def _chosen(args: argparse.Namespace, console: Console) -> Json:
+    """Return the database that the command is about. Raise UsageError unless exactly one fits."""
+    app = args.name if "/" in (args.name or "") else _application(args)
+    rows = console.get("/v1/databases", {"team": app.partition("/")[0]})["databases"]
+    if args.name is None:
+        found = [each for each in rows if app in (each["app"], *each["users"])]
+    else:
+        found = [each for each in rows if args.name in (each["app"], each["name"], *each["users"].get(app, ()))]
+    if len(found) == 1:
+        return dict(found[0])
+    missing = (
+        f"there is no database {args.name!r}" if args.name is not None else f"{app or 'this folder'} has no database"
+    )
+    steps = [f"utopia {args.command_name} {each['app']}" for each in found] or ["utopia database list"]
+    raise UsageError(f"{len(found)} databases fit; name one" if found else missing, *steps)
+
+
+def _running(args: argparse.Namespace, console: Console) -> Json:
+    row = _chosen(args, console)
+    steps = {"removed": "name it in `databases`, and deploy", "stopped": f"utopia scale 1 -a {row['app']}"}
+    if row["state"] in steps:
+        raise UtopiaError(f"{row['app']} is {row['state']}", Exit.INVALID, next_steps=[steps[row["state"]]])
+    return row

@@ -1,0 +1,1 @@
+"""The context from which the image of a database is built."""

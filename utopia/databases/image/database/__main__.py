@@ -1,0 +1,110 @@
+"""Usage: database serve | connect [ARGUMENT...] | export | import | backup | list | use FOLDER | delete FOLDER"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import signal
+import sys
+import tempfile
+from pathlib import Path
+
+from . import serving
+from .engine import Engine, FailedError, ends
+from .folders import Folders, delete, version_of
+from .mariadb import MariaDB
+from .postgres import Postgres
+from .redis import Redis
+
+_ENGINES: dict[str, type[Engine]] = {"postgres": Postgres, "mariadb": MariaDB, "redis": Redis}
+_STOPS = (signal.SIGTERM, signal.SIGHUP, signal.SIGINT)
+
+
+def _main(words: list[str]) -> None:
+    engine, folders = _engine(), Folders(Path("/data"))
+    match words:
+        case ["serve"]:
+            serving.serve(engine, folders)
+        case ["connect", *more]:
+            client = engine.client()
+            os.execvp(client[0], [*client, *more])  # noqa: S606 - no shell is wanted
+        case ["export"]:
+            engine.export()
+        case ["import"]:
+            with folders.locked("change"):
+                _import(engine, folders)
+        case ["backup"]:
+            with folders.locked("backup"):
+                _backup(engine, folders)
+        case ["list"]:
+            for folder in folders.kept():
+                print(folder.name, "in use" if folder in folders.history()[-1:] else "former")
+        case ["use", name]:
+            with folders.locked("change"):
+                _use(engine, folders, _former(folders, name))
+        case ["delete", name]:
+            with folders.locked("change"), folders.unfinished() as doomed:
+                _former(folders, name).rename(doomed)
+        case _:
+            raise FailedError(__doc__)
+
+
+def _engine() -> Engine:
+    password = os.environ["PASSWORD"]
+    if not re.fullmatch(r"[A-Za-z0-9._~-]+", password):
+        raise FailedError("the secret PASSWORD is a part of a URL, so it may have only letters, digits and . _ ~ -")
+    return _ENGINES[os.environ["ENGINE"]](os.environ["VERSION"], int(os.environ["MEMORY"]), password)
+
+
+def _import(engine: Engine, folders: Folders) -> None:
+    with folders.unfinished() as new, tempfile.TemporaryFile(dir=folders.root) as dump:
+        shutil.copyfileobj(sys.stdin.buffer, dump)
+        dump.seek(0)
+        if not ends(dump)[0].strip():
+            raise FailedError("the dump is empty")
+        if ends(dump)[0].startswith(b"\x1f\x8b"):
+            raise FailedError("the dump is compressed: unpack it with gunzip")
+        engine.load(dump, new)
+        folder = folders.finish(new, engine.version)
+    _use(engine, folders, folder)
+
+
+def _use(engine: Engine, folders: Folders, folder: Path) -> None:
+    """Switch to a folder, and print the name of the former one."""
+    if version_of(folder) != engine.version:
+        raise FailedError(f"{folder.name} is not of version {engine.version}; `utopia rollback` undoes an upgrade")
+    former = folders.history()[-1]
+    serving.switch(folder)
+    print(former.name)
+
+
+def _backup(engine: Engine, folders: Folders) -> None:
+    saved = Folders(folders.root / "backup")
+    delete(saved.root)
+    saved.root.mkdir()
+    engine.copy(folder := saved.root / folders.history()[-1].name)
+    saved.use(folder)
+
+
+def _former(folders: Folders, name: str) -> Path:
+    folder = folders.root / name
+    if folder not in folders.kept() or folder in folders.history()[-1:]:
+        raise FailedError(f"{name} is not a former folder; see `database list`")
+    return folder
+
+
+def _stop(number: int, _frame: object) -> None:
+    for each in _STOPS:  # a second signal must not interrupt the server's shutdown
+        signal.signal(each, signal.SIG_IGN)
+    sys.exit(0 if sys.argv[1:] == ["serve"] else 128 + number)
+
+
+if __name__ == "__main__":
+    os.umask(0o077)
+    for _number in _STOPS:
+        signal.signal(_number, _stop)
+    try:
+        _main(sys.argv[1:])
+    except (FailedError, OSError) as _error:
+        sys.exit(f"error: {_error}")

@@ -1,0 +1,44 @@
+#!/bin/sh
+# Install the programs of Debian's packages, given as PACKAGE/RELEASE. MIRROR replaces the image's package sources.
+# The packages are only unpacked, with their libraries. All their dependencies would add Perl, LLVM and a first database.
+set -eu
+export DEBIAN_FRONTEND=noninteractive
+own=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+
+cd /etc/apt/sources.list.d
+if [ -n "${MIRROR:-}" ]; then
+    rm -f ./*.sources
+    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\n\n' \
+        "$MIRROR" "$own" "$MIRROR-security" "$own-security" >mirror.sources
+fi
+sources=$(sed -s '$G' ./*.sources)
+for package; do
+    release=${package#*/}
+    [ "$release" = "$own" ] || echo "$sources" | sed "/^Suites:/s/$own/$release/g" >"$release.sources"
+done
+apt-get update --error-on=any -o Acquire::Languages=none -o Dir::Cache::pkgcache=/tmp/apt.bin
+
+apt() { apt-get --yes --no-install-recommends -o Dir::Cache::pkgcache=/tmp/apt.bin -o Dpkg::Options::=--force-unsafe-io "$@"; }
+install -d -o _apt /tmp/packages
+cd /tmp/packages
+for package; do
+    apt download --target-release "/^${package#*/}(-security|-updates)?\$/" "${package%/*}"
+done
+libraries=$(for file in *.deb; do dpkg-deb --field "$file" Depends; done | tr , '\n' |
+    grep -E '^ ?z?lib' | grep -Ev 'llvm|perl' | paste -sd,)
+command -v python3 >/dev/null || libraries="$libraries, python3, tzdata"
+apt satisfy "$libraries"
+mkdir -p /var/lib/dpkg/status.d
+for file in *.deb; do
+    dpkg-deb --extract "$file" files
+    dpkg-deb --field "$file" >"/var/lib/dpkg/status.d/${file%%_*}" # for scanners of images
+done
+rm -rf files/usr/lib/postgresql/*/lib/bitcode files/usr/lib/postgresql/*/lib/llvmjit* files/usr/share/locale files/usr/share/man
+cp -a files/usr /
+
+useradd --uid 5000 --create-home database
+install -d -o database -g database -m 0700 /data /run/database
+printf '#!/bin/sh\nPYTHONPATH=/opt/utopia exec python3 -m database "$@"\n' >/usr/local/bin/database
+chmod -R a+rX /opt/utopia
+chmod 0755 /usr/local/bin/database
+rm -rf /tmp/packages /tmp/apt.bin /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/apt/archives/*.deb

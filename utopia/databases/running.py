@@ -1,0 +1,97 @@
+"""Run the databases of an application on this machine, for `utopia run`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import replace
+from secrets import token_hex
+
+from utopia import definition
+from utopia.databases import building, server
+from utopia.databases.server import Server
+from utopia.definition import Application, databases
+from utopia.definition.application import Database
+from utopia.errors import Exit, UtopiaError
+from utopia.machine import container, docker, local, secrets
+from utopia.machine.images import Registry
+from utopia.screen.output import Screen
+
+_NETWORK = "--network=bridge"  # Docker's default. In that of Podman without root, a container has no address
+
+
+@contextmanager
+def started(screen: Screen, app: Application, registry: Registry) -> Iterator[tuple[dict[str, bytes], list[str]]]:
+    """Run them for the time of the block. Yield their passwords, and the options for the application's container."""
+    with ExitStack() as stack:
+        options = [_NETWORK] if app.databases else []
+        for wanted in dict.fromkeys(app.databases.values()):
+            stack.enter_context(_one(screen, _pinned(screen, app, wanted, registry), registry))
+        names = {databases.password_name(variable): each.name for variable, each in app.databases.items()}
+        yield {secret: _password(f"{app.team}/{name}") for secret, name in names.items()}, options
+
+
+def _pinned(screen: Screen, app: Application, wanted: Database, registry: Registry) -> Server:
+    """Return the database with the version of its data. A label of the volume keeps that."""
+    volume = local.volume(replace(app, name=wanted.name))
+    found = docker.attempt(["volume", "inspect", "--format={{if .Labels}}{{.Labels.database}}{{end}}", volume])
+    if found.returncode:
+        made = server.new(app, wanted, "" if wanted.version else _release(screen, registry))
+        label = f"--label=database={made.engine}:{made.version}"
+        docker.run(["volume", "create", label, volume], what="the volume of the database cannot be created")
+        return made
+    engine, _, version = found.stdout.strip().partition(":")
+    if engine != wanted.engine or wanted.version not in ("", version):
+        raise UtopiaError(
+            f"on this machine, {wanted.name} has the data of {f'{engine} {version}' if version else 'an application'}",
+            Exit.INVALID,
+            next_steps=[f"docker volume rm {volume}    deletes that data", "or give the database another `name`"],
+        )
+    return server.new(app, replace(wanted, version=version), "")
+
+
+def _release(screen: Screen, registry: Registry) -> str:
+    with screen.progress("Pulling the base image...") as show:
+        words = ["run", "--rm", building.base(registry, show), "sh", "-c", ". /etc/os-release; echo $VERSION_CODENAME"]
+    return docker.run(words, what="the base image does not start").strip()
+
+
+@contextmanager
+def _one(screen: Screen, database: Server, registry: Registry) -> Iterator[None]:
+    """Enter the block when the database is healthy."""
+    app = definition.read(database.file(), database.id, "")
+    volume = local.volume(app)
+    with ExitStack() as stack:
+        if others := docker.run(["ps", "--quiet", f"--filter=volume={volume}"], what="no list of containers").split():
+            running, remark = container.Container(others[0]), "shared with another `utopia run`, and stops with it"
+        else:
+            options = local.options(app, {databases.PASSWORD: _password(app.id)})
+            options = replace(options, more=[*options.more, _NETWORK])
+            running = stack.enter_context(container.started(_image(screen, database, registry), options))
+            stack.callback(running.stop, app.update.stop)
+            remark = f"kept between runs; to empty it: docker volume rm {volume}"
+        local.wait_until_healthy(running, app)
+        screen.line(f"  {database.name}: {database.title}, {remark}")
+        yield
+
+
+def _image(screen: Screen, database: Server, registry: Registry) -> str:
+    """Return this machine's image, else that of the environment, else a new one."""
+    name = building.local_name(database.engine, database.version)
+    if not docker.attempt(["image", "inspect", name]).returncode:
+        return name
+    with screen.progress(f"Getting the image of {database.title}...") as show:
+        for team in (server.SHARED, database.team) if registry.address else ():
+            offered = f"{registry.address}/{server.repository(team, database.engine)}:{database.version}"
+            with registry.login() as login:
+                if not docker.attempt(["pull", offered], environment=login).returncode:
+                    docker.run(["tag", offered, name], what="the image gets no name")
+                    return name
+        return building.build(database.engine, database.version, building.base(registry, show), show)
+
+
+def _password(app: str) -> bytes:
+    known = secrets.read(app)
+    if databases.PASSWORD not in known:
+        secrets.write(app, known := {**known, databases.PASSWORD: token_hex(16).encode()})
+    return known[databases.PASSWORD]

@@ -1,0 +1,96 @@
+"""List the kinds of databases, and derive what an application gets for its `databases`. Pure.
+
+The only secret is PASSWORD of the database's own application. Its users name that secret, so no one copies the value.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from utopia.definition.application import Application
+
+PASSWORD = "PASSWORD"  # noqa: S105 - the name of the secret
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Engine:
+    """`versions`: the Debian release that has each major version, the oldest first. `memory`: the default in MiB."""
+
+    title: str
+    versions: Mapping[str, str]
+    packages: tuple[str, ...]
+    port: int
+    url: str
+    health: str
+    memory: int
+    least_memory: int
+
+    def version_in(self, release: str) -> str:
+        """Return the version of a Debian release, or the oldest one for another system."""
+        return next((each for each, own in self.versions.items() if own == release), next(iter(self.versions)))
+
+
+ENGINES = {
+    "postgres": Engine(
+        title="PostgreSQL",
+        versions={"15": "bookworm", "17": "trixie"},
+        packages=("postgresql-{version}", "postgresql-client-{version}"),
+        port=5432,
+        url="postgresql://app:{password}@{address}/app",
+        health="/usr/lib/postgresql/$VERSION/bin/pg_isready -h 127.0.0.1 -U app",
+        memory=256,
+        least_memory=128,
+    ),
+    "mariadb": Engine(
+        title="MariaDB",
+        versions={"10.11": "bookworm", "11.8": "trixie"},
+        packages=("mariadb-server-core", "mariadb-server", "mariadb-client-core", "mariadb-client", "mariadb-backup"),
+        port=3306,
+        url="mysql://app:{password}@{address}/app",
+        health="mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 ping",
+        memory=512,
+        least_memory=384,
+    ),
+    "redis": Engine(
+        title="Redis",
+        versions={"7": "bookworm", "8": "trixie"},
+        packages=("redis-server", "redis-tools"),
+        port=6379,
+        url="redis://default:{password}@{address}/0",
+        health="REDISCLI_AUTH=$PASSWORD redis-cli -e ping",
+        memory=128,
+        least_memory=64,
+    ),
+}
+
+
+def password_name(variable: str) -> str:
+    """Return the name under which `config` can use the password alone."""
+    return f"{variable}_{PASSWORD}"
+
+
+def sources(app: Application) -> dict[str, str]:
+    """Return where the scheduler finds each password."""
+    return {password_name(name): f"/{app.team}/{each.name}/{PASSWORD}" for name, each in app.databases.items()}
+
+
+def secret_names(app: Application) -> list[str]:
+    """Return all secrets that are replaced inside variables."""
+    return [*app.secrets, *sources(app)]
+
+
+def urls(app: Application) -> dict[str, str]:
+    """Return the variables, each with a reference to its password."""
+    return {
+        name: ENGINES[each.engine].url.format(
+            password=f"${{{password_name(name)}}}", address=f"{each.name}:{ENGINES[each.engine].port}"
+        )
+        for name, each in app.databases.items()
+    }
+
+
+def other_uses(app: Application) -> tuple[str, ...]:
+    """Return `uses` without the databases."""
+    own = {each.name for each in app.databases.values()}
+    return tuple(name for name in app.uses if name not in own)
