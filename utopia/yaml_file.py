@@ -9,7 +9,7 @@ from typing import Any
 from utopia import reading_files
 from utopia.reading_files import NotTextError, decode
 
-__all__ = ["NotTextError", "decode", "has_odd_space", "read", "unquoted_sign", "wrong_line"]
+__all__ = ["NotTextError", "decode", "has_odd_space", "read", "reason", "unquoted_sign", "wrong_line"]
 
 
 def read(path: Path) -> str:
@@ -28,6 +28,22 @@ def wrong_line(error: Any, text: str) -> tuple[int, str]:
         odd = (index for index, line in enumerate(lines[:number], 1) if has_odd_space(line.partition(":")[2][:1]))
         number = max(odd, default=number)
     return number, lines[number - 1] if 0 < number <= len(lines) else ""
+
+
+def reason(error: Any, line: str) -> str:
+    """Return why the line of a yaml.YAMLError is invalid, without quoting it."""
+    problem = str(getattr(error, "problem", None) or "the file has characters that YAML does not allow")
+    if has_odd_space(line):
+        return "one of its spaces is another character, such as a no-break space"
+    if "\t" in line[: len(line) - len(line.lstrip())]:
+        return "the line is indented with a tab; YAML needs spaces"
+    if line.startswith("```"):
+        return "the lines with ``` are Markdown; remove them"
+    if sign := unquoted_sign(line, problem):
+        return f"a value that begins with {sign} needs quotes"
+    if "mapping values" in problem and line.count(": ") > 1:
+        return "a value with `: ` in it needs quotes"
+    return problem
 
 
 def unquoted_sign(line: str, problem: str) -> str:

@@ -15,7 +15,7 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "deploy": {"plan": ("tag", "build", "overwrite", "file"), "detach": ("timeout", "verdict")},
     "login": {"list": ("url", "env", *_OF_LOGIN), "url": ("env",), "token_stdin": ("user", "password_stdin")},
     "run": {"build": ("tag",)},
-    "init": {"source": ("context",)},
+    "init": {"source": ("context", "team", "no_pull"), "app": ("team",), "no_compose": ("no_pull",)},
     "config": {"later": ("wait", "verdict")},
     "secret": {"later": ("wait", "verdict")},
     "data": {"plan": ("yes",)},

@@ -1,4 +1,4 @@
-"""Create utopia.yaml from what the container does."""
+"""Create utopia.yaml from what the container does, or from a Compose file."""
 
 from __future__ import annotations
 
@@ -31,7 +31,18 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         default=[],
         metavar="NAME[=VALUE]|FILE",
         help="a variable to write to the file; without a value, that of your shell. "
-        "Or a .env file, whose variables only start the container. Can be repeated",
+        "Or a .env file, whose variables only start the container. Can be repeated. "
+        "For a Compose file, both fill its ${VARIABLES}",
+    )
+    parser.add_argument("--team", default="", metavar="NAME", help="default: your only team")
+    for option, metavar, text in (
+        ("--compose", "FILE", "convert this Compose file instead of the usual ones"),
+        ("--profile", "NAME", "also convert the services of this Compose profile"),
+    ):
+        parser.add_argument(option, action="append", default=[], metavar=metavar, help=f"{text}. Can be repeated")
+    parser.add_argument("--no-compose", action="store_true", help="ignore the folder's Compose file")
+    parser.add_argument(
+        "--no-pull", action="store_true", help="inspect only those Compose images that this machine has"
     )
 
 
@@ -49,7 +60,7 @@ def _variable(text: str) -> tuple[str, str] | Path:
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Create the file. In an empty folder, create a small application, too."""
     from utopia import editor_schema
-    from utopia.cli import _context
+    from utopia.cli import _compose, _context
     from utopia.machine import starter
     from utopia.rules.of_safety import looks_secret
     from utopia.screen import layout
@@ -67,6 +78,11 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     if not folder.is_dir():
         raise UsageError(f"there is no folder {folder}", "create it, or choose another file: -f FILE")
     saved = _context.environment(args)
+    if project := _compose.project(args, screen, folder):
+        if not (args.team or args.app or saved.url):
+            raise UsageError("`utopia` does not know your team", "utopia login URL", "or: utopia init --team NAME")
+        team = _identity(args, screen, folder, saved, option="--team {team}")[0]
+        return _compose.convert(args, screen, project, saved, team)
     if args.source:
         text = _copied(args, screen)
     else:
@@ -223,8 +239,10 @@ def _facts(found: Detected, internal_name: str) -> list[tuple[str, str]]:
     return [*facts, ("memory", f"{found.memory} MiB (used {found.used} MiB after {found.seconds:.0f} s)")]
 
 
-def _identity(args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment) -> tuple[str, str, str]:
-    """Return team and name, and where the team comes from."""
+def _identity(
+    args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment, option: str = "-a {team}/{name}"
+) -> tuple[str, str, str]:
+    """Return team and name, and where the team comes from. An error suggests `option` for each team."""
     import re
 
     from utopia.cli import _context
@@ -234,6 +252,8 @@ def _identity(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
         team, _, name = _context.app(args).partition("/")
         return team, name, "as you chose"
     name = re.sub(r"[^a-z0-9]+", "-", folder.name.lower()).strip("-") or "app"
+    if args.team:
+        return args.team, name, "as you chose"
     if not saved.url:
         raise UsageError("`utopia` does not know your team", "utopia login URL", f"or: utopia init -a TEAM/{name}")
     teams = Console(saved).get("/v1/me")["teams"]
@@ -242,5 +262,6 @@ def _identity(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
     if not teams:
         return saved.person, name, "you have no team, so your own name"
     if not screen.asks or args.yes:
-        raise UsageError(f"you have {len(teams)} teams: {', '.join(teams)}", *(f"-a {team}/{name}" for team in teams))
+        choices = [option.format(team=team, name=name) for team in teams]
+        raise UsageError(f"you have {len(teams)} teams: {', '.join(teams)}", *choices)
     return screen.choose("Team", teams), name, "as you chose"

@@ -13,7 +13,7 @@ from typing import Any
 import yaml
 
 from utopia.definition.finding import DefinitionError, Finding, shown
-from utopia.yaml_file import has_odd_space, unquoted_sign, wrong_line
+from utopia.yaml_file import reason, wrong_line
 
 MOST_CHARACTERS = 100_000
 _DEEPEST = 10
@@ -49,18 +49,7 @@ def parse(text: str, path: str, deepest: int = _DEEPEST) -> Item:
         return builder.document()
     except yaml.YAMLError as error:
         line, near = wrong_line(error, text)
-        reason = getattr(error, "problem", None) or "the file has characters that YAML does not allow"
-        if has_odd_space(near):
-            reason = "one of its spaces is another character, such as a no-break space"
-        elif "\t" in near[: len(near) - len(near.lstrip())]:
-            reason = "the line is indented with a tab; YAML needs spaces"
-        elif near.startswith("```"):
-            reason = "the lines with ``` are Markdown; remove them"
-        elif sign := unquoted_sign(near, str(reason)):
-            reason = f"a value that begins with {sign} needs quotes"
-        elif "mapping values" in str(reason) and near.count(": ") > 1:
-            reason = "a value with `: ` in it needs quotes"
-        raise _error(path, line, near.strip(), "valid YAML", why=str(reason)) from None
+        raise _error(path, line, near.strip(), "valid YAML", why=reason(error, near)) from None
 
 
 class _Builder:

@@ -111,8 +111,12 @@ def of(folder: Path, settings: Build) -> Recipe:
             lines=problems,
             next_steps=[f"add what is missing, or correct `build`: its paths start at {folder}"],
         )
-    without_comments = re.sub(r"^[ \t]*#.*\n?", "", _text(found[0]), flags=re.MULTILINE)
-    return Recipe(settings, folder, context, found[0], re.sub(r"\\[ \t]*\n", " ", without_comments))
+    return Recipe(settings, folder, context, found[0], joined(_text(found[0])))
+
+
+def joined(dockerfile: str) -> str:
+    """Return the text without comments, and with each instruction on one line."""
+    return re.sub(r"\\[ \t]*\n", " ", re.sub(r"^[ \t]*#.*\n?", "", dockerfile, flags=re.MULTILINE))
 
 
 def _problem(folder: Path, secret: BuildSecret) -> str:

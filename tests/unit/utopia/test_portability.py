@@ -18,7 +18,7 @@ from utopia.screen.output import Screen
 
 # Before you add a name, check its "Availability" in Python's documentation.
 EVERYWHERE = {
-    "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)"
+    "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|[RX]_OK|access|pathsep|walk"
     r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom",
     "signal": r"SIGINT|SIGTERM|signal",
     "socket": r"IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"

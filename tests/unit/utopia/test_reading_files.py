@@ -14,7 +14,7 @@ ROOT = Path(reading_files.__file__).parents[1]
 ALL = ("bootstrap", "services", "utopia")
 STREAMS = {"_database_streams.py"}  # it passes a dump on, in pieces
 ONLY_IN = [  # what a reader contains, where to search, and the files that may have it
-    (r"yaml\.\w*(load|compose|parse|scan)\w*\(", ALL, {"items.py", "pure_yaml.py"}),  # utopia.yaml, and cluster.yaml
+    (r"yaml\.\w*(load|compose|parse|scan)\w*\(", ALL, {"items.py", "pure_yaml.py", "compose_yaml.py"}),
     (r"detect_encoding|utf-8-sig", ALL, {"reading_files.py", "_secret_value.py", "queries.py"}),  # the last: HTTP
     (r"re\.compile\(r?b?f?\"-----BEGIN(?! PGP)", ALL, {"pem_file.py", "under_way.py"}),  # the second finds leaks
     (r"import (dotenv|ruamel)|from (dotenv|ruamel)", ALL, set()),

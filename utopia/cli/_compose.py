@@ -1,0 +1,160 @@
+"""`utopia init` for a Compose project: write one file for each service, and keep its passwords as local secrets."""
+
+from __future__ import annotations
+
+import argparse
+import os
+from collections.abc import Mapping, Sequence
+from functools import cache, partial
+from pathlib import Path
+
+from utopia import editor_schema, names
+from utopia.cli._request import registry_of
+from utopia.compose import inspection, report
+from utopia.compose.conversion import converting
+from utopia.compose.conversion.draft import REFUSED, Draft
+from utopia.compose.conversion.images import Image
+from utopia.compose.project import ComposeError, Project
+from utopia.compose.reading import loading
+from utopia.console.client import Console
+from utopia.console.environments import Environment
+from utopia.definition import values
+from utopia.dockerfiles import languages
+from utopia.dockerfiles.project import Project as SourceCode
+from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.machine import images, secrets
+from utopia.screen import layout
+from utopia.screen.output import Screen
+
+_USUAL_FILE = "utopia.yaml"
+_UNFINISHED = ".draft"  # `deploy --all` does not take such a file
+
+
+def project(args: argparse.Namespace, screen: Screen, folder: Path) -> Project | None:
+    """Return the Compose project to convert, or None if the command is about a single container."""
+    shell = {**os.environ, **dict(args.config)}
+    is_wanted = bool(args.compose or args.profile)
+    is_single = args.no_compose or args.source or args.context or args.command or Path(args.file).name != _USUAL_FILE
+    if is_wanted and is_single:
+        what = "--compose and --profile cannot be combined with --no-compose, --from, --context, --command or -f"
+        raise UsageError(what, "leave out one of them")
+    if is_single or not (is_wanted or loading.is_project(folder, shell)):
+        return None
+    has_choice = not is_wanted and (folder / "Dockerfile").is_file()
+    if has_choice and args.app:
+        screen.remark("-a names one application, so only the Dockerfile counts. `--team` converts the Compose file.")
+        return None
+    files, env_files = ([str(Path(each).absolute()) for each in given] for given in (args.compose, args.env_files))
+    try:
+        found = loading.load(folder, shell, files=files, env_files=env_files, profiles=args.profile)
+    except ComposeError as error:
+        raise UtopiaError(
+            "the Compose project cannot be read; nothing was changed",
+            Exit.INVALID,
+            lines=error.problems,
+            next_steps=["correct this, then run `utopia init` again", "or ignore the file: utopia init --no-compose"],
+        ) from None
+    name, services = found.files[0].name, found.services.values()
+    if is_wanted or any("build" in each for each in services):
+        return found
+    has_code = bool(languages.found(SourceCode(folder)))
+    if has_choice or (has_code and all(Image(name=each.get("image", "")).store for each in services)):
+        screen.remark(f"{name} does not build this folder, so it is ignored. `--compose {name}` converts it.")
+        return None
+    if has_code:
+        screen.remark(f"{name} does not build the code in this folder. For that, run `utopia init --no-compose`.")
+    return found
+
+
+def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Environment, team: str) -> int:
+    """Write the files, and report what was not carried over. Raise UtopiaError if a service cannot work here."""
+    if not names.is_label(team):
+        raise UsageError(f"{team!r} is not the name of a team", "utopia init --team NAME")
+    folder = Path(os.path.normpath(Path(args.file).absolute().parent))
+    screen.line(f"Reading {', '.join(each.name for each in found.files)} for the team {team}.")
+    if args.app:
+        screen.remark("-a gives only the team: each application has the name of its service.")
+    if found.unset:  # the rest of a password with a dollar sign looks like a variable
+        shown = [name if name.isupper() else "a $ inside a value (write $$)" for name in found.unset]
+        screen.warn(f"not set in .env or in your shell, and so empty: {', '.join(dict.fromkeys(shown))}")
+    drafts = converting.convert(found, folder, team, cache(partial(_inspect, screen, saved, pulls=not args.no_pull)))
+    files = {_file_name(each, alone=len(drafts) == 1): each for each in drafts}
+    _write(screen, folder, files)
+    _warn_of_namesakes(screen, saved, drafts)
+    screen.gap()
+    screen.lines(report.lines(found, files))
+    screen.gap()
+    document = {"files": [_document(name, each) for name, each in files.items()], "inactive": list(found.inactive)}
+    if refused := [each for each in drafts if each.is_refused]:
+        raise UtopiaError(
+            f"{names.some(each.key for each in refused)} cannot run here as in Compose",
+            Exit.INVALID,
+            lines=[f"{each.key}: {key}: {why}" for each in refused for kind, key, why in each.notes if kind == REFUSED],
+            next_steps=[
+                "change the Compose file, delete the new files, and run `utopia init` again",
+                f"or finish each *{_UNFINISHED} file, and remove {_UNFINISHED} from its name",
+            ],
+            more=document,
+        )
+    screen.json(document)
+    option = " --local-secrets" if any(each.secrets for each in drafts) else ""
+    screen.lines(layout.steps("next: ", [f"utopia deploy --all{option}"]))
+    return Exit.OK
+
+
+def _file_name(draft: Draft, *, alone: bool) -> str:
+    return (_USUAL_FILE if alone else f"{draft.name}.{_USUAL_FILE}") + (_UNFINISHED if draft.is_refused else "")
+
+
+def _document(file: str, draft: Draft) -> dict[str, object]:
+    notes = [note._asdict() for note in draft.notes]
+    return {"file": file, "service": draft.key, "app": draft.id, "secrets": list(draft.secrets), "notes": notes}
+
+
+def _inspect(screen: Screen, saved: Environment, name: str, *, pulls: bool) -> Image | None:
+    if not values.is_image(name):
+        return None
+    try:
+        if not inspection.is_here(name):
+            if not pulls:
+                return None
+            with screen.progress(f"Pulling {name} to read its ports and volumes...") as show:
+                images.pull(name, registry_of(saved, saved.registry), show)
+        return inspection.image(name)
+    except UtopiaError as error:
+        screen.warn(f"cannot inspect {name}: {(error.what, *error.lines)[-1]}")
+        return None
+
+
+def _write(screen: Screen, folder: Path, files: Mapping[str, Draft]) -> None:
+    schema = editor_schema.OF_APPLICATIONS
+    texts = {name: f"{editor_schema.line(schema)}\n{converting.text(each)}".encode() for name, each in files.items()}
+    texts |= {name: content for each in files.values() for name, content in each.copies.items()}
+    if present := [name for name in texts if os.path.lexists(folder / name)]:
+        what = f"{names.some(present)} exist{'s' if len(present) == 1 else ''} already; nothing was changed"
+        raise UsageError(what, "utopia deploy --all", "or delete the earlier result first")
+    for draft in files.values():
+        old, new = secrets.read(draft.id), {name: value for name, value in draft.secrets.items() if value}
+        if changed := [name for name, value in new.items() if old.get(name, value) != value]:
+            screen.warn(f"this machine had other values for {', '.join(changed)} of {draft.id}; they are replaced")
+        secrets.write(draft.id, old | new)
+    for name, content in texts.items():
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_bytes(content)
+    if problem := editor_schema.refresh(schema, folder / next(iter(files))):
+        screen.warn(problem)
+
+
+def _warn_of_namesakes(screen: Screen, saved: Environment, drafts: Sequence[Draft]) -> None:
+    """Many projects have a `db`, and a team can have only one."""
+    try:
+        apps = Console(saved).get("/v1/apps")["apps"] if saved.url else []
+    except UtopiaError as error:
+        screen.warn(f"cannot check whether these names are free: {error.what}")
+        return
+    live = {f"{each['team']}/{each['name']}" for each in apps}
+    for draft in (each for each in drafts if each.id in live):
+        screen.warn(
+            f"{saved.name} has {draft.id} already, and a deployment replaces it. "
+            f"If it belongs to another project, rename the service, and give it `container_name: {draft.key}`"
+        )

@@ -1,0 +1,1 @@
+"""Turn a Compose project into applications. `reading` knows only Compose, and `conversion` maps its result."""

@@ -1,0 +1,1 @@
+"""Map the services of a Compose project to settings of utopia.yaml. `converting.convert` is the entry point."""

@@ -1,0 +1,105 @@
+"""Run the steps of the conversion, and check that each resulting file is valid. Nothing is written."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+
+from utopia import definition
+from utopia.compose.conversion import (
+    building,
+    calls,
+    files,
+    images,
+    leftovers,
+    limits,
+    mounts,
+    one_time,
+    ports,
+    starting,
+)
+from utopia.compose.conversion.draft import CHECK, REFUSED, Draft
+from utopia.compose.conversion.passwords import Passwords
+from utopia.compose.project import Project
+from utopia.definition import values
+from utopia.definition.items import Item
+
+_ORDER = """image build entrypoint command user hostname port ports private tcp health cpu memory instances update data
+    files uses aliases config secrets release"""
+
+
+def convert(project: Project, folder: Path, team: str, inspect: images.Inspect) -> list[Draft]:
+    """Return the applications for a project. Their files are meant for `folder`."""
+    passwords = Passwords(project, files.secret_texts(project))
+    drafts = [
+        Draft(
+            project=project,
+            folder=folder,
+            key=key,
+            name=name,
+            team=team,
+            image=images.of(project.services[key], inspect),
+            passwords=passwords,
+            runs_once=one_time.runs_once(key, project),
+        )
+        for key, name in _names(project.services).items()
+    ]
+    for draft in drafts:
+        if draft.name != draft.key:
+            draft.note(CHECK, "name", f"no application can be named {draft.key}; other services still call it so")
+        for step in (building.convert, starting.convert, limits.convert, mounts.convert, files.convert):
+            step(draft)
+        starting.protect_references(draft)
+    calls.connect(drafts)
+    ports.convert(drafts)
+    for draft in drafts:
+        leftovers.report(draft)
+    drafts = one_time.fold(drafts)
+    mounts.check_sharing(drafts)
+    for draft in drafts:
+        draft.settings["uses"] = list(dict.fromkeys(each.name for each in draft.uses))
+        _check(draft)
+    return drafts
+
+
+def text(draft: Draft) -> str:
+    """Return the content of the application's file."""
+    return draft.passwords.hidden(_text(draft))
+
+
+def _text(draft: Draft) -> str:
+    settings = sorted(draft.settings.items(), key=lambda each: _ORDER.split().index(each[0]))
+    return definition.file_text({"name": draft.name, "team": draft.team, **dict(settings)})
+
+
+def _check(draft: Draft) -> None:
+    written = _text(draft)
+    if draft.passwords.hidden(written) != written:
+        draft.note(REFUSED, "secrets", "a name or a path contains a password; the file has HIDDEN there")
+    try:
+        definition.check(written, draft.name)
+    except definition.DefinitionError as error:
+        for each in error.findings:
+            draft.note(REFUSED, each.key, f"utopia.yaml needs {each.needs}" + (each.why and f": {each.why}"))
+
+
+def _names(keys: Iterable[str]) -> dict[str, str]:
+    """Return the application's name for each service. A valid name always stays."""
+    found = {key: key if _is_valid(key) else "" for key in keys}
+    for key in [key for key, name in found.items() if not name]:
+        name = stem = re.sub(r"[^a-z0-9]+", "-", key.lower())[:58].strip("-") or "app"
+        number = 1
+        while name in found.values() or not _is_valid(name):
+            number += 1
+            name = f"{stem}-{number}"
+        found[key] = name
+    return found
+
+
+def _is_valid(name: str) -> bool:
+    try:
+        values.app_name(Item(0, name))
+    except values.WrongError:
+        return False
+    return True
