@@ -185,7 +185,8 @@ def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
     for note in found.notes:
         screen.warn(note)
     data = [found.data, *found.more_data] if found.more_data else found.data
-    settings = {"port": found.port, "tcp": found.tcp, "health": found.path, "data": data, "memory": found.memory}
+    private = True if found.tcp else None
+    settings = {"port": found.port, "private": private, "health": found.path, "data": data, "memory": found.memory}
     if found.data and app.processes:
         screen.warn(
             f"`data: {found.data}` is left out, because several processes cannot share it: a restart empties it"
@@ -230,7 +231,7 @@ def _procfile(screen: Screen, folder: Path) -> dict[str, Any]:
 def _facts(found: Detected, internal_name: str) -> list[tuple[str, str]]:
     facts = [("port", str(found.port) if found.port else "none: a worker, without a route")]
     if found.tcp:
-        facts.append(("tcp", f"{found.tcp} (not HTTP; other applications reach it at {internal_name}:{found.tcp})"))
+        facts.append(("private", f"true (not HTTP; other applications reach it at {internal_name}:{found.port})"))
     if found.path:
         facts.append(("health", f"{found.path} (returned {found.status})"))
     if found.data:

@@ -162,7 +162,7 @@ def protocol(port: int, outside: int, host: str) -> Detected:
     notes = [root.hint] if root.hint else []
     if not any(answer.status for answer in answers.values()):
         if root.is_late:
-            notes.append(f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `tcp`")
+            notes.append(f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `private`")
         return Detected(port, "", 0, 0, 0.0, tcp=TCP_PORTS[0] + port % 1000, notes=tuple(notes))
     # A redirect to HTTPS or to a login comes for paths that do not exist, too.
     path = next((path for path, answer in answers.items() if 200 <= answer.status < 300), "/")

@@ -69,7 +69,7 @@ def _exists(name: str) -> bool:
 def options(app: Application, secrets: Mapping[str, bytes] | None = None, original: str = "") -> Options:
     """Return how to start the container. `secrets`: the values of those that the file names."""
     secrets = secrets or {}
-    definition = marathon(app, "", edges=["host-gateway"], lasting_name=True)
+    definition = marathon(app, "", lasting_name=True)
     more = [f"--{each['key']}={each['value']}" for each in definition["container"]["docker"]["parameters"]]
     more += [f"--volume={name}:{path}" for path, name in volumes(app, original).items()]
     definition["env"].pop(labels.SETUP, None)
@@ -79,7 +79,7 @@ def options(app: Application, secrets: Mapping[str, bytes] | None = None, origin
     }
     if app.tcp:  # other applications that run here find it at this address
         more.append(f"--publish={container.shared_address()}:{app.tcp}:{app.port}")
-    more = [*(each for each in more if not each.startswith("--add-host=")), *neighbours.options(app)]
+    more += neighbours.options(app)
     more += [f"--publish=127.0.0.1::{app.ports[name]}/udp" for name in app.udp]
     ports = [port for name, port in (("", app.port), *app.ports.items()) if port and name not in app.udp]
     return Options(

@@ -79,6 +79,7 @@ def test_each_field_of_an_application_is_a_setting():
     assert {field.name for field in dataclasses.fields(Application)} - set(settings) == {
         "lines",
         "cpu_capped",
+        "udp",
         "more_data",
         "secret_access",
     }
