@@ -42,6 +42,6 @@ def _advice(drafts: Sequence[Draft]) -> Iterator[str]:
         yield f"`memory` is a guess for {names.some(guessed)}. An instance that uses more is killed."
     if secrets := sorted({name for each in drafts for name, value in each.secrets.items() if value}):
         yield f"The values of {names.some(secrets)} are now secrets on this machine, outside the project."
-    if any(each.kept for each in drafts):
+    if any(each.settings["data"] for each in drafts):
         yield "`data` starts without your files. After deploying, load a dump into a database, or copy a folder:"
         yield f"  docker compose cp SERVICE:FOLDER/. - | utopia exec -a {drafts[0].team}/NAME -- tar -xC FOLDER"

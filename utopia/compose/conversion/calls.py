@@ -24,6 +24,7 @@ _SKIPPED = re.compile(
 _MOST_FILES, _MOST_BYTES = 400, 32 * 1024  # of source code that is searched, for each service
 _ADDRESS = re.compile(r"(?<![\w.-])([A-Za-z][\w.-]*):([0-9]{2,5})(?![\w.-])|(?://|@)([A-Za-z][\w.-]*)(?![\w.:-])")
 _QUOTED = re.compile(r"""(?:["']|(?i:host|server)\s?[=: ]\s?|\$\{\w+:-?)([A-Za-z][\w.-]*)(?=["';}\s])""")
+_AFTER_OPTION = re.compile(r"(?:(?<![\w-])-h|--host|replicaof|slaveof)[ \0=]([\w.-]+)")
 _OF_A_HOST = re.compile(r"HOST|SERVER|ADDR|ENDPOINT|UR[LI]|BROKER|NODES|UPSTREAM|BACKEND", re.IGNORECASE)
 
 
@@ -41,21 +42,19 @@ def connect(drafts: Sequence[Draft]) -> None:
             one.uses.append(other)
             other.called += [port for name in named for port in addresses[name]]
     for one, other in pairs:  # weak evidence must not change the order of the start
-        if evidence[one][1].intersection(_names(other, one)) and not (one.image.store or other.reaches(one)):
+        if evidence[one][1].intersection(_names(other, one)) and not (one.is_store or other.reaches(one)):
             one.uses.append(other)
     used = {other for draft in drafts for other in draft.uses}
     for one, other in pairs:  # its callers have its name in their images
-        is_internal = other.image.store or ("ports" in one.service and "ports" not in other.service)
-        if other not in used and is_internal and not (one.image.store or other.reaches(one)) and _may_listen(other):
+        is_internal = other.is_store or ("ports" in one.service and "ports" not in other.service)
+        if other not in used and is_internal and not (one.is_store or other.reaches(one)) and _may_listen(other):
             one.uses.append(other)
     for draft in drafts:
         _name_hosts(draft, *evidence[draft])
 
 
 def _may_listen(draft: Draft) -> bool:
-    return bool(
-        draft.image.store or "expose" in draft.service or (draft.image.ports and "command" not in draft.service)
-    )
+    return bool(draft.is_store or "expose" in draft.service or (draft.image.ports and "command" not in draft.service))
 
 
 def _meet(one: Draft, other: Draft) -> bool:
@@ -116,7 +115,7 @@ def _mentions(draft: Draft) -> tuple[dict[str, list[int]], set[str]]:
     environment = draft.service["environment"]
     settings = "\n".join([*environment.values(), *passwords.commands(draft.service), *draft.mounted]).lower()
     code = "\n".join(islice(_source_code(draft), _MOST_FILES)).lower()
-    addresses: dict[str, list[int]] = {}
+    addresses: dict[str, list[int]] = {name: [] for name in _AFTER_OPTION.findall(settings)}
     for name, port, alone in _ADDRESS.findall(f"{settings}\n{code}"):
         addresses.setdefault(name or alone, []).extend([int(port)] if port and 0 < int(port) < 65536 else [])
     for name, value in environment.items():

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import os
+import re
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from utopia.compose.conversion.images import Image
-from utopia.compose.conversion.passwords import Passwords
+from utopia.compose.conversion.passwords import Passwords, commands
 from utopia.compose.project import Json, Mount, Project
 
 LEFT_OUT, CHECK, REFUSED = "left out", "check", "refused"
+_CLIENT = re.compile(r"\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli)\b")
+_SERVER = re.compile(r"entrypoint|\b(mysqld|mariadbd|mongod|(redis|valkey)-server)\b")
 
 
 class Note(NamedTuple):
@@ -62,6 +65,13 @@ class Draft:
     def is_refused(self) -> bool:
         """Return whether the service needs something that the platform does not offer."""
         return any(note.kind == REFUSED for note in self.notes)
+
+    @property
+    def is_store(self) -> bool:
+        """Return whether it is a well-known database. The same image also serves scripts that fill or dump one."""
+        line = commands(self.service)[0]
+        is_client = _CLIENT.search(line) and not _SERVER.search(line)
+        return bool(self.image.store) and not (self.runs_once or is_client)
 
     def take(self, key: str, default: Any = None) -> Any:
         """Return the value of a key such as deploy.replicas, and record that it is handled."""

@@ -151,7 +151,7 @@ def _folder(draft: Draft, mount: Mount) -> None:
         draft.note(REFUSED, key, f"the image lacks this folder, and `files` is for a few files; {files.INTO_THE_IMAGE}")
     else:
         _keep(draft, mount)
-        if (found or mount.read_only or not files.is_near(source, draft.project)) and not draft.image.store:
+        if (found or mount.read_only or not files.is_near(source, draft.project)) and not draft.is_store:
             where = shlex.quote(draft.relative(source) if found else mount.source)
             line = f"tar -cC {where} . | utopia exec -a {draft.id} -- tar -xC {mount.target}"
             draft.note(CHECK, key, f"it starts without your files; to bring them: {line}")

@@ -49,7 +49,7 @@ def _fits(job: Draft, host: Draft) -> bool:
     """Return whether the release command of the host would run as the job does."""
     mine, theirs = job.settings, host.settings
     return (
-        not (host.runs_once or "release" in theirs or job.reaches(host))
+        not (host.runs_once or (host.image.store and job not in host.uses) or "release" in theirs or job.reaches(host))
         and all(mine.get(key) == theirs.get(key) for key in ("image", "build", "user"))
         and ("entrypoint" in mine or "entrypoint" not in theirs)
         and job.secrets.items() <= host.secrets.items()

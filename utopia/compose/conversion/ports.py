@@ -33,7 +33,7 @@ def convert(drafts: Sequence[Draft]) -> None:
 def _convert(draft: Draft, *, is_used: bool, taken: set[int | None]) -> None:
     published: list[Port] = [*_behind_proxy(draft), *draft.take("ports", ())]
     declared = [*published, *map(Port, draft.called), *draft.take("expose", ())]
-    store = [Port(draft.image.store[0])] if draft.image.store else []
+    store = [Port(draft.image.store[0])] if draft.image.store and draft.is_store else []
     every = list(dict.fromkeys(each[:2] for each in (*declared, *store, *draft.image.ports)))
     if len(every) > _MOST_PORTS:
         draft.note(REFUSED, "ports", f"it has {len(every)} ports, and the platform has no ranges")

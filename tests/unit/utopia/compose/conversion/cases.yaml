@@ -64,6 +64,13 @@ one-time-services:
     buckets: {instances: 0, release: [/start, serve], port: null}
     worker: {uses: [web], release: null}
     web: {release: {command: [migrate], config: {ALL: "1"}}, uses: [buckets, db]}
+clients-with-the-image-of-a-database:
+  services:
+    main: {image: redis}
+    replica: {image: redis, command: redis-server --replicaof main 6379}
+    seed: {image: redis, command: redis-cli -h main set a b}
+    watch: {image: redis, command: redis-cli -h replica monitor}
+  gives: {main: {}, replica: {uses: [main]}, seed: {uses: [main]}, watch: {port: null, uses: [replica]}}
 other-keys:
   services:
     a:
