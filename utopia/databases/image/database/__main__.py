@@ -28,7 +28,7 @@ def _main(words: list[str]) -> None:
             serving.serve(engine, folders)
         case ["connect", *more]:
             client = engine.client()
-            os.execvp(client[0], [*client, *more])  # noqa: S606 - no shell is wanted
+            os.execvp(client[0], (*client, *more))  # noqa: S606 - no shell is wanted
         case ["export"]:
             engine.export()
         case ["import"]:
