@@ -16,6 +16,7 @@ from services.common.links import Report
 from services.links import containers, kernel, probes, table
 from services.links.containers import Container
 from services.links.files import Files
+from services.links.monitor import Monitor
 from services.links.refusals import Refusals
 from services.links.scheduler import Scheduler
 from services.links.settings import Settings
@@ -35,7 +36,7 @@ class Agent:
         self._silent: set[Endpoint] = set()
         self._in_force: Ways | None = None
         self._faults: dict[str, str] = {}
-        self._turn = asyncio.Lock()
+        self._turn, self._monitor = asyncio.Lock(), Monitor()
         self._changed, self._untidy, self._news = asyncio.Event(), asyncio.Event(), asyncio.Event()
         self._replaced: set[Container] = set()  # have started or ended since the last `_tidy`
 
@@ -88,6 +89,7 @@ class Agent:
 
     async def _apply(self) -> None:
         async with self._turn:
+            self._distrust_changed_table()
             feed = self._feed
             ways = derive(self._settings, feed, self._containers, self._silent)
             self._refusals.know(feed, ways, time.time())
@@ -104,12 +106,20 @@ class Agent:
             try:
                 if change := table.change(self._in_force, ways):
                     await kernel.load(change)
+                    self._monitor.read(own=1)
             except OSError as error:
                 log.warning("writing the whole table again: %s", error)
                 self._in_force = None
         if self._in_force is None:
             await kernel.load(table.whole(self._settings, ways))
+            self._monitor.read(own=1)
             self._refusals.restart_counters()
+
+    def _distrust_changed_table(self) -> None:
+        self._monitor.read()
+        if self._monitor.is_changed:
+            log.warning("another program has changed the table %s: writing it again", table.NAME)
+            self._monitor.is_changed, self._in_force = False, None
 
     async def _watch(self) -> None:
         while True:
@@ -120,10 +130,9 @@ class Agent:
     async def _check(self) -> None:
         """Repair the table, read its counters, and publish the status."""
         with self._noting("check"):
-            if self._in_force is None or not await kernel.is_intact(self._settings):
-                log.warning("the table %s is missing or was changed: writing it again", table.NAME)
-                async with self._turn:
-                    self._in_force = None
+            async with self._turn:
+                self._distrust_changed_table()
+            if self._in_force is None:
                 await self._apply()
             if self._refusals.count(await kernel.recorded(), self._containers, time.time()):
                 self._files.write("report", Report(refusals=self._refusals.totals))

@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from services.common.links import NETWORK
 from services.links import table
-from services.links.settings import Settings
 
 _SECONDS = 60
 _CALL = re.compile(r"(?:([0-9a-f:]{17}) \. )?([0-9.]+) \. (6|17) \. (\d+) [^,}]*?packets (\d+)")
@@ -40,12 +39,6 @@ class Flow(NamedTuple):
 async def load(transaction: str) -> None:
     """Put all of it in force, or nothing."""
     await _run("nft", "-f", "-", stdin=transaction)
-
-
-async def is_intact(settings: Settings) -> bool:
-    """Return whether the first chain has its rules. `nft flush table` leaves empty chains."""
-    listed = await _run("nft", "--json", f"list chain {table.NAME} calls", harmless="No such file or directory")
-    return listed.count('{"rule":') == len(table.fixed_chains(settings)["calls"])
 
 
 async def recorded() -> dict[Call, int]:

@@ -45,7 +45,7 @@ def whole(settings: Settings, ways: Ways) -> str:
     lines.append(f"add map {NAME} names {{ type ether_addr . ipv4_addr : verdict; }}")
     for name, (kind, values) in sets.items():
         lines += [f"add set {NAME} {name} {{ type {kind}; }}", *_elements("add", name, values)]
-    for name, rules in fixed_chains(settings).items():
+    for name, rules in _fixed_chains(settings).items():
         lines.append(f"add chain {NAME} {name}" + (f" {{ type nat hook {_HOOKS[name]}; }}" if name in _HOOKS else ""))
         lines += [f"add rule {NAME} {name} {rule}" for rule in rules]
     return "\n".join([*lines, change(Ways(), ways)])
@@ -71,7 +71,7 @@ def change(old: Ways, new: Ways) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def fixed_chains(settings: Settings) -> dict[str, list[str]]:
+def _fixed_chains(settings: Settings) -> dict[str, list[str]]:
     """Return the rules that depend only on the settings. Each chain comes after those that it names."""
     bridge, own = f'"{settings.bridge}"', settings.address
     enforce = ["goto closed"] if settings.closed else []

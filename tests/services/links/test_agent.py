@@ -151,12 +151,21 @@ def test_a_roll_moves_new_connections_and_datagrams_and_keeps_open_connections(l
     assert "to-shop" not in lab.run("agent", "nft list chains").stdout
 
 
-@pytest.mark.parametrize("damage", ["delete", "flush"])
-def test_a_lost_table_comes_back(lab, damage):
-    stream = lab.dial("web", DB, 5432)
+def test_only_damage_replaces_the_table(lab):
+    def handle():
+        return lab.run("agent", "nft --handle list table inet utopia-links").stdout.splitlines()[0]
+
+    before = handle()
     lab.run("agent", "nft -f -", stdin=of_node(GOLDEN / "nodes", "local/agent-1")["/etc/utopia/firewall.nft"])
-    assert lab.call("web", DB, 5432) == "one"
-    lab.run("agent", f"nft {damage} table inet utopia-links")
+    for instance in (TWO, ONE):
+        lab.publish(with_db(instance))
+    assert (handle(), lab.call("web", DB, 5432)) == (before, "one")
+
+
+@pytest.mark.parametrize("damage", ["delete table {}", "flush chain {} refuse", "flush set {} agents"])
+def test_a_damaged_table_comes_back(lab, damage):
+    stream = lab.dial("web", DB, 5432)
+    lab.run("agent", "nft " + damage.format("inet utopia-links"))
     eventually(lambda: lab.call("other", FAR, 31101) == "refused", SECONDS, "it stays open")
     assert ask(stream) == lab.call("web", DB, 5432) == "one"
     eventually(lambda: not lab.file("status")["faults"], SECONDS, "a fault stays")
