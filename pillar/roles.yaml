@@ -127,7 +127,7 @@ roles:
     certificate: ["agent.{domain}"]
     requires:
       memory: 512
-      compact: 80
+      compact: 75
       disk: {mesos-agent.flags.work_dir: 10}
       data: [mesos-agent.flags.work_dir]
       run: [mesos-agent.flags.work_dir]

@@ -20,16 +20,16 @@ from statistics import median
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from links_network import AGENT, FAR, LinksNetwork
-from services.scheduler.links.feeds import Feeds
 
 from services.common import links
 from services.scheduler.definitions.app import App
 from services.scheduler.events import EventBus
 from services.scheduler.instances.instance import Condition, Instance, new_id
 from services.scheduler.instances.registry import Registry
+from services.scheduler.links.feeds import Feeds
 
 AIM_RATIO, AIM_SECONDS = 1.1, 1.0
-CALLED, ROUNDS, CHANGES = 100, 300, 20
+CALLED, ROUNDS, CHANGES = 100, 100, 20
 BLOCK = 32768
 
 
@@ -44,6 +44,14 @@ def exchange_seconds(client: socket.socket, server: socket.socket, size: int) ->
     return (time.perf_counter() - begun) / 20
 
 
+def connection_seconds(lab: LinksNetwork, to: tuple[str, int], listener: socket.socket, size: int) -> float:
+    """Measure a new connection: the kernel tunes the buffers of each one differently."""
+    with lab.dial("web", *to) as client, listener.accept()[0] as server:
+        client.settimeout(None)
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return median(exchange_seconds(client, server, size) for _ in range(5))
+
+
 def traffic(lab: LinksNetwork) -> bool:
     task = links.Task("/t/web", ("/t/far", "/t/near"))
     places = {"far": FAR, "near": AGENT}
@@ -52,12 +60,9 @@ def traffic(lab: LinksNetwork) -> bool:
     ratios = []
     for host, direct, name in zip(places, (FAR, "172.17.0.11"), task.addresses(), strict=True):
         listener = lab.bound(host, 31000)
-        pairs = [(lab.dial("web", *to), listener.accept()[0]) for to in ((direct, 31000), (name, 80))]
-        for client, _ in pairs:
-            client.settimeout(None)
-            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         for size in (1, BLOCK):
-            rounds = [[exchange_seconds(*pair, size) for pair in pairs] for _ in range(ROUNDS)]
+            ways = ((direct, 31000), (name, 80))
+            rounds = [[connection_seconds(lab, to, listener, size) for to in ways] for _ in range(ROUNDS)]
             times = [median(column) for column in zip(*rounds, strict=True)]
             shown = [f"{each * 1e6:.1f} µs" if size == 1 else f"{size * 8 / each / 1e9:.2f} Gbit/s" for each in times]
             ratios.append(times[1] / times[0])
@@ -72,7 +77,7 @@ def instance(app: str, host: str, port: int, uses: tuple[str, ...] = ()) -> Inst
 
 async def changes(lab: LinksNetwork, count: int) -> bool:
     names = [f"/t/app-{n}" for n in range(count)]
-    apps = {name: App(id=name) for name in names}
+    apps = {name: App(id=name, version="", last_scaling_at="", last_config_change_at="") for name in names}
     served = [instance(name, f"10.9.0.{k + 1}", 31000 + n) for n, name in enumerate(names) for k in range(10)]
     callers = [instance("/t/web", AGENT, 31000 + n, tuple(names[n : n + 2])) for n in range(0, CALLED, 2)]
     registry = Registry(None, EventBus(), [*served, *callers])  # it never runs, so it needs no store

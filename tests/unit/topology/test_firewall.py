@@ -72,7 +72,7 @@ def test_the_command_tells_addresses(capsys: pytest.CaptureFixture[str]) -> None
 
 def test_applications_are_all_that_containers_reach() -> None:
     made = firewall.pillar(config.load("local"))
-    assert made["applications"] == {"tcp": ["80", "443", "31000-31999", "10000-20000"], "udp": ["31000-31999"]}
+    assert made["applications"] == {"tcp": ["80", "443", "31000-31999", "10000-20000", "844"], "udp": ["31000-31999"]}
     closed = firewall.closed_to_containers(config.load("local"))
     assert {"172.30.10.10:22", "172.30.10.11:5050", "172.30.10.21:5051", "172.30.10.31:8000"} <= set(closed)
 

@@ -191,13 +191,17 @@ def test_pillar_of_the_cluster(made):
         "console": {},
         "registry": {},
         "firewall": firewall.pillar(made.cluster),
+        "links": {},
         "proof": {"port": 841, "container_port": 842},
         "elasticsearch": {"members": {}, "port": 9200, "transport_port": 9200, "artifact": ""},
         "logs": {
             "shipper": "rsyslog",
             "units": [
                 f"{name}.service"
-                for name in ("haproxy-stand-in", "log-canary", "node-proof", "salt-api", "salt-master", "salt-minion")
+                for name in (
+                    *("haproxy-stand-in", "log-canary", "node-proof"),
+                    *("salt-api", "salt-master", "salt-minion", "utopia-links"),
+                )
             ],
             "aggregators": [],
             "aggregators_ca": "/etc/utopia/ca.crt",
