@@ -81,5 +81,6 @@ def test_each_field_of_an_application_is_a_setting():
         "cpu_capped",
         "udp",
         "more_data",
+        "route_options",
         "secret_access",
     }
