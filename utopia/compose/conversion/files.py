@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import glob
 import os
 import re
 from collections.abc import Iterator, Mapping
@@ -48,7 +49,10 @@ def is_near(path: Path, project: Project) -> bool:
 
 
 def add(draft: Draft, key: str, path: Path, target: str, access: Json | None = None) -> None:
-    """Add a file of this machine."""
+    """Add a file of this machine. A path that exists only on the former server can have its file in the project."""
+    if not os.path.lexists(path) and (namesake := _namesake(path, draft.project)):
+        draft.note(CHECK, key, f"this machine has no {path}, so it gets the project's {draft.relative(namesake)}")
+        path = namesake
     if not is_near(path, draft.project):
         draft.note(REFUSED, key, "the file is outside of the project; copy it there")
     elif not (os.path.isfile(path) and os.access(path, os.R_OK)):  # noqa: PTH113 - never raises
@@ -59,6 +63,14 @@ def add(draft: Draft, key: str, path: Path, target: str, access: Json | None = N
         is_inside = path.is_relative_to(draft.folder) and path.resolve().is_relative_to(draft.folder.resolve())
         access = access or ({"mode": "0555"} if is_program else {})
         _add_content(draft, key, content, target, access, source=draft.relative(path) if is_inside else "")
+
+
+def _namesake(path: Path, project: Project) -> Path | None:
+    """Return the only file of the project with the name of a file outside of it. Its own .env is not meant."""
+    if path.is_relative_to(project.folder) or path.name.startswith("."):
+        return None
+    found = [each for depth in range(3) for each in project.folder.glob("[!.]*/" * depth + glob.escape(path.name))]
+    return found[0] if len(found) == 1 else None
 
 
 def _add_content(draft: Draft, key: str, content: bytes, target: str, access: Json, *, source: str = "") -> None:

@@ -71,6 +71,11 @@ clients-with-the-image-of-a-database:
     seed: {image: redis, command: redis-cli -h main set a b}
     watch: {image: redis, command: redis-cli -h replica monitor}
   gives: {main: {}, replica: {uses: [main]}, seed: {uses: [main]}, watch: {port: null, uses: [replica]}}
+paths-of-the-former-server:
+  files: {conf/a.conf: a, one/b.conf: b, two/b.conf: b}
+  services: {a: {image: a, volumes: [/former/a.conf:/etc/a.conf, /former/b.conf:/etc/b.conf]}}
+  gives: {a: {files: {/etc/a.conf: conf/a.conf}}}
+  notes: [check volumes /etc/a.conf, refused volumes /etc/b.conf]
 other-keys:
   services:
     a:
