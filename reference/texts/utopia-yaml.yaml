@@ -54,7 +54,7 @@ secrets[].NAME.owner: The same in a list of secrets.
 secrets[].NAME.mode: The same in a list of secrets.
 
 build: "How the image is built. Paths start at the folder of `utopia.yaml`. `build: FOLDER` is short for `context`."
-build.context: The folder whose files the build can use.
+build.context: The folder whose files the build can use, or the URL of a Git repository.
 build.dockerfile: "The path of the Dockerfile. Default: `Dockerfile` in the context, or next to this file"
 build.target: "The stage to build. Default: the last one"
 build.args: Values for the Dockerfile's `ARG` lines, by name.

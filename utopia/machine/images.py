@@ -74,7 +74,8 @@ def build(folder: Path, registry: Registry = NO_REGISTRY, settings: Build = _DEF
     environment = _BUILDER | ({"DOCKER_BUILDKIT": "1"} if settings.secrets else {})
     words += found.options(registry.address)
     # The next build of this Dockerfile takes the lasting name, so that `docker image prune` removes older images.
-    lasting = hashlib.sha256(os.fsencode(f"{found.dockerfile} {settings.target}")).hexdigest()[:12]
+    origin = settings.context if recipe.is_repository(settings.context) else ""
+    lasting = hashlib.sha256(os.fsencode(f"{origin}{found.dockerfile} {settings.target}")).hexdigest()[:12]
     try:
         docker.watch(words, show, what=what, environment=environment, hidden=found.hidden())
         image = str(docker.inspect("image", draft, what=what)["Id"])

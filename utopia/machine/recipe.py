@@ -15,12 +15,16 @@ from utopia.machine import build_context
 
 _PREDEFINED = re.compile(r"(HTTPS?|FTP|NO|ALL)_PROXY|BUILDKIT_\w+|SOURCE_DATE_EPOCH", re.IGNORECASE)  # need no ARG
 _BASE = re.compile(r"^\s*FROM\s+(?:--\S+\s+)*\$(?:REGISTRY|\{REGISTRY\})/(\S+)", re.MULTILINE | re.IGNORECASE)
+_REPOSITORY = re.compile(r"(https?://[^\s@?#]+\.git|git(://|@)[^\s@?#]+)(#\S*)?")  # no login: releases store it
 _SHORTEST_SECRET = 4  # characters; hiding a line such as `{` would only damage the output
 
 
 @dataclass(frozen=True, slots=True)
 class Recipe:
-    """`folder` is that of utopia.yaml. `text` is the Dockerfile with each instruction on one line."""
+    """`folder` is that of utopia.yaml. `text` is the Dockerfile with each instruction on one line.
+
+    For a Git repository, `dockerfile` starts at its context, and `text` is empty: only the builder reads it.
+    """
 
     settings: Build
     folder: Path
@@ -30,14 +34,15 @@ class Recipe:
 
     def options(self, registry: str) -> list[str]:
         """Return the words after `docker build`. They say where secrets are, and never have their values."""
-        words = [f"--file={self.dockerfile}"]
+        is_remote = is_repository(self.settings.context)
+        words = [f"--file={self.dockerfile.as_posix() if is_remote else self.dockerfile}"]
         if self.settings.target:
             words.append(f"--target={self.settings.target}")
         words += [f"--build-arg={name}={value}" for name, value in self._arguments(registry).items()]
         for name, secret in self.settings.secrets.items():
             source = f"env={secret.env}" if secret.env else f"src={_path(self.folder, secret.file)}"
             words.append(f"--secret=id={name},{source}")
-        return [*words, str(self.context)]
+        return [*words, self.settings.context if is_remote else str(self.context)]
 
     def bases(self, registry: str) -> list[str]:
         """Return the names of the base images in the platform's registry."""
@@ -59,6 +64,8 @@ class Recipe:
 
     def warnings(self) -> Iterator[str]:
         """Yield the settings that the Dockerfile does not use, and the secrets that it could copy."""
+        if is_repository(self.settings.context):
+            return
         for name in self.settings.args:
             if name not in self._declared() and not _PREDEFINED.fullmatch(name):
                 yield f"build.args.{name} has no effect: {self.dockerfile.name} has no `ARG {name}`"
@@ -90,6 +97,11 @@ class Recipe:
         return {name: value.strip("\"'") for name, _, value in pairs}
 
 
+def is_repository(context: str) -> bool:
+    """Return whether a context is the URL of a Git repository, which the builder clones."""
+    return _REPOSITORY.fullmatch(context) is not None
+
+
 def of(folder: Path, settings: Build) -> Recipe:
     """Return the recipe. Raise UtopiaError with everything that is missing."""
     context = _path(folder, settings.context)
@@ -97,7 +109,11 @@ def of(folder: Path, settings: Build) -> Recipe:
     usual = [context / "Dockerfile", folder.resolve() / "Dockerfile"]
     places = [_path(folder, settings.dockerfile)] if settings.dockerfile else list(dict.fromkeys(usual))
     found = list(filter(os.path.isfile, places))
-    if not found:
+    if is_remote := is_repository(settings.context):
+        problems = []
+    elif "://" in settings.context:
+        problems = ["build.context: a URL must name a Git repository, without a login: https://HOST/NAME.git#BRANCH"]
+    elif not found:
         problems.append(f"there is no {' and no '.join(map(str, places))}")
     elif len(found) > 1:
         problems.append(f"build.dockerfile must choose between {found[0]} and {found[1]}")
@@ -111,6 +127,8 @@ def of(folder: Path, settings: Build) -> Recipe:
             lines=problems,
             next_steps=[f"add what is missing, or correct `build`: its paths start at {folder}"],
         )
+    if is_remote:
+        return Recipe(settings, folder, folder, Path(settings.dockerfile or "Dockerfile"), "")
     return Recipe(settings, folder, context, found[0], joined(_text(found[0])))
 
 

@@ -10,6 +10,7 @@ from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.compose.project import Json
 from utopia.compose.reading import values
 from utopia.image_name import ImageName
+from utopia.machine import recipe
 
 
 def convert(draft: Draft) -> None:
@@ -28,22 +29,8 @@ def convert(draft: Draft) -> None:
 
 
 def _build(draft: Draft) -> Json | str:
-    context, dockerfile = draft.take("build.context"), images.dockerfile(draft.service["build"])
-    if values.is_remote(context):
-        draft.taken.add("build")
-        draft.note(REFUSED, "build.context", "it is a URL; clone it, and name the folder")
-        return "."
-    found: Json = {"context": draft.relative(context)}
-    if inline := draft.take("build.dockerfile_inline"):
-        if draft.passwords.is_secret("", inline):
-            draft.note(REFUSED, "build.dockerfile_inline", "it contains a password; use `build.secrets`")
-        else:
-            found["dockerfile"] = draft.add_copy("Dockerfile", inline.encode())
-    elif not os.path.isfile(dockerfile):  # noqa: PTH113 - never raises
-        draft.note(REFUSED, "build", f"there is no {draft.relative(dockerfile)}")
-    has_rival = Path(context) != draft.folder and (draft.folder / "Dockerfile").is_file()
-    if draft.take("build.dockerfile", "Dockerfile") != "Dockerfile" or has_rival:
-        found.setdefault("dockerfile", draft.relative(dockerfile))
+    context = draft.take("build.context")
+    found = _of_repository(draft, context) if values.is_remote(context) else _of_folder(draft, context)
     if target := draft.take("build.target"):
         found["target"] = target
     for name, value in draft.take("build.args", {}).items():
@@ -56,3 +43,26 @@ def _build(draft: Draft) -> Json | str:
         source = {"file": draft.relative(secret["file"])} if "file" in secret else {"env": secret.get("environment")}
         found.setdefault("secrets", {})[name] = source
     return found if len(found) > 1 else str(found["context"])
+
+
+def _of_repository(draft: Draft, url: str) -> Json:
+    if not recipe.is_repository(url) or draft.take("build.dockerfile_inline"):
+        draft.note(REFUSED, "build.context", "a URL must be a Git repository with a Dockerfile, and contain no login")
+        return {"context": "."}
+    return {"context": url} | ({"dockerfile": name} if (name := draft.take("build.dockerfile")) else {})
+
+
+def _of_folder(draft: Draft, context: str) -> Json:
+    dockerfile = images.dockerfile(draft.service["build"])
+    found: Json = {"context": draft.relative(context)}
+    if inline := draft.take("build.dockerfile_inline"):
+        if draft.passwords.is_secret("", inline):
+            draft.note(REFUSED, "build.dockerfile_inline", "it contains a password; use `build.secrets`")
+        else:
+            found["dockerfile"] = draft.add_copy("Dockerfile", inline.encode())
+    elif not os.path.isfile(dockerfile):  # noqa: PTH113 - never raises
+        draft.note(REFUSED, "build", f"there is no {draft.relative(dockerfile)}")
+    has_rival = Path(context) != draft.folder and (draft.folder / "Dockerfile").is_file()
+    if draft.take("build.dockerfile", "Dockerfile") != "Dockerfile" or has_rival:
+        found.setdefault("dockerfile", draft.relative(dockerfile))
+    return found

@@ -58,3 +58,16 @@ def test_a_copied_env_file_causes_a_warning(web, tmp_path):
     assert warning.endswith(f"add the line `apps/web/.env` to {tmp_path}/.dockerignore")
     (tmp_path / ".dockerignore").write_text("apps/web/.env\n")
     assert not list(recipe.of(web, Build("../..")).warnings())
+
+
+def test_the_builder_clones_a_repository(web):
+    found = recipe.of(web, Build("https://git.test/a.git#main", "ci/Dockerfile", args={"V": "2"}))
+    assert found.options("r.test") == ["--file=ci/Dockerfile", "--build-arg=V=2", "https://git.test/a.git#main"]
+    assert list(found.warnings()) == []
+
+
+def test_a_login_in_the_url_is_refused_and_not_shown(web):
+    with pytest.raises(UtopiaError) as raised:
+        recipe.of(web, Build("https://me:hunter2@git.test/a.git"))
+    assert "without a login" in raised.value.lines[0]
+    assert "hunter2" not in str(raised.value.document())

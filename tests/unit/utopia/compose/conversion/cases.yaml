@@ -76,6 +76,12 @@ paths-of-the-former-server:
   services: {a: {image: a, volumes: [/former/a.conf:/etc/a.conf, /former/b.conf:/etc/b.conf]}}
   gives: {a: {files: {/etc/a.conf: conf/a.conf}}}
   notes: [check volumes /etc/a.conf, refused volumes /etc/b.conf]
+repositories:
+  services:
+    a: {build: {context: "https://git.test/a.git#main", dockerfile: ci/Dockerfile}}
+    b: {build: "https://me:hunter2@git.test/a.git"}
+  gives: {a: {build: {context: "https://git.test/a.git#main", dockerfile: ci/Dockerfile}}, b: {}}
+  notes: [refused build.context]
 other-keys:
   services:
     a:
