@@ -29,7 +29,7 @@ from services.scheduler.instances.registry import Registry
 from services.scheduler.links.feeds import Feeds
 
 AIM_RATIO, AIM_SECONDS = 1.1, 1.0
-CALLED, ROUNDS, CHANGES = 100, 100, 20
+CALLED, ROUNDS, CHANGES = 100, 300, 20
 BLOCK = 32768
 
 
@@ -65,7 +65,7 @@ def traffic(lab: LinksNetwork) -> bool:
             rounds = [[connection_seconds(lab, to, listener, size) for to in ways] for _ in range(ROUNDS)]
             times = [median(column) for column in zip(*rounds, strict=True)]
             shown = [f"{each * 1e6:.1f} µs" if size == 1 else f"{size * 8 / each / 1e9:.2f} Gbit/s" for each in times]
-            ratios.append(times[1] / times[0])
+            ratios.append(median(named / plain for plain, named in rounds))  # neighbours share the load of the machine
             print(f"{host:4} instance: direct {shown[0]}, by name {shown[1]}, {ratios[-1] - 1:+.1%} time")
     return max(ratios) <= AIM_RATIO
 

@@ -18,6 +18,9 @@ from bootstrap.base import engine
 from bootstrap.base.errors import StateFailedError
 from bootstrap.phases.wireguard import join, members, nodes, prepare, rotate
 from bootstrap.topology.wireguard import CONTROL, SERVICE
+from services.links import table
+from services.links.settings import Settings
+from services.links.ways import Ways
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
 
@@ -231,3 +234,15 @@ def test_the_common_address_moves_and_is_called_through_the_tunnel(site: Site) -
         site.on(edge, "echo 1 >/run/edge-address-watch/unfit")
     # Otherwise, edge-address-watch would take the address for that of a strange machine.
     eventually(lambda: is_silent(site, "control", COMMON, 80), SECONDS, "an address without a holder answers")
+
+
+def test_calls_by_name_pass_the_tunnel(site: Site) -> None:
+    caller, name = site.network.run("container", "cat /sys/class/net/eth0/address").stdout.strip(), "169.254.64.1"
+    settings = Settings(
+        "agent", HOSTS["agent"], (), True, tuple(site.addresses.values()), (), ("31000-31999",), (), 844
+    )
+    ways = Ways(names={(caller, name): "/shop/db"}, targets={"/shop/db": {5432: [(HOSTS["control"], 80)]}})
+    site.on("agent", "nft -f -", table.whole(settings, ways))
+    site.run(prepare)
+    site.run(join)
+    assert heard(site, ("container", name, 5432, "control", 80), TO_CONTAINER) == {"WireGuard"}
