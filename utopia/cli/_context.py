@@ -40,11 +40,19 @@ def app(args: argparse.Namespace) -> str:
 def team(args: argparse.Namespace) -> str:
     """Return the team from `--team`, or that of the application."""
     if not (args.team or args.app or Path(args.file).exists()):
+        if len(teams := teams_of_set(args)) == 1:
+            return teams[0]
         raise UsageError(f"there is no {args.file} that names the team", "add --team NAME")
     name = str(args.team or app(args).partition("/")[0])
     if not is_label(name):
         raise UsageError(f"{name!r} is not the name of a team", "utopia status --all    lists all applications")
     return name
+
+
+def teams_of_set(args: argparse.Namespace) -> list[str]:
+    """Return the teams that the files in this folder name, unless `--file` chooses one."""
+    paths = map(str, _set.paths(Path(), 0)) if args.file == "utopia.yaml" else ()
+    return sorted({identity(text(_set.changed(args, file=path)), path).partition("/")[0] for path in paths})
 
 
 def text(args: argparse.Namespace) -> str:

@@ -77,7 +77,7 @@ def _app(args: argparse.Namespace, console: Console) -> str:
         return name
     if args.app or args.file != "utopia.yaml" or Path(args.file).exists():
         return f"{_context.app(args).partition('/')[0]}/{name}"
-    teams = console.get("/v1/me")["teams"]
+    teams = _context.teams_of_set(args) or console.get("/v1/me")["teams"]
     if len(teams) != 1:
         steps = (f"utopia forward {team}/{name} {args.ports[1]}" for team in teams or ["TEAM"])
         raise UsageError(f"there is no {args.file} that names the team of {name}", *steps)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from utopia import cli
-from utopia.cli import _set
+from utopia.cli import _context, _set
 
 
 @pytest.fixture(autouse=True)
@@ -72,3 +72,9 @@ def test_status_names_what_is_not_deployed(console, prod, capsys):
     assert cli.main(["status", "--all"]) == 0
     shown = capsys.readouterr()
     assert ("t/a   a.utopia.yaml   not deployed" in shown.out, "b.utopia.yaml names no" in shown.err) == (True, True)
+
+
+def test_a_set_names_the_team():
+    write("a.utopia.yaml")
+    write("b.utopia.yaml", "b")
+    assert _context.team(cli.parser_of("webhook").parse_args(["show"])) == "t"
