@@ -45,7 +45,7 @@ _LONG = 8  # characters, from which a password that is no plain word counts insi
 
 
 class Passwords:
-    """The passwords of a project. `more`: the contents of its `secrets`."""
+    """The passwords of a project. `more`: the contents of its `secrets`. `names`: the ${VARIABLE} of a value."""
 
     def __init__(self, project: Project, more: Iterable[str] = ()) -> None:
         variables, texts, names = list(project.replaced), [], {project.name, *project.services}
@@ -54,6 +54,7 @@ class Passwords:
             texts += commands(service)
             names |= set(re.split(r"[/:]", service.get("image", "")))
         names |= {name for name, _ in variables if name.isupper()}
+        self.names = {value: name for name, value in sorted(project.replaced) if _is_named(name, value)}
         texts += [value for _, value in variables]
         found = {value for name, value in variables if _is_named(name, value)} | {each.strip() for each in more}
         found |= {text[start:end] for text in texts for start, end in _placed(text)}

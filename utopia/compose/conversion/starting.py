@@ -32,7 +32,8 @@ def convert(draft: Draft) -> None:
 def protect_references(draft: Draft) -> None:
     """Keep a `$NAME` that Compose passes on as text. The platform would put the secret NAME there."""
     config = draft.settings["config"]
-    while name := next((name for name, value in config.items() if references.named(value, draft.secrets)), ""):
+    written = {name: value for name, value in draft.service["environment"].items() if config.get(name) == value}
+    while name := next((name for name in config if references.named(written.get(name, ""), draft.secrets)), ""):
         draft.add_secret(name, config.pop(name).encode())
 
 
@@ -48,11 +49,31 @@ def _variables(draft: Draft) -> dict[str, list[str]]:
             draft.note(REFUSED, f"environment.{name}", problem)
         elif variables.name_problem(name):
             others.append(f"{name}={value}")
-        elif is_secret:
-            draft.add_secret(name, value.encode())
-        else:
+        elif not is_secret:
             config[name] = value
+        elif template := _with_references(draft, name, value):
+            config[name] = template
+        elif name not in draft.secrets:
+            draft.add_secret(name, value.encode())
     return {f"environment.{others[0].partition('=')[0]}": ["env", *others]} if others else {}
+
+
+def _with_references(draft: Draft, name: str, value: str) -> str:
+    """Return a URL with ${NAME} for each password, if the project names them all. Else return an empty text."""
+    spans = draft.passwords.spans(value)
+    is_url = spans and "://" in value[: spans[0][0]] and "$" not in value and not draft.passwords.is_secret(name, "x")
+    if not is_url or not all(_own_name(draft, value[start:end]) for start, end in spans):
+        return ""
+    for start, end in reversed(spans):
+        value = f"{value[:start]}${{{_variable_of(draft, value[start:end].encode())}}}{value[end:]}"
+    return value
+
+
+def _own_name(draft: Draft, password: str) -> str:
+    """Return the project's name for a password, unless the service has another use for that name."""
+    name = draft.passwords.names.get(password, "")
+    is_free = draft.service["environment"].get(name, password) == password
+    return name if is_free and not variables.name_problem(name) else ""
 
 
 def _command(draft: Draft, before: dict[str, list[str]]) -> None:
@@ -101,7 +122,7 @@ def _escaped(text: str) -> str:
 
 def _variable_of(draft: Draft, password: bytes) -> str:
     names = (name for name, value in draft.secrets.items() if value == password and name in draft.settings["secrets"])
-    return next(names, "") or draft.add_secret("COMMAND_PASSWORD", password)
+    return next(names, "") or draft.add_secret(_own_name(draft, password.decode()) or "COMMAND_PASSWORD", password)
 
 
 def _health(draft: Draft) -> None:

@@ -35,6 +35,16 @@ passwords:
     web:
       secrets: [URL, ODD, DSN, R, {APP_INI: {file: /etc/app.ini}}, {API_KEY: {file: /run/secrets/api-key}}, T]
       uses: [cache, db]
+a-password-keeps-its-name:
+  files: {.env: "REDIS_PASS=hunter2\n"}
+  services:
+    store: {image: redis, command: --requirepass $REDIS_PASS}
+    api: {image: a, environment: {URL: &url "redis://:$REDIS_PASS@store", REDIS_PASS: $REDIS_PASS}}
+    other: {image: a, environment: {URL: *url, REDIS_PASS: hunter2b}}
+  gives:
+    store: {secrets: [REDIS_PASS]}
+    api: {secrets: [REDIS_PASS], config: {URL: "redis://:${REDIS_PASS}@store"}}
+    other: {secrets: [URL, REDIS_PASS]}
 a-password-that-is-a-name:
   services: {postgres: {image: postgres, environment: {POSTGRES_PASSWORD: postgres, POSTGRES_USER: postgres}}}
   gives: {postgres: {secrets: [POSTGRES_PASSWORD], config: {POSTGRES_USER: postgres}}}
