@@ -20,6 +20,8 @@ _NOT_FOUND = re.compile(
     r"|unknownhostexception:|enotfound|eai_again|dial \w{3,4}: lookup|getaddrinfo for|host not found in upstream"
     r"|failed to resolve(?: host)?|error -[235] connecting to) \W{0,2}([\w.-]{1,253})"
 )
+# The words of glibc and musl, which Python and Ruby print without the name.
+_NAMELESS = ("name or service not known", "temporary failure in name resolution", "name does not resolve")
 
 
 def document(links: Links, now: float, scope: Iterable[str] = ()) -> Json:
@@ -57,6 +59,12 @@ def not_found(links: Links, app: str, lines: Iterable[str]) -> dict[str, str]:
         if (target := f"{team or app.partition('/')[0]}/{name}") in links.apps and target not in uses:
             found[host] = target
     return found
+
+
+def hides_a_name(lines: Iterable[str]) -> bool:
+    """Return whether the log reports an unknown host name, and never says which one."""
+    text = "\n".join(lines).lower()
+    return any(words in text for words in _NAMELESS) and not _NOT_FOUND.search(text)
 
 
 def allowing(links: Links, caller: str, target: str) -> list[str]:

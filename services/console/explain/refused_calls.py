@@ -39,7 +39,11 @@ async def in_explanation(console: Console, name: str, explanation: Json) -> Json
     if refused[_MOST:]:
         found["notes"].append(Problem("There are more such calls.", next=["utopia calls"]))
     wanted = lines.Wanted(app_id=f"/{name}", processes=tuple(workers.named(releases)))
-    for host, target in calls.not_found(known, name, await _log(console, wanted, since)).items():
+    log = await _log(console, wanted, since)
+    if calls.hides_a_name(log):
+        step = "if it calls another application, add that to `uses` in utopia.yaml: NAME, or TEAM/NAME for NAME.TEAM"
+        found["risks"].append(Problem("Its log shows a call to a host name that was not found.", next=[step]))
+    for host, target in calls.not_found(known, name, log).items():
         text = f"Its log shows that the host name {host} was not found. `uses` does not name {target}."
         found["problems"].append(Problem(text, next=calls.allowing(known, name, target)))
     return explanation | {

@@ -44,7 +44,7 @@ class Refusals:
         at_edges = {port: app.id for app in directory.apps().values() for port in calls.edge_ports(app)}
         instances = directory.registry.all()
         inside = {address: each.app_id for each in instances if each.hostname == agent for address in each.ip_addresses}
-        found = {}
+        found: dict[_Place, str] = {}
         for each in [each for each in instances if not ports.isdisjoint(each.host_ports)]:
             address = await directory.address(each.hostname)
             found |= {("host", address, port): each.app_id for port in each.host_ports}

@@ -45,6 +45,14 @@ def test_a_name_that_does_not_resolve_is_found_in_the_log():
     assert steps(made, "problems") == [["deploy shop/cart with `uses: [db, pay/api, mail]`"]]
 
 
+def test_an_error_without_the_name_gets_a_hint_at_uses():
+    made = platform(answer())
+    line = "<urlopen error [Errno -2] Name or service not known>"
+    made.index.add(time.time() - 2, line, task=TASK.format("5d3e"), version=V2)
+    [[step]] = steps(made, "risks")
+    assert "add that to `uses`" in step
+
+
 @pytest.mark.parametrize(
     ("line", "found"),
     [
