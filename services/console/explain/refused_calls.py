@@ -38,6 +38,12 @@ async def in_explanation(console: Console, name: str, explanation: Json) -> Json
         found[kind].append(Problem(each["text"], next=each["next"]))
     if refused[_MOST:]:
         found["notes"].append(Problem("There are more such calls.", next=["utopia calls"]))
+    for used in known.apps.get(name, links.Declared()).uses:
+        if used not in known.apps:
+            found["risks"].append(Problem(f"It uses {used}, which does not exist.", next=[f"deploy {used}"]))
+        elif used != name and known.apps[used].down:
+            text = f"It uses {used}, which has no healthy instance, so these calls fail."
+            found["problems"].append(Problem(text, next=[f"utopia why -a {used}"]))
     wanted = lines.Wanted(app_id=f"/{name}", processes=tuple(workers.named(releases)))
     log = await _log(console, wanted, since)
     if calls.hides_a_name(log):

@@ -13,11 +13,12 @@ from utopia.definition import calls, storing
 
 @dataclass(frozen=True, slots=True)
 class Declared:
-    """The settings of one application."""
+    """The settings of one application. `down`: it is in use, and no instance serves its ports."""
 
     uses: Sequence[str] = ()
     callers: Sequence[str] = ()
     ports: Sequence[int] = ()
+    down: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +54,9 @@ async def _read(console: Console) -> Links | None:
         raise AwayError(console.marathon.name, f"it answered {PATH} with status {answer.status}")
     found = answer.document
     apps = {
-        app_id[1:]: Declared([used[1:] for used in each["uses"]], each["callers"], each["ports"])
+        app_id[1:]: Declared(
+            [used[1:] for used in each["uses"]], each["callers"], each["ports"], each.get("down", False)
+        )
         for app_id, each in found["apps"].items()
     }
     refusals = [storing.record(Refusal, each) for each in found["refusals"]]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from services.console.rules.finding import Finding, Proposal
+from services.console.rules.neighbours import still_used
 from services.console.runs.scheduler import OURS, SWITCH
 from utopia.definition import calls
 from utopia.names import some
@@ -47,3 +48,24 @@ def keeps_callers(proposal: Proposal) -> Iterator[Finding]:
     if lost := sorted(name for name in using if not calls.admits(app.id, app.callers, name)):
         when = "" if known.closed else f" when {proposal.around.environment} is closed"
         yield Finding("callers", f"`callers` no longer names {some(lost)}; their calls will fail{when}", refuses=False)
+
+
+def callers_exist(proposal: Proposal) -> Iterator[Finding]:
+    """Warn of a new entry of `callers` that matches nothing. A single word is a team here, unlike in `uses`."""
+    known, app, before = proposal.around.calls, proposal.spec.application, proposal.before
+    if known is None:
+        return
+    existing = {each for name in (*known.apps, app.id) for each in (name, name.partition("/")[0])}
+    for entry in app.callers:
+        if entry not in existing and not (before and entry in before.application.callers):
+            meant = [name for name in known.apps if name.endswith(f"/{entry}")]
+            what = f"`callers` names {entry}, but there is no such {'application' if '/' in entry else 'team'} yet"
+            yield Finding("callers", what + (f"; did you mean {some(meant)}?" if meant else ""), refuses=False)
+
+
+def stays_for_callers(proposal: Proposal) -> Iterator[Finding]:
+    """Warn before the last instance of a used application stops."""
+    known, app, before = proposal.around.calls, proposal.spec.application, proposal.before
+    if known and before and before.application.instances and not app.instances:
+        using = [name for name, each in sorted(known.apps.items()) if app.id in each.uses and name != app.id]
+        yield from still_used(app.id, using)

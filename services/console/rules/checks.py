@@ -38,6 +38,8 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     calls.have_scheduler,
     calls.are_admitted,
     calls.keeps_callers,
+    calls.callers_exist,
+    calls.stays_for_callers,
     image.is_of_team,
     image.exists,
     image.is_exact,

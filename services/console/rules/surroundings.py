@@ -30,7 +30,7 @@ class Surroundings:
     teams: Collection[str] = ()
     absent: Collection[str] = ()
     images: Mapping[str, Lookup] = field(default_factory=dict)
-    calls: links.Links | None = None  # if it calls other teams, or they may call it
+    calls: links.Links | None = None  # if the change concerns other teams or stops it
     named: Collection[str] = ()  # the other applications, and all that they use; only for new routes
 
 
@@ -58,9 +58,6 @@ async def gather(
     needs_labels = any(edge_labels(spec.application) for spec in changed)
     used = sorted({app for spec in specs for app in spec.uses if all(map(is_label, app.split("/")))})
     found = await asyncio.gather(*(marathon.read(console.marathon, f"/{app}") for app in used))
-    crosses_teams = any("/" in name for spec in specs for name in spec.application.uses) or bool(
-        before and before.application.callers
-    )
     return Surroundings(
         environment=settings.environment,
         scheduler=settings.scheduler,
@@ -72,6 +69,13 @@ async def gather(
         teams={each["id"].split("/")[1] for each in others},
         absent={app for app, live in zip(used, found, strict=True) if live is None},
         images=images,
-        calls=await links.read(console) if crosses_teams else None,
+        calls=await links.read(console) if any(_affects_calls(before, spec) for spec in specs) else None,
         named={name for each in others for name in (each["id"].strip("/"), *dict(migration.uses(each)))},
     )
+
+
+def _affects_calls(before: Spec | None, spec: Spec) -> bool:
+    app = spec.application
+    if before and (before.application.callers or not app.instances):
+        return True
+    return bool(app.callers) or any("/" in name for name in app.uses)

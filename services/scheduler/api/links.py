@@ -11,6 +11,7 @@ from services.scheduler.api import answers, queries
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
 from services.scheduler.definitions import calls
+from services.scheduler.links import targets
 from services.scheduler.links.feeds import NotKnownError
 from services.scheduler.secrets import keys
 from services.scheduler.secrets.errors import NoKeyError
@@ -71,6 +72,8 @@ async def get(context: Context, _request: web.Request) -> web.StreamResponse:
                     "uses": calls.uses(calls.hosts(app, apps)),
                     "callers": app.labels.get(labels.CALLERS, "").split(),
                     "ports": calls.own_ports(app),
+                    "down": bool(calls.own_ports(app) and feeds.directory.calling(app_id))
+                    and not targets.serving(app, context.core.registry.of(app_id).values()),
                 }
                 for app_id, app in own.items()
             },

@@ -75,3 +75,9 @@ def test_the_page_shows_all_teams_or_one():
     assert [each for each in ("5 calls", "not in callers", "not in uses", "10.0.0.9", ADMIT) if each not in text] == []
     assert "pay/" not in ask(made, "/calls?of=ads", token=token).text
     assert "shop/typo does not exist" in ask(made, "/calls?of=shop/typo", token=token).text
+
+
+def test_why_names_a_used_application_that_is_down():
+    links = answer(closed=False)
+    links["apps"]["/shop/db"]["down"] = True
+    assert steps(platform(links), "problems") == [["utopia why -a shop/db"]]

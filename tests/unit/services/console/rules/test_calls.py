@@ -32,10 +32,12 @@ def test_a_plan_names_the_callers_that_it_shuts_out():
     asyncio.run(made.deploy(callers="ads", uses="db", private=True))
     labels = made.live["labels"]
     assert (labels["UTOPIA_CALLERS"], labels["UTOPIA_USES"], made.job.url) == ("ads", "db.shop=shop/db db=shop/db", "")
-    assert lines(asyncio.run(made.deploy(callers="ads/other", uses="db", private=True))) == [
-        "callers: ads -> ads/other",
+    assert lines(asyncio.run(made.deploy(callers="banner", uses="db", private=True))) == [
+        "callers: ads -> banner",
         "warning: `callers` no longer names ads/banner; their calls will fail",
+        "warning: `callers` names banner, but there is no such team yet; did you mean ads/banner?",
     ]
+    assert "in `uses` of ads/banner" in lines(asyncio.run(made.plan("scale", instances=0)))[-1]
 
 
 def test_the_original_marathon_has_no_private_applications():

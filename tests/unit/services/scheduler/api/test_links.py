@@ -55,3 +55,15 @@ def test_a_waiting_agent_takes_no_place_of_other_clients_and_learns_of_the_leade
             assert (await waiting).status == 503
 
     run(body, **limits)
+
+
+def test_a_used_application_without_an_instance_is_down():
+    async def body(api):
+        await api.app("/shop/db", portDefinitions=[{"port": 0}])
+        await api.app("/shop/web")
+        api.core.registry.add(api.running("/shop/web", uses=("/shop/db",)))
+        assert (await api.ask("GET", links.PATH)).json()["apps"]["/shop/db"]["down"]
+        api.running("/shop/db")
+        assert not (await api.ask("GET", links.PATH)).json()["apps"]["/shop/db"]["down"]
+
+    run(body)
