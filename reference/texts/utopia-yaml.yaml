@@ -117,7 +117,9 @@ databases: "By the variable that gets the URL. `DATABASE_URL: postgres` is short
 databases.NAME.engine: "`postgres`, `mariadb` or `redis`."
 databases.NAME.name: "Its host name. Applications of a team that write the same one share it. Default: `APPLICATION-ENGINE`"
 databases.NAME.version: "15 or 17, 10.11 or 11.8, 7 or 8. Default: its present one, at first that of the platform's Debian"
-databases.NAME.memory: "MiB; a change restarts it. Default: its present limit, at first 256, 512 or 128"
+databases.NAME.memory: >-
+  MiB, at least 128 for PostgreSQL, 384 for MariaDB and 64 for Redis. A change restarts it.
+  Default: its present limit, at first 256, 512 or 128
 databases.NAME.cpu: "Cores. Default: its present limit, at first none"
 
 backup: >-

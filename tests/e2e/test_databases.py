@@ -12,6 +12,7 @@ from pathlib import Path
 import backup_lab
 import pytest
 import yaml
+from waiting import eventually
 
 from bootstrap.base import paths
 from utopia.errors import Exit
@@ -113,4 +114,4 @@ def test_only_its_own_removal_deletes_it(orders):
     assert [each["state"] for each in orders.databases()] == ["healthy"]
     orders.utopia("database remove --yes orders-postgres")
     assert orders.databases() == []
-    assert "Found no data" in orders.utopia(f"data list -a {DATABASE}")
+    eventually(lambda: "Found no data" in orders.utopia(f"data list -a {DATABASE}"), 120)  # hosts free the space later

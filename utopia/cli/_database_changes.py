@@ -69,12 +69,14 @@ def remove(args: argparse.Namespace, screen: Screen, console: Console, row: Json
             return status
     if any(each["name"] == PASSWORD for each in console.get(app_path(app, "secrets"))["secrets"]):
         console.request("PATCH", app_path(app, "secrets"), {"unset": [PASSWORD]})
+    rest = ""
     # The database is listed until its current folder is gone, so that one goes last.
     for each in (*found["former"], *sorted(found["folders"], key=lambda each: each["host"] == row["host"])):
         former = f"/{each['name']}" if "name" in each else ""
-        console.delete(f"{app_path(app, 'data')}/{quote(each['host'], safe='')}{former}")
+        if not console.delete(f"{app_path(app, 'data')}/{quote(each['host'], safe='')}{former}").get("finished"):
+            rest = " A host is still freeing its disk space."
     for each in found["unanswered"]:
         screen.warn(f"{each['host']} does not answer, and may have an older copy; see `utopia data list -a {app}`")
     screen.json({"app": app, "deleted": True})
-    screen.line(f"Deleted {app} and its data. Its backups are not deleted.")
+    screen.line(f"Deleted {app} and its data. Its backups are not deleted.{rest}")
     return Exit.OK

@@ -17,7 +17,6 @@ from utopia.console.client import Console, app_path
 from utopia.errors import Exit, UtopiaError
 from utopia.screen import layout, streams
 from utopia.screen.output import Screen
-from utopia.sizes import byte_size
 
 _KEPT = 1 << 16  # bytes of error output
 
@@ -44,7 +43,7 @@ def export(screen: Screen, console: Console, app: str, target: str) -> None:
                 raise UtopiaError(f"cannot write {target}", Exit.INVALID, cause=error.strerror or "") from error
             atomic.put(draft, path)
     screen.json({"app": app, "file": target, "bytes": path.stat().st_size})
-    screen.line(f"Exported {app} to {target} ({byte_size(path.stat().st_size)}).")
+    screen.line(f"Exported {app} to {target} ({path.stat().st_size:,} bytes).")
 
 
 def load(screen: Screen, console: Console, app: str, source: str) -> None:

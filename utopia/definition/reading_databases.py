@@ -31,11 +31,12 @@ def added(app: Application, top: Section) -> Application:
 
 def _database(app: Application, section: Section) -> Database | None:
     engine = section.take_required("engine", _engine, "postgres")
+    least = min(each.least_memory for name, each in ENGINES.items() if engine in ("", name))
     found = Database(
         engine=engine,
         name=section.take("name", values.app_name, "") or f"{app.name}-{engine}",
         version=section.take("version", values.word, ""),
-        memory=section.take("memory", values.memory, None),
+        memory=section.take("memory", values.whole(least, 10_000_000, "MiB"), None),
         cpu=section.take("cpu", values.cores, None),
     )
     section.close()
@@ -44,9 +45,6 @@ def _database(app: Application, section: Section) -> Database | None:
     known = ENGINES[engine]
     if found.version not in ("", *known.versions):
         section.reject("version", WrongError(" or ".join(known.versions), why="Debian has these major versions"))
-    if found.memory and found.memory < known.least_memory:
-        why = "an import or a backup runs beside the server"
-        section.reject("memory", WrongError(f"at least {known.least_memory} MiB", why=why))
     return found
 
 

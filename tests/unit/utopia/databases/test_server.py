@@ -55,7 +55,7 @@ def test_the_written_file_means_the_same():
         ("{A: 'postgres://me:hidden@host'}", "`secrets`"),
         ("{a-b: redis}", "environment variable"),
         ("{A: {engine: postgres, version: 16}}", "15 or 17"),
-        ("{A: {engine: postgres, memory: 16}}", "at least 128"),
+        ("{A: {engine: postgres, memory: 16}}", "128"),
         ("{A: {engine: redis, name: cart}}", "another `name`"),
         ("{A: redis, B: redis}", "a `name` of its own"),
         ("{A: redis}\nconfig: {A: x}", "two values"),

@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 from abc import ABC, abstractmethod
@@ -110,11 +111,12 @@ def run(words: Words, given: Iterable[bytes] = (), *, shown: bool = False) -> No
 
 
 def output_of(words: Words) -> str:
-    """Return the output of a talkative program. Raise FailedError with its end."""
+    """Return the output of a talkative program. If it fails, show the end of that, and raise FailedError."""
     done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, errors="replace", check=False)
     if done.returncode:
         last = (done.stdout + done.stderr).splitlines()[-15:]
-        raise FailedError("\n".join([f"{Path(words[0]).name} {ending(done.returncode)}:", *last]))
+        print(*last, sep="\n", file=sys.stderr)
+        raise FailedError(f"{Path(words[0]).name} {ending(done.returncode)}")
     return done.stdout
 
 

@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 from typing import BinaryIO
 
-from .engine import LIVE, Engine, Words, answers, output_of, run
+from .engine import LIVE, Engine, FailedError, Words, answers, output_of, run
 
 _BASE = "appendonly.aof.1.base.rdb"
 
@@ -51,7 +51,12 @@ class Redis(Engine):
     def load(self, dump: BinaryIO, folder: Path) -> None:
         with (base := _base(folder)).open("wb") as file:
             shutil.copyfileobj(dump, file)
-        output_of(["redis-check-rdb", base])
+        try:
+            output_of(["redis-check-rdb", base])
+        except FailedError as error:
+            raise FailedError(
+                f"the dump is cut off, damaged, or no snapshot of Redis {self.version}: {error}"
+            ) from None
 
     def copy(self, folder: Path) -> None:
         output_of([*self.client(), "--rdb", _base(folder)])
