@@ -74,9 +74,11 @@ class Teams:
         return json.loads(utopia("job", "run", "-a", WEB, "--", *PROBE, "call", *places))
 
     @contextmanager
-    def steady_calls(self):
+    def steady_calls(self, *, new=True):
         """No new connection to `api` may fail, and the one connection to `db` must stay open."""
-        web, expected = self.task(WEB), {"new/api.calls-b:8080": ["api 8080"], "same/db:8080": ["db 8080"]}
+        web, expected = self.task(WEB), {"same/db:8080": ["db 8080"]}
+        if new:
+            expected["new/api.calls-b:8080"] = ["api 8080"]
         call(web, *(f"127.0.0.1:8080/{each}" for each in expected))
         try:
             yield web
@@ -135,7 +137,7 @@ def test_an_open_environment_records_what_closing_would_refuse(teams, local):
 @contextmanager
 def closed(teams, variant):
     def switch(spec, mode):
-        bootstrap("cluster", "--env", spec, "--only", "ingress,console,mesos-agent").expect()
+        bootstrap("cluster", "--env", spec, "--only", "salt,ingress,console,mesos-agent").expect()
         wait_for(f"both agents are {mode}", lambda: len(teams.marathon.get("/v2/links")[mode]) >= 2, within=60)
 
     changed = variant(SPEC, lambda topology: topology["settings"].update({"utopia-links": {"closed": True}}))
@@ -209,8 +211,11 @@ def test_a_connection_survives_a_restart_of_the_agents_services(teams, restored)
     teams.deploy(API, instances=2, memory=72)  # again one on each agent
     with teams.steady_calls():
         for node in restored.with_role("mesos-agent"):
-            units = "utopia-links container-names docker mesos-agent node-proof"
+            units = "utopia-links container-names mesos-agent node-proof"
             on_node(node.name, f"for unit in {units}; do systemctl restart $unit || exit; done", timeout=240)
+    with teams.steady_calls(new=False):  # Docker's host ports refuse new connections while it restarts
+        for node in restored.with_role("mesos-agent"):
+            on_node(node.name, "systemctl restart docker", timeout=240)
 
 
 @pytest.mark.nightly
@@ -233,6 +238,7 @@ def test_calls_need_neither_edge_nor_control_nodes(teams, restored):
 
 def reporting(marathon):
     try:
-        return set(marathon.get("/v2/links")["open"])
+        found = marathon.get("/v2/links")
     except UnavailableError:
         return set()
+    return {*found["open"], *found["closed"]}
