@@ -116,8 +116,7 @@ class Mixed:
         hosts = {name: {"key": str(guest.key), "host_key": guest.host_key()} for name, guest in self.guests.items()}
         topology["driver"]["hosts"] = hosts
         # The guests' kernels have no packet filter for nftables.
-        for component in ("firewall", "utopia-links"):
-            topology["settings"].setdefault(component, {})["except"] = list(self.guests)
+        topology["settings"].setdefault("firewall", {})["except"] = list(self.guests)
 
 
 def converge(env: str, *options: str) -> Run:

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bootstrap.topology import component_settings, links
+from bootstrap.topology import component_settings, firewall, links
 from bootstrap.topology.model import Cluster, Opening, is_lab
 from bootstrap.topology.older import FIRST, SECOND
 
@@ -72,6 +72,10 @@ def settings(cluster: Cluster, first: str) -> Cluster:
     cluster = _with_limit_of_connections(cluster)
     if first not in _BEFORE_LINKS and cluster.production and links.can_close(cluster):
         cluster = _with_default(cluster, (links.COMPONENT, "closed"), value=True)
+    # Until 0.3.0, `firewall.except` was all that an agent without nftables needed.
+    unfiltered = component_settings.of(cluster, firewall.COMPONENT)["except"]
+    if unfiltered and not component_settings.of(cluster, links.COMPONENT)["closed"]:
+        cluster = _with_default(cluster, (links.COMPONENT, "except"), value=list(unfiltered))
     if first in (FIRST, SECOND):  # their pipelines may send definitions that today's rules reject
         cluster = _with_default(cluster, (*_SCHEDULER, "lenient_definitions"), value=True)
     if first != FIRST:
