@@ -55,6 +55,8 @@ def _ensemble(view: View, modes: dict[str, str], members: int, synced: int | Non
     leaders = [name for name, mode in modes.items() if mode in ("leader", "standalone")]
     if not leaders:
         text = f"no quorum: {len(modes)} of {members} members serve, {members // 2 + 1} are needed"
+        if len(modes) > members // 2:
+            text = f"no quorum: {len(modes)} of {members} members answer, but none of them leads"
         return Health(ROLE, "", "failed", text, view.converge)
     if len(leaders) > 1:
         return Health(ROLE, "", "failed", f"more than one leader: {', '.join(leaders)}", view.converge)

@@ -135,6 +135,7 @@ NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n"
         ((SILENT, *WHOLE[1:]), "degraded", "2 of 3 members serve"),
         ((WHOLE[0], mntr("leader", 1), WHOLE[2]), "degraded", "1 of 2 followers in step"),
         ((None, None, NOT_SERVING), "failed", "no quorum: 0 of 3 members serve, 2 are needed"),
+        ((WHOLE[0], SILENT, WHOLE[2]), "failed", "2 of 3 members answer, but none of them leads"),
         ((mntr("standalone"), *WHOLE[1:]), "failed", "more than one leader: control-1, control-2"),
     ],
 )
