@@ -88,6 +88,7 @@ def _run(words: list[str], screen: Screen) -> int:
     if words[0] not in names:
         raise UsageError(f"there is no command `utopia {words[0]}`", suggest(words[0], names, "utopia "))
     args = parse(parser_of(words[0]), words[1:], screen)
+    screen.chosen = getattr(args, "app", None) or "", getattr(args, "env", None) or ""
     return _lost_output.run(args, screen)
 
 

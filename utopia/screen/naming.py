@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Iterable, Iterator
 
 _READ_A_FILE = ("deploy", "plan", "run", "validate")
 _OF_AN_APPLICATION = ("config", "data", "exec", "job", "logs", "releases", "remove", "restart", "rollback", "rules")
@@ -20,3 +21,20 @@ def named(step: str, file: str, app: str) -> str:
         return f"{found[0]} -f {shlex.quote(file)}" if found[1] in _READ_A_FILE or not app else f"{found[0]} -a {app}"
 
     return _COMMAND.sub(with_option, re.sub(r"(?<![\w./])utopia\.yaml", lambda _: file, step))
+
+
+def as_chosen(lines: Iterable[str], app: str, env: str) -> Iterator[str]:
+    """Repeat the user's -a and -e in the commands after `next:` and `undo:`."""
+
+    def with_options(found: re.Match[str]) -> str:
+        words = found[0]
+        if app and found[1] not in _READ_A_FILE and not re.search(r" (-a|--all)\b", words):
+            words += f" -a {shlex.quote(app)}"
+        if env and found[1] != "run" and " -e " not in words:
+            words += f" -e {shlex.quote(env)}"
+        return words
+
+    is_step = False
+    for line in lines:
+        is_step = line.startswith(("next: ", "undo: ")) or (is_step and line.startswith(" "))
+        yield _COMMAND.sub(with_options, line) if is_step else line

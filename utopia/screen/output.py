@@ -32,6 +32,7 @@ class Screen:
         self._last = ""  # line
         self.file = "utopia.yaml"  # that findings are about
         self._member: dict[str, str] = {}  # of a set
+        self.chosen = "", ""  # the values of -a and -e
         self._decoders = [codecs.getincrementaldecoder("utf-8")("replace") for _ in range(2)]  # for `output`
         self.stops = False
         self.lost: OSError | None = None if sys.stdout else BrokenPipeError(errno.EPIPE, "it is closed")
@@ -71,7 +72,7 @@ class Screen:
         if self._member and (lines := list(lines)) and lines[0].startswith(("next: ", "undo: ")):
             lines = self._named(lines)
         if not self.as_json:
-            for line in lines:
+            for line in naming.as_chosen(lines, *self.chosen):
                 self._write(sys.stdout, f"{harmless.coloured(line)}\n")
                 self._last = line
 

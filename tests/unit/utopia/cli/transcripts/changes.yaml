@@ -34,7 +34,7 @@ transcripts:
         0:31   6 of 6 healthy, all old instances stopped
 
       Release 46 is live after 31 s.
-      undo: utopia rollback 45
+      undo: utopia rollback 45 -a shop/cart -e prod
 
   - title: no rollback after a no
     command: rollback 42 --only image -a shop/cart

@@ -52,7 +52,7 @@ transcripts:
         0:41   6 of 6 healthy, all old instances stopped
 
       Release 42 is live after 41 s: https://cart.example.com
-      undo: utopia rollback
+      undo: utopia rollback -e prod
 
   - title: the first release, as in README.md
     file: |

@@ -59,8 +59,8 @@ transcripts:
         limit       128 MiB
         restart     delayed by 5 minutes
 
-      next: set `memory: 256` in utopia.yaml, then run `utopia deploy`
-            utopia rollback    return to release 6
+      next: set `memory: 256` in utopia.yaml, then run `utopia deploy -e prod`
+            utopia rollback -a shop/mail -e prod    return to release 6
 
   - title: what closing would refuse
     command: calls -e prod -a shop/cart
