@@ -206,7 +206,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "no framework is registered at Mesos"
-      runbook: "Marathon runs but is not registered: its framework was removed or its id is lost; restore /marathon from a backup, never delete it"
+      runbook: "repair ZooKeeper and Marathon first. Only if Marathon runs and its id is lost or removed, restore /marathon from a backup, never delete it"
     expr: >-
       max(mesos_master_frameworks_active) < 1
   - alert: StoreLost
