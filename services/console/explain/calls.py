@@ -35,6 +35,8 @@ def document(links: Links, now: float, scope: Iterable[str] = ()) -> Json:
         (caller, used) for caller, each in sorted(links.apps.items()) for used in each.uses if counts(caller, used)
     ]
     seen = [each for each in links.refusals if counts(each.caller, each.target)]
+    if links.closed and not links.open:  # forecasts are over: a call that still happens gets a new record
+        seen = [each for each in seen if each.enforced]
     tried = {(each.caller, each.target) for each in seen if each.way == "name" and each.enforced == bool(links.closed)}
     untried = [
         Refusal(caller, used, "name", "", 0, "", bool(links.closed), 0, 0)

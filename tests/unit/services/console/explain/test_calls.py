@@ -81,3 +81,8 @@ def test_why_names_a_used_application_that_is_down():
     links = answer(closed=False)
     links["apps"]["/shop/db"]["down"] = True
     assert steps(platform(links), "problems") == [["utopia why -a shop/db"]]
+
+
+def test_a_closed_environment_drops_its_forecasts():
+    made = platform(answer(refusal("pay/api", "name", enforced=False), refusal("pay/api", "name")))
+    assert (steps(made, "problems"), steps(made, "risks")) == ([[ADMIT]], [])
