@@ -13,6 +13,7 @@ CHOICES = (
     ["files: {/g: ./a, /h: {source: b/c, owner: a, mode: 755}}"],
     [
         "port: 80\nhealth: /\nroutes: a.example.com",
+        "port: 80\nroutes: [{route: a.example/b, strip: true}, {route: c.example, redirect: a.example}]",
         "port: 80\ntcp: 15000\nhealth: {every: 1m}",
         "health: {command: a}",
         "port: 80\nprivate: true",

@@ -17,13 +17,14 @@ VALUES = {
     **{"ENABLED": "true", "VHOST": "b.example", "PATH": "/b", "PORT": "8001", "BIND_ADDR": "10.0.0.1", "MODE": "http"},
     **{"BALANCE": "source", "HTTP_BACKEND_PROXYPASS_PATH": "/b", "HTTP_BACKEND_REVPROXY_PATH": "/b"},
     **{"HTTP_BACKEND_REDIR": "/b", "BACKEND_NETWORK_ALLOWED_ACL": "10.0.0.0/8", "AUTH": "realm:user:hash"},
-    **{"UTOPIA_ROUTES": "*.b.example/c", "UTOPIA_TIMEOUT": "70"},
+    **{"UTOPIA_ROUTES": "*.b.example/c", "UTOPIA_TIMEOUT": "70", "UTOPIA_ROUTE_OPTIONS": "*.b.example/c,strip"},
 }
 
 
 def effect(label, value):
     """Return what the router does with an application that has the label."""
-    found = labels.read(App("/a", labels={"HAPROXY_0_VHOST": "a.example", label: value}), ("*",))
+    routes = {"HAPROXY_0_UTOPIA_ROUTES": VALUES["UTOPIA_ROUTES"]} if label.endswith("_ROUTE_OPTIONS") else {}
+    found = labels.read(App("/a", labels={"HAPROXY_0_VHOST": "a.example", **routes, label: value}), ("*",))
     return ("reported" if found.problems else "supported") if found.ports else "closes"
 
 
