@@ -22,7 +22,7 @@ class Engine:
     packages: tuple[str, ...]
     port: int
     url: str
-    health: str
+    health: str  # it must end by itself: Docker cannot stop a check that waits for a hung server
     memory: int
     least_memory: int
 
@@ -48,7 +48,7 @@ ENGINES = {
         packages=("mariadb-server-core", "mariadb-server", "mariadb-client-core", "mariadb-client", "mariadb-backup"),
         port=3306,
         url="mysql://app:{password}@{address}/app",
-        health="mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 ping",
+        health="timeout 9 mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 ping",
         memory=512,
         least_memory=384,
     ),
@@ -58,7 +58,7 @@ ENGINES = {
         packages=("redis-server", "redis-tools"),
         port=6379,
         url="redis://default:{password}@{address}/0",
-        health="REDISCLI_AUTH=$PASSWORD redis-cli -e ping",
+        health="REDISCLI_AUTH=$PASSWORD timeout 9 redis-cli -e ping",
         memory=128,
         least_memory=64,
     ),
