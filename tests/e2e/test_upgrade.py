@@ -114,7 +114,9 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     file = folder / "utopia.yaml"
     file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"data": "/data"} | secrets))
     deploy("It works!", "First text")
+    file.write_text(f"{file.read_text()}uses: [notes]\n")
     deploy("First text", "Second text")
+    assert "Second text" in called_by_name(lab, "notes.shop")
     lab.on("agent-1", f"echo committed >{row}")
     before = stored()
     is_healthy(lab, lab.old.number)
@@ -123,13 +125,20 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
         lab.new("cluster").expect()
     assert list(losses(before, stored())) == []
     assert is_upgraded(lab)["openings"] == []
+    assert "Second text" in called_by_name(lab, "notes.shop")  # from the old container
     utopia("rollback")
     lab.await_page(host, "First text")
     deploy("Second text", "Third text", UTOPIA_TOKEN=token)
+    assert all("Third text" in called_by_name(lab, name) for name in ("notes.shop", "notes:8080"))
     assert lab.on("agent-1", "docker exec $(docker ps -q --filter volume=/data) cat /data/row") == "committed"
     if secrets:
         the_old_program_changes_a_secret(lab, folder)
     a_newer_environment_is_refused(lab)
+
+
+def called_by_name(lab, name):
+    program = f"import urllib.request; print(urllib.request.urlopen('http://{name}/', timeout=30).read())"
+    return lab.on("agent-1", f'docker exec $(docker ps -q --filter volume=/data) python3 -c "{program}"')
 
 
 def the_old_program_changes_a_secret(lab, folder):
