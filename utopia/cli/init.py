@@ -65,6 +65,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.rules.of_safety import looks_secret
     from utopia.screen import layout
 
+    newer = {"team": "", "compose": [], "profile": [], "no_compose": False, "no_pull": False}  # than 0.3.0's callers
+    args = argparse.Namespace(**newer | vars(args))
     args.env_files = [str(each) for each in args.config if isinstance(each, Path)]
     args.config = [each for each in args.config if not isinstance(each, Path)]
     if args.source and args.env_files:
