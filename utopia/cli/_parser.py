@@ -56,6 +56,13 @@ def image_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--build", action=argparse.BooleanOptionalAction, help="always build the image, or never")
 
 
+def from_option(parser: argparse.ArgumentParser) -> None:
+    """Add `--from`. `--f` stays the abbreviation of `--file` that it was before."""
+    text = "take the image that is live in this environment, and never build"
+    parser.add_argument("--from", dest="from_env", default="", metavar="NAME", help=text)
+    parser.add_argument("--f", dest="file", default=argparse.SUPPRESS, help=argparse.SUPPRESS)
+
+
 def all_option(parser: argparse.ArgumentParser) -> None:
     """Add `--all`. `--a` stays the abbreviation of `--app` that it was before."""
     parser.add_argument(

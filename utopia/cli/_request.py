@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from utopia import variables
-from utopia.cli import _context, _image
+from utopia.cli import _context, _from_environment, _image
 from utopia.console.client import Console, app_path
 from utopia.console.environments import Environment
 from utopia.definition import Application
@@ -43,7 +43,9 @@ def completed(
     request = {"do": "deploy", **start, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
     if app.files:
         request["files"] = {each.source: each.content for each in app.files.values()}
-    if _must_build(args, screen, console, app, request):
+    if origin := getattr(args, "from_env", ""):
+        request["image"] = _from_environment.image(screen, origin, console, about, app.id)
+    elif _must_build(args, screen, console, app, request):
         check_secrets(console, app, about["environment"], start.get("expected_secrets", ()))
         request["image"] = _pushed(args, screen, console, about, app)
     return request

@@ -24,11 +24,11 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "calls": {"all": ("app", "file")},
     "status": {"app": ("all",), "all": ("file",)},
 }
-_SPELLINGS = {"url": "a URL", "source": "--from"}
+_SPELLINGS = {"url": "a URL", "source": "--from", "from_env": "--from"}
 # An unset variable of a script gives an empty value. Here, the default would replace or delete something else.
 _NEVER_EMPTY = {
-    "deploy": ("plan",),
-    "plan": ("out",),
+    "deploy": ("plan", "from_env"),
+    "plan": ("out", "from_env"),
     "remove": ("app",),
     "data remove": ("app", "former"),
     "data restore": ("app",),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import all_option, duration, image_options, wait_option
+from utopia.cli._parser import all_option, duration, from_option, image_options, wait_option
 from utopia.screen.output import Screen
 
 HELP = "Deploy, show the progress, and roll back on failure"
@@ -13,6 +13,7 @@ HELP = "Deploy, show the progress, and roll back on failure"
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     image_options(parser)
+    from_option(parser)
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--plan", metavar="PLAN", help="deploy what `utopia plan --out PLAN` has shown, or nothing")
     wait_option(parser)
@@ -33,9 +34,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the deployment."""
-    from utopia.cli import _context, _plan_file, _request
+    from utopia.cli import _context, _from_environment, _plan_file, _request
     from utopia.cli._deployment import Deployment
 
+    _from_environment.check(args)
     if getattr(args, "all", False):
         from utopia.cli import _set_deploy
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import all_option, image_options
+from utopia.cli._parser import all_option, from_option, image_options
 from utopia.errors import Exit
 from utopia.screen.output import Screen
 
@@ -14,6 +14,7 @@ HELP = "Show what `deploy` would change, and whether it fits. Change nothing"
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     image_options(parser)
+    from_option(parser)
     parser.add_argument("--overwrite", action="store_true", help="undo changes that were made outside `utopia`")
     parser.add_argument("--out", metavar="PLAN", help="save the plan for `utopia deploy --plan PLAN`")
     all_option(parser)
@@ -21,9 +22,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return NO_CAPACITY if it does not fit."""
-    from utopia.cli import _context, _plan_file, _request
+    from utopia.cli import _context, _from_environment, _plan_file, _request
     from utopia.cli._deployment import Deployment, check_capacity
 
+    _from_environment.check(args)
     if getattr(args, "all", False):
         from utopia.cli import _set_deploy
 

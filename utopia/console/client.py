@@ -13,7 +13,7 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from utopia import __version__
-from utopia.console.connection import Connection
+from utopia.console.connection import Connection, opened
 from utopia.console.environments import Environment, explained
 from utopia.errors import Exit, UtopiaError
 
@@ -91,7 +91,7 @@ class Console:
 
     def request(self, method: str, path: str, body: Json = None) -> Json:
         """Return the document of a successful answer. Raise UtopiaError."""
-        connection = self._connected()
+        connection = self._connected(CONNECT_SECONDS)
         try:
             response = self._answer(connection, method, path, body)
             return self._document(response, response.read())
@@ -102,7 +102,7 @@ class Console:
 
     def stream(self, path: str, query: Mapping[str, object] | None = None, method: str = "GET") -> Iterator[Json]:
         """Yield the documents of a stream; empty ones are heartbeats. Raise LostError if it ends early."""
-        connection = self._connected()
+        connection = self._connected(CONNECT_SECONDS)
         try:
             response = self._answer(connection, method, _with(path, query), None)
             if response.status != http.client.OK:
@@ -121,7 +121,7 @@ class Console:
 
         In that protocol, the client must speak first: what follows the answer at once is lost.
         """
-        connection = self._connected()
+        connection = self._connected(CONNECT_SECONDS)
         try:
             response = self._answer(connection, "GET", path, None, headers)
             if response.status != http.client.SWITCHING_PROTOCOLS:
@@ -134,24 +134,15 @@ class Console:
             connection.close()
         return switched, response.headers
 
-    def _connected(self, seconds: float = CONNECT_SECONDS) -> Connection:
-        connection = Connection(self.environment.url, self.environment.ca, seconds)
+    def _connected(self, seconds: float) -> Connection:
         try:
-            try:
-                connection.connect()
-            except ssl.SSLCertVerificationError:
-                if not self.environment.ca:
-                    raise
-                # Operators may have installed a public certificate since the login. Loading all CAs is slow.
-                connection = Connection(self.environment.url, "", seconds)
-                connection.connect()
+            return opened(self.environment.url, self.environment.ca, seconds)
         except ssl.SSLCertVerificationError as error:
             raise UntrustedError(self.environment.url, error.verify_message) from error
         except socket.gaierror as error:
             raise UnknownNameError(self.environment, _reason(error)) from error
         except OSError as error:
             raise AwayError(self.environment, _reason(error)) from error
-        return connection
 
     def _answer(
         self, connection: Connection, method: str, path: str, body: Json, more: Mapping[str, str] | None = None

@@ -61,3 +61,16 @@ class Connection(http.client.HTTPSConnection):
         if isinstance(found[0], OSError):
             raise found[0]
         return list(dict.fromkeys(str(each[4][0]) for each in found))
+
+
+def opened(url: str, ca: str, seconds: float) -> Connection:
+    """Return a connection that `ca` or the system's CAs have verified. Raise OSError."""
+    connection = Connection(url, ca, seconds)
+    try:
+        connection.connect()
+    except ssl.SSLCertVerificationError:
+        if not ca:
+            raise
+        # Operators may have installed a public certificate since the login. Loading all CAs is slow.
+        return opened(url, "", seconds)
+    return connection

@@ -11,6 +11,7 @@ from pathlib import Path
 from utopia.errors import Exit, UsageError, UtopiaError
 
 VARIABLE = "UTOPIA_TOKEN"
+_ORIGIN_VARIABLE = "UTOPIA_FROM_TOKEN"
 NOT_LOGGED_IN = "not logged in"  # the console's words
 
 
@@ -72,42 +73,56 @@ def chosen(name: str) -> Environment:
 
     The variable UTOPIA_TOKEN replaces the saved login: CI needs no file.
     """
-    environments, token = saved(), _token()
+    return _chosen(name, VARIABLE, "-e")
+
+
+def origin(name: str) -> Environment:
+    """Return the environment for `--from`. It has a variable of its own: staging must never see the token of prod."""
+    found = _chosen(name, _ORIGIN_VARIABLE, "--from")
+    if not found.token:
+        steps = [f"utopia login {found.url}", f"in CI: set {_ORIGIN_VARIABLE} to a token of that environment"]
+        raise UtopiaError(f"--from {name}: {NOT_LOGGED_IN}", Exit.NO_PERMISSION, next_steps=steps)
+    return found
+
+
+def _chosen(name: str, variable: str, option: str) -> Environment:
+    environments, token = saved(), _token(variable)
     if name.startswith("https://"):
         found = next((each for each in environments.values() if each.url == name.rstrip("/")), None)
         environment = found or Environment("", name.rstrip("/"))
     elif token is not None and not environments:
-        cause = f"with {VARIABLE}, and no saved login, the console's address is not known"
+        cause = f"with {variable}, and no saved login, the console's address is not known"
         raise UtopiaError(
-            "you are not logged in", Exit.NO_PERMISSION, cause=cause, next_steps=["-e https://utopia.DOMAIN"]
+            "you are not logged in", Exit.NO_PERMISSION, cause=cause, next_steps=[f"{option} https://utopia.DOMAIN"]
         )
     else:
-        environment = _named(name, environments)
+        environment = _named(name, environments, option)
     if token and not (token.isascii() and token.isprintable()):  # the error of http.client would show the token
-        raise _bad_token(f"{VARIABLE} has a line break or another character that no token has")
+        raise _bad_token(variable, "has a line break or another character that no token has")
     return Environment(**{**asdict(environment), "token": token}) if token else environment
 
 
 def explained(error: UtopiaError, environment: Environment) -> UtopiaError:
     """Return the console's error, with advice for CI if it refused UTOPIA_TOKEN. `utopia login` does not help there."""
-    if error.what != NOT_LOGGED_IN or _token() != environment.token:
-        return error
-    return _bad_token(f"{VARIABLE} is invalid or too old" if environment.token else f"{VARIABLE} is empty")
+    for variable in (VARIABLE, _ORIGIN_VARIABLE):
+        if error.what == NOT_LOGGED_IN and _token(variable) == environment.token:
+            return _bad_token(variable, "is invalid or too old" if environment.token else "is empty")
+    return error
 
 
-def _token() -> str | None:
-    return os.environ[VARIABLE].strip() if VARIABLE in os.environ else None
+def _token(variable: str) -> str | None:
+    return os.environ[variable].strip() if variable in os.environ else None
 
 
-def _bad_token(cause: str) -> UtopiaError:
+def _bad_token(variable: str, fault: str) -> UtopiaError:
     steps = [
-        f"check that this job gets the secret {VARIABLE}",
+        f"check that this job gets the secret {variable}",
         "for a new one: utopia admin tokens add NAME --team TEAM",
     ]
-    return UtopiaError(NOT_LOGGED_IN, Exit.NO_PERMISSION, cause=cause, next_steps=steps)
+    return UtopiaError(NOT_LOGGED_IN, Exit.NO_PERMISSION, cause=f"{variable} {fault}", next_steps=steps)
 
 
-def _named(name: str, environments: Mapping[str, Environment]) -> Environment:
+def _named(name: str, environments: Mapping[str, Environment], option: str) -> Environment:
     if name in environments:
         return environments[name]
     if not environments:
@@ -117,7 +132,8 @@ def _named(name: str, environments: Mapping[str, Environment]) -> Environment:
 
         meant = nearest(name, environments)
         lines = [f"saved: {', '.join(environments)}"]
-        raise UsageError(f"there is no environment {name}", f"-e {meant}" if meant else "utopia login URL", lines=lines)
+        step = f"{option} {meant}" if meant else "utopia login URL"
+        raise UsageError(f"there is no environment {name}", step, lines=lines)
     if len(environments) > 1:
         raise UsageError("choose an environment", *(f"-e {known}" for known in environments))
     return next(iter(environments.values()))
