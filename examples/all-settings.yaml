@@ -32,6 +32,9 @@ update:
   patience: 2m                # roll back after this time without progress
   watch: 30s                  # after "live", a crash or failing requests still roll back; 0: off
   stop: 20s                   # time to shut down after the stop signal
+  canary: 10%                 # of the requests try a release first; 0%: blue/green. Not with `data`
+  compare: 2m                 # with the old release, for at least this time
+  promote: auto               # manual: wait for `utopia promote`
 
 routes:                       # host names, paths or wildcards; default: cart.DOMAIN
   - cart.example.com

@@ -91,6 +91,8 @@ _SCHEMAS: dict[str, Schema] = {
     "reading_calls.alias": _named(f"(?!localhost$){calls.HOST_NAME}", _APPLICATION),
     "reading_calls.caller": _APPLICATION,
     "reading_calls.port": _named(f"(?!{values.MAIN_PORT}$)[a-z][a-z0-9-]{{0,61}}[a-z0-9]", _PORT),
+    "reading_canary.promote": _text("auto|manual"),
+    "reading_canary.share": _text("0|([0-4]?[0-9]|50) ?%", int) | {"exclusiveMaximum": 1},
     "reading_container.entrypoint": typed(str, list, float, bool, items=_SCALAR),
     "reading_container.file": _named(r"(/[\w.-]+)+", _FILE),
     "reading_container.folders": _listed(_FOLDER) | {"minItems": 1, "maxItems": reading_container.MOST_FOLDERS},

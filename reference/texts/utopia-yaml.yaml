@@ -78,6 +78,9 @@ update: How a release replaces the previous one. See docs/develop/deploy.md.
 update.extra: "New instances to start before old ones stop. Default: one first, then several at once"
 update.patience: Roll back after this time without progress.
 update.stop: The time to shut down after the stop signal.
+update.canary: "Try a release with this share of the requests first, up to `50%`. `0%` gives blue/green."
+update.promote: "`auto`, or `manual` to wait for `utopia promote`. Default: `auto`, but `manual` with a share of 0"
+update.compare: Compare a canary with the old release for at least this time.
 update.watch: For this time after "live", a crash or failing requests still roll back. 0 turns this off.
 
 edge: How the edges treat requests, on all routes. Only `allow` also holds for `tcp`. See docs/develop/routes.md.

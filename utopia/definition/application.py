@@ -36,6 +36,7 @@ class Update:
 
     `grow`: several are replaced at once after the first has proved itself. `watch`: for how long after a deployment
     crashes and failed requests roll it back; 0 turns this off.
+    `canary`: the percentage of requests with which a release is tried first, for at least `compare`.
     """
 
     extra: int = 1
@@ -43,6 +44,9 @@ class Update:
     stop: int = 20
     grow: bool = False
     watch: int = 0
+    canary: int | None = None
+    promote: str = ""
+    compare: int = 120
 
 
 @dataclass(frozen=True, slots=True)

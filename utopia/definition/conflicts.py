@@ -81,6 +81,9 @@ def _of_instances(app: Application, document: Item) -> Iterator[Conflict]:
         yield "place.only.hostname", "to be removed", "it is another name for `host`, and only the later one counts"
     if app.data and app.update.extra:
         yield "update.extra", "to be removed", "with `data`, the old instance always stops first"
+    if app.update.canary is None:
+        for key in ("update.promote", "update.compare"):
+            yield key, "`update.canary`, too", "without a canary, it has no effect"
     if app.instances > 1 and app.place.apart and {app.place.apart, "host"} & set(app.place.only):
         why = f"`place.only` leaves one {app.place.apart}, so only 1 of {app.instances} instances can start"
         yield "place.apart", "to be removed, or more hosts", why

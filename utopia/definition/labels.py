@@ -13,6 +13,8 @@ PROCESS = "UTOPIA_PROCESS"  # the name in `processes`. Without a health check, i
 STOP_FIRST = "UTOPIA_STOP_FIRST"  # like ALONE, but the instance may move to another host
 USES = "UTOPIA_USES"  # HOST=TEAM/NAME, separated by blanks: these host names lead straight to the instances
 CALLERS = "UTOPIA_CALLERS"  # TEAM or TEAM/NAME, separated by blanks
+CANARY = "UTOPIA_CANARY"  # the percentage of the requests to TEAM/NAME that TEAM/NAME.canary gets
+CANARY_HOST = "UTOPIA_CANARY_HOST"  # host names, separated by blanks, that lead only to the canary
 SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
 
 # For our router. The names follow marathon-lb's, so a router of an older release closes the port instead of opening it.

@@ -9,6 +9,7 @@ from utopia.definition import (
     processes,
     reading_backup,
     reading_calls,
+    reading_canary,
     reading_container,
     reading_databases,
     reading_edge,
@@ -136,6 +137,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     _check_environments(top)
     top.close()
     _check_together(application, top)
+    reading_canary.check(application, top)
     reading_container.check(application, top)
     return reading_calls.checked(application, top), findings
 
@@ -202,6 +204,9 @@ def _update(section: Section) -> Update:
         stop=section.take("stop", values.seconds, _UPDATE.stop),
         grow=not section.has("extra"),
         watch=section.take("watch", values.seconds_or_off, WATCH),
+        canary=section.take("canary", reading_canary.share, None),
+        promote=section.take("promote", reading_canary.promote, _UPDATE.promote),
+        compare=section.take("compare", values.seconds, _UPDATE.compare),
     )
     section.close()
     return update

@@ -63,6 +63,9 @@ def settings_of(app: Application) -> dict[str, Any]:
         "patience": _seconds(_UPDATE.patience, app.update.patience),
         "stop": _seconds(_UPDATE.stop, app.update.stop),
         "watch": _seconds(WATCH, app.update.watch),
+        "canary": None if app.update.canary is None else f"{app.update.canary}%",
+        "promote": app.update.promote,
+        "compare": _seconds(_UPDATE.compare, app.update.compare),
     }
     access = {name: _given(asdict(each)) for name, each in app.secret_access.items()}
     settings = {

@@ -20,7 +20,7 @@ from services.console.records import turns
 from services.console.records.documents import Json
 from services.console.records.running import Running
 from services.console.releases import plan as planning
-from services.console.releases import requests, stream
+from services.console.releases import promotion, requests, stream
 from services.console.releases.request import ACTIONS, Request
 
 _APP = "/v1/apps/{team}/{name}"
@@ -122,10 +122,35 @@ async def halt(request: web.Request, app: str) -> Running:
     return found
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class _Promotion:
+    release: int | None = None
+
+
+async def promote(request: web.Request) -> web.Response:
+    """Promote the canary, so that its release replaces the old one. `after` is the number of events until now."""
+    found = await advance(request, app_of(request), (await body(request, _Promotion)).release)
+    return web.json_response({**found.document(), "after": found.events}, status=202)
+
+
+async def advance(request: web.Request, app: str, release: int | None = None) -> Running:
+    """Promote the canary, and record it. Raise ConsoleError."""
+    person = permit(request, "deploy", app.partition("/")[0])
+    record = partial(audit.record, person.name, "promote", source=source(request), app=app)
+    try:
+        found = await promotion.request(request.app[CONSOLE], app, person.name, release)
+    except ConsoleError as error:
+        record(audit.refusal(error), release=release or 0)
+        raise
+    record("started", release=found.job.release, why=(found.canary or {}).get("text", ""))
+    return found
+
+
 ROUTES = (
     web.post(f"{_APP}/plan", plan),
     web.post(f"{_APP}/deployments", start),
     web.post(_APP + "/turns/{ticket:[0-9a-f]{16}}", turn),
     web.get(_APP + r"/deployments/{release:current|\d{1,9}}/events", events),
     web.delete(f"{_APP}/deployments/current", stop),
+    web.post(f"{_APP}/deployments/current/promote", promote),
 )

@@ -20,8 +20,18 @@ from utopia.definition import Application, route_options
 from utopia.definition.application import Access
 
 _ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
-_UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB"} | dict.fromkeys(
-    ("health.every", "health.start", "update.patience", "update.stop", "update.watch", "timeout", "edge.timeout"), " s"
+_UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB", "update.canary": "%"} | dict.fromkeys(
+    (
+        "health.every",
+        "health.start",
+        "update.patience",
+        "update.stop",
+        "update.watch",
+        "update.compare",
+        "timeout",
+        "edge.timeout",
+    ),
+    " s",
 )
 _SWITCHES = {  # that follow from the absence of a setting: its name, the words for off, and for on
     "cpu_capped": ("cpu", "a share, plus idle processors", "a limit"),

@@ -49,6 +49,7 @@ class Release(HasKind):
     secrets: dict[str, list[int]] = field(default_factory=dict)  # whose value it changes: the old and the new revision
     creates: bool = False  # no release was live before it
     removed: bool = False  # the application was removed after it
+    canary: Json | None = None  # if it began as one: share, verdict, text, promoted_by, and its versions in Marathon
 
     def document(self) -> Json:
         """Return it for the API. All teams read this, so it lacks `spec`, which has the values of `config`."""
@@ -93,6 +94,9 @@ class Job(HasKind):
     source: str = ""  # a move: the host that has the data
     target: str = ""  # and the host that gets it
     revisions: dict[str, list[int]] = field(default_factory=dict)  # `secrets` of its release
+    canary: Json | None = None  # if it begins as one: share, promote, compare, url
+    promoted_by: str = ""
+    beside: Json | None = None  # a job that scales the old release while the canary runs
 
     @property
     def app_id(self) -> str:
@@ -132,6 +136,7 @@ class Journal:
     workers: Json = field(default_factory=dict)  # for each worker that was sent: version and progress
     final: bool = False  # workers are being removed, so it can no longer be rolled back
     move: Json = field(default_factory=dict)  # see data/move_state.py
+    canary: Json = field(default_factory=dict)  # see canaries.py
 
 
 def key(app: str) -> str:

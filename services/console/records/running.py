@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import time
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from typing import NamedTuple
 
-from services.console.records import journals
+from services.console.records import canaries, journals
 from services.console.records.documents import Job, Json, key, load
 from services.console.state.store import Store
 
@@ -23,12 +23,26 @@ class Running:
     text: str
     revision: int
     healthy: int = 0
+    canary: Json | None = None
+    events: int = 0
+
+    @property
+    def is_steady(self) -> bool:
+        """Return whether a canary only serves next to the old release. That can last for days."""
+        is_decided = self.job.stopped_by or self.job.promoted_by
+        return self.canary is not None and self.canary["stage"] in canaries.STEADY and not is_decided
+
+    @property
+    def admits_scaling(self) -> bool:
+        """Return whether the old release can be scaled now."""
+        return self.is_steady and self.job.beside is None
 
     def document(self) -> Json:
         """Return it as the API's `running`."""
         job = self.job
         seconds = round(time.time() - job.at, 1)
-        return {"release": job.release, "by": job.by, "why": job.why, "seconds": seconds, "text": self.text}
+        found = {"release": job.release, "by": job.by, "why": job.why, "seconds": seconds, "text": self.text}
+        return {**found, "canary": self.canary} if self.canary else found
 
 
 class Deployments(NamedTuple):
@@ -58,7 +72,8 @@ async def read(store: Store, app: str) -> Running | None:
     journal = await journals.read(store, job)
     events = journal.value.events if journal else []
     healthy = journal.value.progress.get("healthy", 0) if journal else 0
-    return Running(job, events[-1]["text"] if events else "", found.revision, healthy)
+    canary = canaries.document(job, journal.value if journal else None)
+    return Running(job, events[-1]["text"] if events else "", found.revision, healthy, canary, len(events))
 
 
 async def deployments(store: Store) -> Deployments:
@@ -73,12 +88,28 @@ async def start(store: Store, job: Job) -> bool:
     return await store.create(f"{FOLDER}/{key(job.app)}", job)
 
 
+async def start_beside(store: Store, job: Job) -> bool:
+    """Add a job that scales to the lock of a canary. Return False if that admits none now."""
+    found = await read(store, job.app)
+    if found is None or not found.admits_scaling:
+        return False
+    return await change(store, found, replace(found.job, beside=asdict(job)))
+
+
 async def stop(store: Store, running: Running, by: str) -> bool:
     """Ask the leader to stop a deployment and to roll it back. Return False if it changed meanwhile: read it again."""
-    job = replace(running.job, stopped_by=by)
+    return await change(store, running, replace(running.job, stopped_by=by))
+
+
+async def change(store: Store, running: Running, job: Job) -> bool:
+    """Replace the job of a deployment. Return False if it changed meanwhile."""
     return await store.replace(f"{FOLDER}/{key(job.app)}", job, running.revision)
 
 
 async def finish(store: Store, job: Job) -> None:
-    """Unlock the application."""
+    """Unlock the application. After a job beside a canary, the canary keeps the lock."""
+    while job.kind.scales and (found := await read(store, job.app)) and found.canary:
+        is_beside = found.job.beside is not None and found.job.beside["id"] == job.id
+        if not is_beside or await change(store, found, replace(found.job, beside=None)):
+            return
     await store.delete(f"{FOLDER}/{key(job.app)}")

@@ -148,6 +148,15 @@ async def blocking(console: Console, spec: Spec) -> list[str]:
     return [f"the next deployment must fix {joined(broken)}; see `utopia plan`"] if broken else []
 
 
+async def freeze(console: Console, spec: Spec) -> Verdict | None:
+    """Return the verdict if a freeze forbids a release now. It may have begun after a canary. Raise AwayError."""
+    store, now = console.store, time.time()
+    rules, own = await asyncio.gather(published.read(store), waivers.of_app(store, spec.application.id))
+    verdict = judge(rules.book, replace(subject(console.settings, spec), now=now), own, now, published.search)
+    found = [each for each in verdict.violations if (each.rule, each.level) == (FREEZE, ERROR)]
+    return replace(verdict, violations=found) if found else None
+
+
 def verdict_on(
     settings: Settings, book: Book, own: Sequence[Waiver], action: Action, account: Account | None = None
 ) -> Verdict:

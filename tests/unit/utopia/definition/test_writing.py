@@ -34,7 +34,7 @@ CHOICES = (
     ["release: a", "release: [a, b]", "release: {command: a, timeout: 1m, memory: 9}"],
     ["jobs: {a: {command: b, schedule: '* * * * *', timezone: Asia/Tokyo, timeout: 1m, retries: 1, overlap: true}}"],
     ["place: {apart: rack, only: {zone: 1.10}}"],
-    ["update: {extra: 1}", "update: {extra: 0, watch: 0}", "update: {patience: 5m, stop: 1s, watch: 2m}"],
+    ["update: {extra: 1}", "update: {extra: 0, watch: 0}", "update: {patience: 5m, stop: 1s, watch: 2m, compare: 5m}"],
     ["uses: [db, pay/api]", "uses: db\naliases: {my_db: db}\ncallers: [pay, ads/a]"],
     ["databases: {D: redis}", "databases: {D: {engine: postgres, name: p, version: 17, memory: 512, cpu: 1}}"],
     ["config: {A: NO, B: ''}\nlabels: {a: b}"],

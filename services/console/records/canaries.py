@@ -1,0 +1,45 @@
+"""Define which releases start as a canary, and how far one is. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from services.console.records.actions import kind_of
+from services.console.records.documents import Job, Journal, Json, load
+from services.console.records.spec import Spec
+
+STARTING, COMPARING, WAITING, PROMOTING, STOPPING = "starting", "comparing", "waiting", "promoting", "stopping"
+STEADY = (COMPARING, WAITING)  # both releases serve, and no instance is being replaced
+PASSED, TOO_FEW, FAILED = "passed", "too few requests", "failed"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class State:
+    """Stored as the journal's `canary`. `verdict` is empty until `update.compare` is over, and without a share."""
+
+    stage: str = STARTING
+    verdict: str = ""
+    text: str = ""  # the latest result of the comparison
+    old: Json = field(default_factory=dict)  # its numbers
+    new: Json = field(default_factory=dict)
+    evidence: Json = field(default_factory=dict)
+    versions: list[str] = field(default_factory=list)  # of the canary in Marathon
+    since: float = 0.0  # when all its instances served
+    known_exit: str = ""  # the last task that ended before that
+    leaving: float = 0.0  # when its instances were asked to stop
+
+
+def is_due(do: str, spec: Spec, before: Spec | None) -> bool:
+    """Return whether a release starts as a canary. That needs an old one which serves, and a rollback must not wait."""
+    new, old = spec.application, before.application if before else None
+    is_wanted = new.update.canary is not None and kind_of(do).new_settings
+    return is_wanted and old is not None and old.instances > 0 and new.instances > 0
+
+
+def document(job: Job, journal: Journal | None) -> Json | None:
+    """Return the canary of a deployment for the API, if it has one."""
+    if job.canary is None:
+        return None
+    state = load(State, journal.canary if journal else {})
+    shown = {name: getattr(state, name) for name in ("stage", "verdict", "text", "old", "new")}
+    return {"release": job.release, "previous": job.previous, **job.canary, **shown}
