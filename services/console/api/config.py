@@ -59,13 +59,18 @@ async def history(request: web.Request) -> web.Response:
 
 async def store(request: web.Request) -> web.Response:
     """Store a change for the next deployment, and record the attempt."""
-    app, later = app_of(request), await body(request, Later)
+    later = await body(request, Later)
     wanted = Request(do="config", config=later.config, why=later.why, file=later.file, path=later.path)
+    return web.json_response(await stored(request, wanted))
+
+
+async def stored(request: web.Request, wanted: Request, newest: int | None = None) -> Json:
+    """Store what a person wants, and record the attempt. Raise ConsoleError."""
     wanted.check()
-    result = "interrupted; the change may be stored"
+    app, result = app_of(request), "interrupted; the change may be stored"
     try:
         person = permit(request, wanted.do, request.match_info["team"])
-        answer = await store_for_later(request.app[CONSOLE], app, wanted, person.name)
+        answer = await store_for_later(request.app[CONSOLE], app, wanted, person.name, newest)
         result = f"revision {answer['revision']} waits" if answer["changes"] else "nothing to change"
     except ConsoleError as error:
         result = audit.refusal(error)
@@ -75,14 +80,19 @@ async def store(request: web.Request) -> web.Response:
         audit.record(
             request[PERSON].name, wanted.do, result, source=source(request), app=app, why=wanted.why, names=names
         )
-    return web.json_response(answer)
+    return answer
 
 
-async def store_for_later(console: Console, app: str, wanted: Request, by: str) -> Json:
-    """Check and store a change, and describe it. Raise ConsoleError and AwayError."""
+async def store_for_later(console: Console, app: str, wanted: Request, by: str, newest: int | None = None) -> Json:
+    """Check and store a change, and describe it. Raise ConsoleError and AwayError.
+
+    `newest`: refuse it unless this is still the newest revision.
+    """
     facts, environment = await gather(console, app), console.settings.environment
     refuse_worker(facts)
     state = await states.read(console.store, facts)
+    if newest not in (None, state.newest):
+        raise revisions.overtaken(app)
     made = editing.revision(wanted, facts, state, environment, later=True)
     warnings: Sequence[str] = []
     if made:

@@ -80,18 +80,28 @@ async def me(request: web.Request) -> web.Response:
 
 async def everyone(request: web.Request) -> web.Response:
     """Return all accounts."""
+    return web.json_response({"people": await listed(request)})
+
+
+async def listed(request: web.Request) -> list[dict[str, Any]]:
+    """Return all accounts to an operator. Raise ConsoleError."""
     permit(request, "people")
     accounts = await request.app[ACCOUNTS].list()
-    rows = [
+    return [
         {**document(each.person), "invited_until": int(each.invited_until), "company": bool(each.subject)}
         for each in accounts
     ]
-    return web.json_response({"people": rows})
 
 
 async def invite(request: web.Request) -> web.Response:
     """Create an account, or change its teams. Return a link with which the person chooses a password."""
-    operator, wanted = permit(request, "people"), await body(request, Invited)
+    permit(request, "people")  # before errors in the body
+    return web.json_response(await invitation(request, await body(request, Invited)))
+
+
+async def invitation(request: web.Request, wanted: Invited) -> dict[str, Any]:
+    """Invite a person for an operator, and record it. Return the person and the link. Raise ConsoleError."""
+    operator = permit(request, "people")
     if problems := await _problems(request, wanted):
         raise ConsoleError("no account was created", status=Exit.USAGE, http=400, lines=problems)
     try:
@@ -108,7 +118,7 @@ async def invite(request: web.Request) -> web.Response:
         operator.name, "invite", "ok", source=source(request), person=wanted.name, teams=teams, operator=wanted.operator
     )
     person = {"name": wanted.name, "teams": teams, "operator": wanted.operator}
-    return web.json_response({"person": person, "link": f"{request.app[CONSOLE].settings.url}/welcome/{code}"})
+    return {"person": person, "link": f"{request.app[CONSOLE].settings.url}/welcome/{code}"}
 
 
 async def remove(request: web.Request) -> web.Response:

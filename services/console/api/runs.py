@@ -33,7 +33,12 @@ async def listed(request: web.Request) -> web.Response:
 
 async def start(request: web.Request) -> web.Response:
     """Start a run, and record the attempt. The same id returns the same run."""
-    app, wanted = app_of(request), await body(request, manual.Wanted)
+    run, warnings = await begin(request, app_of(request), await body(request, manual.Wanted))
+    return web.json_response({**run.document(), "warnings": warnings}, status=201)
+
+
+async def begin(request: web.Request, app: str, wanted: manual.Wanted) -> tuple[Run, list[str]]:
+    """Start what a person wants, and record the attempt. Return the run and its warnings. Raise ConsoleError."""
     wanted.check()
     result, release = "interrupted; it may have started", 0
     try:
@@ -46,7 +51,7 @@ async def start(request: web.Request) -> web.Response:
     finally:
         who, details = request[PERSON].name, {"command": wanted.text, "run": wanted.id}
         audit.record(who, "run job", result, source=source(request), app=app, release=release, **details)
-    return web.json_response({**run.document(), "warnings": warnings}, status=201)
+    return run, warnings
 
 
 async def _start(console: Console, app: str, wanted: manual.Wanted, by: str) -> tuple[Run, list[str]]:
@@ -87,6 +92,11 @@ async def one(request: web.Request) -> web.Response:
 
 async def stop(request: web.Request) -> web.Response:
     """Begin to stop a run, and record the attempt."""
+    return web.json_response((await halt(request)).document(), status=202)
+
+
+async def halt(request: web.Request) -> Run:
+    """Begin to stop the run in the path, and record the attempt. Raise ConsoleError."""
     console, app, run_id = request.app[CONSOLE], app_of(request), request.match_info["run"]
     result = "interrupted; it may be stopped"
     try:
@@ -101,7 +111,7 @@ async def stop(request: web.Request) -> web.Response:
         raise
     finally:
         audit.record(request[PERSON].name, "stop job", result, source=source(request), app=app, run=run_id)
-    return web.json_response(run.document(), status=202)
+    return run
 
 
 async def followed(request: web.Request) -> web.StreamResponse:

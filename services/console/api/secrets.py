@@ -15,6 +15,7 @@ from services.console.config.editing import audit_names
 from services.console.errors import unchanged
 from services.console.platform import secrets
 from services.console.records import secret_state
+from services.console.records.documents import Json
 from services.console.records.facts import gather
 from services.console.releases.from_processes import refuse_worker
 
@@ -35,8 +36,12 @@ async def listed(request: web.Request) -> web.Response:
 
 async def change(request: web.Request) -> web.Response:
     """Set and remove secrets, all or none, and record the attempt."""
+    return with_environment(request, await changed(request, *_wanted(await request.read())))
+
+
+async def changed(request: web.Request, values: Mapping[str, bytes], unset: Sequence[str]) -> Json:
+    """Make the change that a person wants, record the attempt, and return the new list. Raise ConsoleError."""
     console, app = request.app[CONSOLE], app_of(request)
-    values, unset = _wanted(await request.read())
     with audited(request, ACTION, app=app, names=audit_names(values), removed=audit_names(unset)):
         person = permit(request, ACTION, request.match_info["team"])
         secret_checks.check_form(values, unset)
@@ -46,7 +51,7 @@ async def change(request: web.Request) -> web.Response:
         secret_checks.check_use(facts, {each.name for each in before}, values, unset)
         keep = secret_state.wanted(facts.releases, {*values, *(each.name for each in before)})
         found = await secrets.change(console, app, values, unset, person.name, more={"keep": keep})
-    return with_environment(request, secret_reports.document(facts, found))
+    return secret_reports.document(facts, found)
 
 
 async def forget(request: web.Request) -> web.Response:
