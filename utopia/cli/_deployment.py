@@ -18,9 +18,8 @@ from utopia.screen.output import Screen
 
 Json = dict[str, Any]
 
-_ASK_SECONDS = 1.0  # between requests while others are ahead
-_DATABASE_SECONDS = 900.0  # for which a deployment waits for that of its database by another client
-_OUTDATED = "was changed since this plan was made"  # the words of all consoles
+ASK_SECONDS = 1.0  # between requests while others are ahead
+OUTDATED = "was changed since this plan was made"  # the words of all consoles
 
 
 @dataclass(slots=True, kw_only=True)
@@ -66,13 +65,13 @@ class Deployment:
                 if error.status != Exit.UNREACHABLE or not self._may_wait():
                     raise
                 self._show_once([f"Still waiting: {error.what}."])
-                time.sleep(_ASK_SECONDS)
+                time.sleep(ASK_SECONDS)
                 continue
             text = f"{len(ahead)} earlier deployment{'s' if ahead[1:] else ''} by {', '.join(dict.fromkeys(ahead))}"
             if not self._may_wait():
-                raise _waited(f"this one is still behind {text}")
+                raise waited(f"this one is still behind {text}")
             self._show_once([f"Waiting behind {text}."])
-            time.sleep(_ASK_SECONDS)
+            time.sleep(ASK_SECONDS)
 
     def _may_wait(self) -> bool:
         self._deadline = self._deadline or time.monotonic() + self.wait
@@ -116,58 +115,28 @@ class Deployment:
         with self.queued(request["do"]):
             while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
                 if plan.get("databases"):
+                    from utopia.cli._database_creation import provide
+
                     check_capacity(plan)
-                    if status := self._provide(plan["databases"][0]):
+                    if status := provide(self, plan["databases"][0]):
                         return status
                     continue
                 try:
-                    started = self._started(self._agreed(request, plan, question, agree))
+                    started = self.started(self._agreed(request, plan, question, agree))
                 except UtopiaError as error:
-                    is_late = error.status == Exit.IN_PROGRESS or _OUTDATED in error.what  # another one was faster
+                    is_late = error.status == Exit.IN_PROGRESS or OUTDATED in error.what  # another one was faster
                     if not (is_late and self._may_wait()):
                         raise
-                    time.sleep(_ASK_SECONDS)
+                    time.sleep(ASK_SECONDS)
                 else:
                     self._leave()
-                    return self._followed(started)
+                    return self.followed(started)
             self._leave()
         if plan.get("watch"):
             return _Follower(self, int(plan["release"]), stops=False).run(plan["watch"])
         self.screen.gap()
         self.screen.line("Nothing to change.")
         return Exit.OK
-
-    def _provide(self, due: Json) -> int:
-        """Deploy a database that the plan needs, or wait for the client that does. Return the exit status."""
-        from utopia.cli import _database_image
-
-        app, request = due["app"], due["request"]
-        own = Deployment(screen=self.screen, console=self.console, app=app, timeout=self.timeout)
-        self.screen.gap()
-        if due["running"]:
-            self.screen.line(f"Waiting for the deployment of {app}.")
-            own._wait(deadline := time.monotonic() + (self.wait or _DATABASE_SECONDS))
-            if time.monotonic() > deadline:
-                raise _waited(f"the database {app} is not ready")
-            time.sleep(_ASK_SECONDS)  # its lock outlasts its last event
-            return Exit.OK
-        if build := due["build"]:
-            image = _database_image.pushed(self.screen, self.console, app.split("/")[0], build["engine"], build["tag"])
-            request = {**request, "image": image}
-        self.screen.line(f"Deploying the database {app}.")
-        try:
-            started = own._started(request)
-        except UtopiaError as error:
-            if error.more.get("running") or _OUTDATED in error.what:  # the next plan waits for the other client
-                return Exit.OK
-            self.screen.file = f"the settings of {app}"
-            raise
-        with self.screen.about(self.screen.file, app):
-            status = own._followed(started)
-        self.screen.gap()
-        if status:
-            self.screen.line(f"{self.app} was not changed. The same command continues when {app} can start.")
-        return status
 
     def _agreed(
         self, request: Mapping[str, Any], plan: Json, question: str, agree: Callable[[Json], bool] | None
@@ -191,15 +160,17 @@ class Deployment:
 
     def start(self, request: Mapping[str, Any]) -> int:
         """Start the deployment without showing its plan."""
-        return self._followed(self._started(request))
+        return self.followed(self.started(request))
 
-    def _started(self, request: Mapping[str, Any]) -> Json:
+    def started(self, request: Mapping[str, Any]) -> Json:
+        """Send the request, and return the console's answer."""
         try:
             return dict(self.console.post(app_path(self.app, "deployments"), request))
         except AwayError as error:
             return self._begun(request, error)
 
-    def _followed(self, started: Json) -> int:
+    def followed(self, started: Json) -> int:
+        """Follow the deployment in an answer of `started`, and return its exit status."""
         if started.get("stops"):
             return self.follow(int(started["running"]["release"]), stops=True)
         release = int(started["release"])
@@ -244,9 +215,9 @@ class Deployment:
             self._shown = []
             if self._may_wait():
                 self.screen.lines(_other(plan))
-                self._wait(self._deadline)
+                self.wait_for_end(self._deadline)
             elif self.wait:
-                raise _waited(_other(plan)[0], plan["running"])
+                raise waited(_other(plan)[0], plan["running"])
             else:
                 self._choose(plan)
 
@@ -269,9 +240,9 @@ class Deployment:
         if answer == "f":
             self.follow(int(plan["running"]["release"]))
         else:
-            self._wait(time.monotonic() + 86400)
+            self.wait_for_end(time.monotonic() + 86400)
 
-    def _wait(self, deadline: float) -> None:
+    def wait_for_end(self, deadline: float) -> None:
         """Return when the deployment in progress has ended, or at the deadline."""
         try:
             for document in follow(self.console, app_path(self.app, "deployments/current/events"), dict):
@@ -383,7 +354,8 @@ def check_capacity(plan: Json) -> None:
         )
 
 
-def _waited(cause: str, running: Json | None = None) -> UtopiaError:
+def waited(cause: str, running: Json | None = None) -> UtopiaError:
+    """Return the error for the end of `--wait`."""
     return UtopiaError(
         "another deployment is in progress, and the time of --wait is over; nothing was changed",
         Exit.IN_PROGRESS,

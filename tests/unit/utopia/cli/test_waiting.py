@@ -20,7 +20,7 @@ BUSY, OUTDATED = (
 
 @pytest.fixture(autouse=True)
 def _quick(prod, monkeypatch):
-    monkeypatch.setattr(_deployment, "_ASK_SECONDS", 0)
+    monkeypatch.setattr(_deployment, "ASK_SECONDS", 0)
 
 
 @pytest.mark.parametrize("command", ["scale 2", "rollback 1", "restart", "remove --yes", "data move --yes"])
