@@ -8,6 +8,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
 
+from utopia.cli import _database_creation
+from utopia.cli._busy import ASK_SECONDS, OUTDATED, waited
 from utopia.console import saved_rules
 from utopia.console.client import AwayError, Console, app_path
 from utopia.console.following import BACK, LOST, follow
@@ -17,9 +19,6 @@ from utopia.screen import layout
 from utopia.screen.output import Screen
 
 Json = dict[str, Any]
-
-ASK_SECONDS = 1.0  # between requests while others are ahead
-OUTDATED = "was changed since this plan was made"  # the words of all consoles
 
 
 @dataclass(slots=True, kw_only=True)
@@ -115,10 +114,10 @@ class Deployment:
         with self.queued(request["do"]):
             while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
                 if plan.get("databases"):
-                    from utopia.cli._database_creation import provide
-
                     check_capacity(plan)
-                    if status := provide(self, plan["databases"][0]):
+                    due = plan["databases"][0]
+                    own = Deployment(screen=self.screen, console=self.console, app=due["app"], timeout=self.timeout)
+                    if status := _database_creation.provide(own, due, self.app, self.wait):
                         return status
                     continue
                 try:
@@ -352,17 +351,6 @@ def check_capacity(plan: Json) -> None:
             cause=capacity.get("cause", ""),
             next_steps=capacity.get("next", ()),
         )
-
-
-def waited(cause: str, running: Json | None = None) -> UtopiaError:
-    """Return the error for the end of `--wait`."""
-    return UtopiaError(
-        "another deployment is in progress, and the time of --wait is over; nothing was changed",
-        Exit.IN_PROGRESS,
-        cause=cause,
-        next_steps=["try again later, or with a longer --wait"],
-        more={"running": running},
-    )
 
 
 def _other(plan: Json) -> list[str]:
