@@ -1,4 +1,4 @@
-"""Check that the edges lead a host name to an application, as its users see it."""
+"""Check that the edges lead a host name to an application, as its users see it. Read what they count."""
 
 from __future__ import annotations
 
@@ -9,12 +9,16 @@ from typing import Any, NamedTuple
 
 import aiohttp
 
+from services.common import canary_counts as counts
+from services.console.errors import AwayError
+from services.console.platform.service import Service
 from utopia.definition import Application, internal_name, route_options, routes
 from utopia.definition.marathon import rule_routes
 
 SECONDS = 10.0  # at most, until all edges have the route
 PAUSE = 0.2
 NO_ROUTE = frozenset({404, 502, 503, 504})
+_COUNTS_SECONDS = 1.5  # a silent edge must not delay the stop of a canary
 _UNKNOWN_HOST = b"No application answers for this host name"  # the page of our router
 
 
@@ -64,6 +68,23 @@ async def probe(edges: Sequence[str], host: str, path: str, *, knows_host: bool 
                     *(_until_routed(session, edge, host, path, found, failing=failing) for edge in edges)
                 )
     return found
+
+
+async def canary_counts(router: Service, app_id: str, release: int) -> dict[str, counts.Counts | str]:
+    """Return for each edge what it has counted for the canary of /TEAM/NAME, or why it gives no counts."""
+    query, endpoints = {"app": app_id, "release": str(release)}, router.endpoints
+
+    async def read(endpoint: str) -> counts.Counts | str:
+        try:
+            answer = await router.request("GET", "/api/canary", query=query, seconds=_COUNTS_SECONDS, at=endpoint)
+        except AwayError:
+            return "its router does not answer"
+        if not isinstance(answer.document, dict):
+            return f"its router answers HTTP {answer.status}"
+        return counts.read(answer.document) if answer.status == 200 else str(answer.document.get("message"))
+
+    found = await asyncio.gather(*map(read, endpoints))
+    return {endpoint.partition("//")[2]: each for endpoint, each in zip(endpoints, found, strict=True)}
 
 
 async def _until_routed(

@@ -35,6 +35,11 @@ class Service:
         self._tls: ssl.SSLContext | bool = ssl.create_default_context(cafile=ca) if ca else True
         self._session: aiohttp.ClientSession | None = None
 
+    @property
+    def endpoints(self) -> list[str]:
+        """Return all of them, for `at`."""
+        return sorted(self._endpoints)
+
     async def request(
         self,
         method: str,

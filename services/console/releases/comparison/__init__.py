@@ -1,0 +1,1 @@
+"""Compare a canary with the release that it is to replace. README.md explains the statistics. Pure."""
