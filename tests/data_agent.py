@@ -1,4 +1,4 @@
-"""Run an agent's real server of `data` folders on loopback. Its Docker daemon only lists containers."""
+"""Run an agent's real server of `data` folders on loopback. Its Docker daemon only lists and measures containers."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import socket
 import socketserver
 import sys
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler
@@ -26,12 +26,13 @@ BACKUP = "192.0.2.10"  # in that of the backup service
 
 @dataclass
 class Agent:
-    """`mounted`: the paths in running containers."""
+    """`mounted`: the paths in running containers. `cpu`: returns the seconds that each task has used."""
 
     root: Path
     docker_socket: Path
     url: str = ""
     mounted: list[Path] = field(default_factory=list)
+    cpu: Callable[[], dict[str, float]] = dict
 
     def store(self, app: str, size: int = 1) -> Path:
         """Create the folder of an application with one file."""
@@ -54,7 +55,11 @@ def running(pem: Path, ca: Path) -> Iterator[Agent]:
     class Docker(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             containers = [{"Mounts": [{"Source": str(path)}]} for path in agent.mounted]
-            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(containers).encode())
+            used, task = agent.cpu(), self.path.split("/")[2]
+            containers += [{"Id": each, "Labels": {"MESOS_TASK_ID": each}} for each in used]
+            stats = {"cpu_stats": {"cpu_usage": {"total_usage": int(used.get(task, 0) * 1e9)}}}
+            answer = stats if "/stats?" in self.path else containers
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(answer).encode())
 
     def serve(connection: socket.socket, *_: object) -> None:
         settings = data_server.Settings(

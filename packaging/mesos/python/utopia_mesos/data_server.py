@@ -5,6 +5,7 @@
     DELETE /v1/data/TEAM/NAME[@LABEL]    {"finished"}; 404 without such a folder, 409 while a container uses it
     /v1/moves/TEAM/NAME/...              see data_moves.py
     /v1/backups/TEAM/NAME/...            see data_backups.py; only for the backup service
+    GET /v1/cpu?task=ID&task=ID          {"tasks": {ID: {"seconds", "at"}}}, for autoscaling
     POST /v1/exec                        101 and a session (exec_session.py, forward_session.py), or {"reason", "error"}
 
 A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
@@ -29,7 +30,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs
 
-from . import data_backups, data_folders, data_loss, data_moves, exec_docker, exec_request, forward_session
+from . import data_backups, data_folders, data_loss, data_moves, docker_cpu, exec_docker, exec_request, forward_session
 from .data_folders import Folder
 from .docker_client import Daemon
 from .exec_request import RefusedError
@@ -121,6 +122,9 @@ class _Handler(BaseHTTPRequestHandler):
 
     def _list(self) -> None:
         path, _, query = self.path.partition("?")
+        if path == "/v1/cpu":
+            self._answer(200, {"tasks": docker_cpu.used(self._settings.docker_socket, parse_qs(query).get("task", ()))})
+            return
         if path != PATH:
             self._answer(400, {"error": f"expected {PATH}"})
             return
