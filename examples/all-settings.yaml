@@ -23,6 +23,12 @@ cpu: 0.1                      # cores, and never more. Without this line: 0.1 ar
 memory: 256                   # MiB. An instance that uses more is killed
 disk: 0                       # MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB
 instances: 1                  # `utopia scale` overrides this until you change this line
+autoscale:                    # instead of `instances`; also for each process. Not with `data`
+  min: 2
+  max: 10
+  cpu: 70%                    # of `cpu`, for each instance
+  requests: 50/s              # for each instance. With both targets, the higher need counts
+  down_after: 5m              # of lower load
 place:
   apart: host                 # at most one instance per host; or rack, or any other attribute of hosts
   only: {zone: a}             # only hosts with this attribute

@@ -86,6 +86,9 @@ _SCHEMAS: dict[str, Schema] = {
     "values.variable": _named(_OWN_VARIABLE, _SCALAR),
     "values.word": _WORD,
     "values.yes": _YES,
+    "reading_autoscale._cpu": _text("([1-9]|[1-8][0-9]|90) ?%"),
+    "reading_autoscale._requests": _text(r"(?=.*[1-9])[0-9]{1,6}(\.[0-9]{1,2})?(/s)?", float)
+    | {"minimum": 0.01, "exclusiveMaximum": 1_000_000},
     "reading_backup.backup": _FOLDER,  # the lambda for `folder`
     "reading_backup._timeout": _TIME,
     "reading_calls.alias": _named(f"(?!localhost$){calls.HOST_NAME}", _APPLICATION),

@@ -70,6 +70,14 @@ health.every: The time between two checks.
 health.failures: Failures in a row; one more replaces the instance. With `command`, the last of them does.
 health.start: The time allowed for startup.
 
+autoscale: Let the number of instances follow the load. It needs `cpu` or `requests`. See docs/develop/containers.md.
+autoscale.min: The lowest number of instances, and the first.
+autoscale.max: The highest number.
+autoscale.cpu: "The target for each instance as a share of the setting `cpu`, such as `70%`. At most `90%`."
+autoscale.requests: "The target for each instance in requests a second through the edges, such as `50/s`."
+autoscale.down_after: Stop instances only after this time of lower load.
+processes.NAME.autoscale: Let the number of instances follow their use of CPU.
+
 place: Which hosts run the instances.
 place.apart: At most one instance per `host`, per `rack`, or per value of any other attribute of hosts.
 place.only: "Attributes that a host must have, such as `{zone: a}`."

@@ -153,6 +153,24 @@ class ScheduledJob:
 
 
 @dataclass(frozen=True, slots=True)
+class Autoscale:
+    """The range of a number of instances, and the load that each should have.
+
+    `cpu`: percent of the setting `cpu`. `requests`: per second. `down_after`: seconds of lower load before some stop.
+    """
+
+    min: int = 1
+    max: int = 1
+    cpu: int | None = None
+    requests: float | None = None
+    down_after: int = 300
+
+    def within(self, instances: int) -> int:
+        """Return the nearest number in the range."""
+        return max(self.min, min(self.max, instances))
+
+
+@dataclass(frozen=True, slots=True)
 class Process:
     """A worker beside the main process. Without `cpu` or `memory`, it has those of the application."""
 
@@ -164,6 +182,7 @@ class Process:
     entrypoint: tuple[str, ...] | None = None
     config: Mapping[str, str] = field(default_factory=dict)
     update: OwnUpdate = field(default_factory=OwnUpdate)
+    autoscale: Autoscale | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -234,6 +253,7 @@ class Application:
     aliases: Mapping[str, str] = field(default_factory=dict)
     route_options: Mapping[str, RouteOptions] = field(default_factory=dict)  # of the routes that have any
     databases: Mapping[str, Database] = field(default_factory=dict)
+    autoscale: Autoscale | None = None
 
     @property
     def id(self) -> str:

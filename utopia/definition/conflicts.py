@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from utopia.definition import command, databases, references, route_options, routes
+from utopia.definition import command, databases, processes, references, route_options, routes
 from utopia.definition.application import Application
 from utopia.definition.finding import Finding
 from utopia.definition.items import Item
@@ -84,8 +84,15 @@ def _of_instances(app: Application, document: Item) -> Iterator[Conflict]:
     if app.update.canary is None:
         for key in ("update.promote", "update.compare"):
             yield key, "`update.canary`, too", "without a canary, it has no effect"
-    if app.instances > 1 and app.place.apart and {app.place.apart, "host"} & set(app.place.only):
-        why = f"`place.only` leaves one {app.place.apart}, so only 1 of {app.instances} instances can start"
+    for name, part in processes.every(app).items():
+        prefix = "" if part is app else f"processes.{name}."
+        if part.autoscale and part.instances:
+            yield f"{prefix}instances", "to be removed, or an empty `autoscale:`", "`autoscale` sets the number"
+        if part.autoscale and not app.cpu_capped and (part is app or part.cpu is None):
+            why = f"without it, this is a share of the {app.cpu:g} cores that each instance reserves"
+            yield f"{prefix}autoscale.cpu", "the setting `cpu`, too", why
+    if (most := processes.most(app)) > 1 and app.place.apart and {app.place.apart, "host"} & set(app.place.only):
+        why = f"`place.only` leaves one {app.place.apart}, so only 1 of {most} instances can start"
         yield "place.apart", "to be removed, or more hosts", why
 
 

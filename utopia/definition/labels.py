@@ -16,6 +16,7 @@ CALLERS = "UTOPIA_CALLERS"  # TEAM or TEAM/NAME, separated by blanks
 CANARY = "UTOPIA_CANARY"  # the percentage of the requests to TEAM/NAME that TEAM/NAME.canary gets
 CANARY_HOST = "UTOPIA_CANARY_HOST"  # host names, separated by blanks, that lead only to the canary
 SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
+AUTOSCALE = "UTOPIA_AUTOSCALE"  # only for the console, which finds the processes with `autoscale` by it
 
 # For our router. The names follow marathon-lb's, so a router of an older release closes the port instead of opening it.
 ROUTES = "HAPROXY_0_UTOPIA_ROUTES"  # separated by blanks, with paths and wildcards. It also means: no service ports

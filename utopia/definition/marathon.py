@@ -133,6 +133,7 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
         labels.ALONE: bool(app.data),
         labels.STOP_FIRST: app.update.extra == 0 and app.port is None and not app.data,
         labels.BACKUP: app.backup is not None,
+        labels.AUTOSCALE: app.autoscale is not None,
     }
     found = dict(app.labels) | {name: labels.ON for name, is_on in switches.items() if is_on} | edge_labels(app)
     found |= calls.labels_of(app)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import asdict, replace
 
-from utopia.definition.application import Application, Edge
+from utopia.definition.application import Application, Edge, Process
 
 MAIN = "web"  # the name of the main process, as in a Procfile
 
@@ -21,6 +21,7 @@ def worker(app: Application, name: str) -> Application:
         config={**app.config, **process.config},
         update=replace(app.update, grow=app.update.grow and "extra" not in update, **update),
         instances=process.instances,
+        autoscale=process.autoscale,
         cpu=process.cpu or app.cpu,
         cpu_capped=app.cpu_capped or process.cpu is not None,
         memory=process.memory or app.memory,
@@ -40,6 +41,18 @@ def worker(app: Application, name: str) -> Application:
     )
 
 
+def every(app: Application) -> dict[str, Application | Process]:
+    """Return the main process and the workers by name."""
+    return {MAIN: app, **app.processes}
+
+
+def most(process: Application | Process) -> int:
+    """Return how many instances a process can have without a person's change."""
+    return max(process.instances, process.autoscale.max if process.autoscale and process.instances else 0)
+
+
 def scaled(app: Application, name: str, instances: int) -> Application:
     """Return the application with another number of instances of one process."""
+    if name == MAIN:
+        return replace(app, instances=instances)
     return replace(app, processes={**app.processes, name: replace(app.processes[name], instances=instances)})

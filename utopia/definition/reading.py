@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from utopia.definition import (
     conflicts,
     processes,
+    reading_autoscale,
     reading_backup,
     reading_calls,
     reading_canary,
@@ -134,6 +135,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     )
     application = reading_edge.with_route_options(application, top)
     application = reading_databases.added(application, top)
+    application = reading_autoscale.added(application, top)
     _check_environments(top)
     top.close()
     _check_together(application, top)
@@ -187,6 +189,7 @@ def _process(section: Section) -> Process:
         config=section.take_map("config", values.variable),
         update=reading_container.own_update(section, rolls=True),
     )
+    process = reading_autoscale.added(process, section)
     section.close()
     return process
 

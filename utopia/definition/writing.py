@@ -12,6 +12,7 @@ from utopia.definition import databases, reading_secrets
 from utopia.definition.application import (
     Access,
     Application,
+    Autoscale,
     BackupCommand,
     Build,
     Database,
@@ -84,7 +85,7 @@ def settings_of(app: Application) -> dict[str, Any]:
         "cpu": app.cpu if app.cpu_capped else None,
         "memory": _unless(_DEFAULTS.memory, app.memory),
         "disk": _unless(_DEFAULTS.disk, app.disk),
-        "instances": _unless(_DEFAULTS.instances, app.instances),
+        **_of_instances(app),
         "place": _given(asdict(app.place)),
         "update": _given(update),
         "data": list(app.folders) if app.more_data else app.data,
@@ -122,7 +123,20 @@ def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> A
         settings["timeout"] = f"{settings['timeout']}s"
     if isinstance(part, Process) and part.health:
         settings["health"] = _of_health(part.health)
+    if isinstance(part, Process):
+        settings = _given(settings | _of_instances(part))
     return settings["command"] if list(settings) == ["command"] else settings
+
+
+def _of_instances(part: Application | Process) -> dict[str, Any]:
+    if (rule := part.autoscale) is None:
+        return {"instances": _unless(_DEFAULTS.instances, part.instances)}
+    written = {
+        "cpu": rule.cpu and f"{rule.cpu}%",
+        "requests": rule.requests and f"{rule.requests:.8g}/s",
+        "down_after": _seconds(Autoscale().down_after, rule.down_after),
+    }
+    return {"instances": None if part.instances else 0, "autoscale": _given(asdict(rule) | written)}
 
 
 def _of_database(app: Application, database: Database) -> Any:

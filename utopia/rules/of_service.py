@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from utopia.definition import processes
 from utopia.rules.subject import Breach, Options, Subject
 
 MOST_CHECKS = 100  # a second, that the scheduler sends for one application
@@ -38,9 +39,10 @@ def health_by_agent(subject: Subject, options: Options) -> Iterator[Breach]:
         pauses = [max(each.get("intervalSeconds", 60), 1) for each in sent]
     else:
         pauses = [app.health.every] if app.health and app.health.kind != "command" else []
-    if sum(app.instances / pause for pause in pauses) > most:
-        needs = f"at most {most} checks a second for all {app.instances} instances, or a `command`"
-        fix = f"every: {math.ceil(app.instances * len(pauses) / most)}s"
+    count = processes.most(app)
+    if sum(count / pause for pause in pauses) > most:
+        needs = f"at most {most} checks a second for all {count} instances, or a `command`"
+        fix = f"every: {math.ceil(count * len(pauses) / most)}s"
         yield Breach("health.every", f"{min(pauses)}s", needs, fix)
 
 
@@ -49,19 +51,21 @@ def two_in_production(subject: Subject, options: Options) -> Iterator[Breach]:
     app, workers = subject.app, options.get("workers")
     if not subject.production or app.data:
         return
-    counts = {"instances": app.instances} if app.port is not None or workers else {}
-    if workers:
-        counts |= {f"processes.{name}.instances": process.instances for name, process in app.processes.items()}
-    for key, count in counts.items():
-        if count == 1:
-            yield Breach(key, "1", "at least 2 instances, or 0", "instances: 2")
+    for name, part in processes.every(app).items():
+        if not workers and (part is not app or app.port is None):
+            continue
+        prefix = "" if part is app else f"processes.{name}."
+        if part.instances and part.autoscale and part.autoscale.min == 1:
+            yield Breach(f"{prefix}autoscale.min", "1", "at least 2 instances", "min: 2")
+        elif part.instances == 1:
+            yield Breach(f"{prefix}instances", "1", "at least 2 instances, or 0", "instances: 2")
 
 
 def apart_in_production(subject: Subject, _options: Options) -> Iterator[Breach]:
     """Require a constraint. Without one, instances only prefer different hosts."""
     app = subject.app
     spreads = any(each[1] in ("GROUP_BY", "MAX_PER") for each in subject.definition.get("constraints") or ())
-    if subject.production and app.port is not None and app.instances > 1 and not (app.place.apart or spreads):
+    if subject.production and app.port is not None and processes.most(app) > 1 and not (app.place.apart or spreads):
         yield Breach("place.apart", "not set", "instances on different hosts", "place: {apart: host}")
 
 
@@ -69,7 +73,7 @@ def update_can_move(subject: Subject, _options: Options) -> Iterator[Breach]:
     """Reject settings with which an update cannot start all new instances."""
     app, shares = subject.app, subject.definition.get("upgradeStrategy") or {}
     apart = app.place.apart
-    most = max([app.instances, *(process.instances for process in app.processes.values())])
+    most = max(map(processes.most, processes.every(app).values()))
     if most > 1 and apart and {apart, "host"} & set(app.place.only):
         needs = f"a place for each of {most} instances, but `place.only` leaves one {apart}"
         yield Breach("place.apart", apart, needs, "remove `place.apart` or `place.only`")

@@ -33,6 +33,7 @@ _UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB", "update.canary": "%
     ),
     " s",
 )
+_UNITS |= {"autoscale.cpu": "%", "autoscale.requests": "/s", "autoscale.down_after": " s"}
 _SWITCHES = {  # that follow from the absence of a setting: its name, the words for off, and for on
     "cpu_capped": ("cpu", "a share, plus idle processors", "a limit"),
     "update.grow": ("update", "`extra` at a time", "several at once after the first"),

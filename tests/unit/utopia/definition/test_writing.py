@@ -24,6 +24,8 @@ CHOICES = (
     ["memory: 64\ndisk: 5"],
     [
         "instances: 0",
+        "autoscale: {min: 2, max: 3, cpu: 70%, down_after: 1m}",
+        "processes: {a: {command: b, instances: 0, autoscale: {max: 3, cpu: 5%}}}",
         "data: /d",
         "data: [/d, /e]",
         "processes: {a: {command: b, entrypoint: '', config: {A: ''}, update: {extra: 0, stop: 1m}}}",
