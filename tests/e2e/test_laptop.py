@@ -22,6 +22,7 @@ from installation import build_wheel
 from lab import say
 from laptop import HOME, KEY, Laptop
 from marathon_api import IMAGE, SERVER
+from starting_pages import one_host
 
 from bootstrap.ssh import known_hosts
 from utopia.names import data_folder
@@ -32,6 +33,7 @@ NUMBER = os.environ.get("UTOPIA_E2E_LAPTOP", "147")
 NAME, DOMAIN, NODE = f"laptop-{NUMBER}", "installed.test", "admin-1"
 GATE, LAPTOP, HOST = (f"172.30.{NUMBER}.{last}" for last in (5, 6, 10))
 DESTINATION = "/srv/backups"
+INIT, CLUSTER, STATUS = one_host(NAME, HOST)
 MOTD = "/etc/company-motd:\n  file.managed:\n    - contents: {{ pillar.site.motd.text }}\n"
 GET = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1], timeout=60).read().decode())"
 
@@ -64,7 +66,7 @@ def new_laptop(hosts: BareHosts, wheel: Future[Path]) -> Laptop:
     access = [f"--user={USER}", f"--key={KEY}", f"--jump={GATE}"]
     for name, address in {JUMP: GATE, NODE: HOST}.items():
         access.append(f"--host-key={address}={known_hosts.fingerprint(hosts.host_keys[name]).split()[1]}")
-    laptop.run("bootstrap", "init", NAME, "--host", HOST, f"--domain={DOMAIN}", "--lab", *access)
+    laptop.run(*INIT, f"--domain={DOMAIN}", "--lab", *access)
     topology = yaml.safe_load(laptop.shell(f"cat site/{NAME}/cluster.yaml"))
     topology["settings"]["utopia-backup"] = {"destination": DESTINATION, "every": "never"}
     topology["states"] = {"motd": {"roles": ["ingress"], "settings": {"text": "ours"}}}
@@ -76,7 +78,7 @@ def new_laptop(hosts: BareHosts, wheel: Future[Path]) -> Laptop:
 @pytest.fixture(scope="module")
 def laptop(new_laptop: Laptop) -> Laptop:
     """Set up the host."""
-    phases = json.loads(new_laptop.run("bootstrap", "cluster", "--env", NAME, "--json"))["phases"]
+    phases = json.loads(new_laptop.run(*CLUSTER, "--json"))["phases"]
     say("laptop: " + ", ".join(f"{phase['name']} {phase['seconds']:.0f}" for phase in phases))
     assert {"smoke", "verify"} <= {phase["name"] for phase in phases}
     return new_laptop
@@ -114,7 +116,7 @@ def test_an_empty_cache_builds_nothing_again(laptop: Laptop, hosts: BareHosts) -
 
 
 def test_the_status_is_healthy(laptop: Laptop) -> None:
-    laptop.run("bootstrap", "status", "--env", NAME)
+    laptop.run(*STATUS)
 
 
 def test_a_backup_brings_back_the_platforms_records_and_the_data(laptop: Laptop, shop: str) -> None:

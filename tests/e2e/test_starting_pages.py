@@ -1,4 +1,4 @@
-"""The commands of docs/start/first-application.md take the example `orders` to production, as they are written."""
+"""The commands of docs/start work as they are written. test_laptop.py runs those of own-machines.md."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from starting_pages import blocks
 
 from bootstrap.base import paths
 
@@ -46,7 +47,25 @@ def run(commands: str, folder: Path) -> str:
 
 
 @pytest.mark.usefixtures("local")
-def test_the_page_works_as_written(tmp_path: Path) -> None:
+def test_a_cluster_on_your_computer():
+    start, look, repair = blocks("local-cluster")
+    assert "http://hello.localhost:10080/" in run(start, paths.CHECKOUT)
+    assert "agent-1" in run(look, paths.CHECKOUT)
+    assert re.search(r"\b0 changes", run(repair, paths.CHECKOUT))
+
+
+@pytest.mark.usefixtures("local")
+def test_the_first_application(tmp_path):
+    printed = run(blocks("first-application")[0], tmp_path)
+    try:
+        address = re.search(r"is live after .*: (http\S+)", printed)[1]
+        assert run(f"curl --fail --silent {address}", tmp_path)
+    finally:
+        run("utopia remove --yes", tmp_path / "cart")
+
+
+@pytest.mark.usefixtures("local")
+def test_an_application_goes_to_production(tmp_path: Path) -> None:
     page = (paths.CHECKOUT / "docs/start/first-application.md").read_text()
     steps = dict(re.findall(r"^## \d\. (.+?)\n.*?^```sh\n(.*?)^```", page, re.MULTILINE | re.DOTALL))
     assert list(steps) == list(PRINTED)
