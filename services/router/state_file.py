@@ -143,6 +143,8 @@ def typed(found: Any, hint: Any, where: str) -> Any:
         return None if found is None else typed(found, inner[0], where)
     if hint is Shape and isinstance(found, dict):
         found = _LATER | found
+    if hint is Layout and isinstance(found, dict):
+        found = {"splits": []} | found
     if is_dataclass(hint) and isinstance(found, dict) and found.keys() == _hints(kind).keys():
         return kind(**{name: typed(found[name], one, f"{where}.{name}") for name, one in _hints(kind).items()})
     if origin in (tuple, list) and isinstance(found, list):

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 # Both routers name a backend after its application: ::shop::cart-cluster. Ours may add a port's number, and a hash.
-_SUFFIX = "-cluster(?:-[0-9]{1,3})?(?:-[0-9a-f]{6})?"
+_SUFFIX = "-cluster(?:-[0-9]{1,3})?(?:-[0-9a-f]{6})?(?:-canary)?"
 # Until HAProxy's next reload, our router serves a new application by a backend such as spare-3, and publishes which.
 _SPARES = "utopia_router_spare_backend"
 _RATE = 120  # s. A rate needs two samples, so Prometheus must read the nodes at least once a minute

@@ -47,6 +47,7 @@ def application(router: Router) -> web.Application:
             web.post(auth.CHECKS, checks),
             web.get("/api/routes", routes),
             web.get("/api/unreached", unreached),
+            web.get("/api/canary", _canary),
             *certificates.ROUTES,
             web.get("/healthz", healthz),
             web.get("/metrics", measured),
@@ -147,6 +148,18 @@ async def unreached(request: web.Request) -> web.Response:
         entry = {"task": server.task, "address": f"{server.address}:{server.port}", "reason": reason}
         answer.setdefault(app, []).append(entry)
     return _json(answer)
+
+
+async def _canary(request: web.Request) -> web.Response:
+    """Return the requests, failures and response times of both sides of a canary."""
+    app, release = request.query.get("app"), request.query.get("release")
+    if not app or release is None:
+        raise RequestError("the query needs app and release, for example ?app=/shop/cart&release=7")
+    try:
+        found = await request.app[ROUTER].controller.counted(app_id(app), release)
+    except RuntimeSocketError as error:
+        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
+    return _json(found.document()) if found else _json({"message": "HAProxy does not have this canary"}, status=404)
 
 
 async def healthz(request: web.Request) -> web.Response:

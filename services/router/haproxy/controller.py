@@ -9,7 +9,8 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from services.router.haproxy import commands, layout, repair, runtime
+from services.common.canary_counts import Counts
+from services.router.haproxy import commands, counts, layout, repair, runtime
 from services.router.haproxy.left_out import LeftOut
 from services.router.haproxy.model import Layout, Section, Server, Wanted
 from services.router.haproxy.reload import Loader, ReloadError, check_descriptors, taken_ports
@@ -99,6 +100,10 @@ class Controller:
         return [
             (one.app, server, down[one.name, slot]) for one, slot, server in self.serving() if (one.name, slot) in down
         ]
+
+    async def counted(self, app: str, release: str) -> Counts | None:
+        """Return the counts of a canary, or None if HAProxy does not have it. Raises RuntimeSocketError."""
+        return await counts.read(self._worker, counts.table(app, release))
 
     @property
     def _told(self) -> Layout:

@@ -111,12 +111,13 @@ def change(layout: Layout, wanted: Wanted, certificates: str = "") -> Change:
         if name not in wanted.backends:
             del claimed[name]
             drains += _servers(layout.sections[section_name], ())[1]
-    if layout.acls != wanted.acls:
-        result.reload.append("rules")
-    if layout.listeners != wanted.listeners:
-        result.reload.append("ports")
-    if layout.certificates != certificates:
-        result.reload.append("certificates")
+    differs = {
+        "rules": layout.acls != wanted.acls,
+        "ports": layout.listeners != wanted.listeners,
+        "canaries": layout.splits != wanted.splits,
+        "certificates": layout.certificates != certificates,
+    }
+    result.reload += filter(differs.get, differs)
     result.steps += _map_steps(layout.maps, maps(wanted, claimed, layout.maps))
     result.steps += drains
     return result
@@ -144,7 +145,7 @@ def maps(wanted: Wanted, claims: Mapping[str, str], before: Maps | None = None) 
         hosts=named(wanted.maps.hosts, old.hosts),
         paths=named(wanted.maps.paths, old.paths),
         prefixes=named(wanted.maps.prefixes, old.prefixes),
-        apps=apps,
+        apps=apps | {f"share:{app}": str(share) for app, share in wanted.shares.items()},
     )
 
 
@@ -152,7 +153,7 @@ def fresh(
     wanted: Wanted, old: Layout | None, *, spare_backends: int, spare_slots: int, certificates: str = ""
 ) -> Layout:
     """Return the layout to load. A server keeps its slot. The old process finishes the servers that drain."""
-    layout = Layout(acls=wanted.acls, listeners=wanted.listeners, certificates=certificates)
+    layout = Layout(acls=wanted.acls, listeners=wanted.listeners, certificates=certificates, splits=wanted.splits)
     for name, backend in wanted.backends.items():
         before = old.section_of(name) if old else None
         count = _slot_count(len(backend.servers), len(before.slots) if before else 0, spare_slots)
@@ -219,8 +220,9 @@ def faults(layout: Layout) -> list[str]:
 
 
 def _held(layout: Layout) -> set[str]:
-    """Return the backends that loaded rules and ports refer to."""
-    return {acl.backend for acl in layout.acls} | {listener.backend for listener in layout.listeners}
+    """Return the backends that loaded rules, ports and canaries refer to."""
+    sides = {backend for split in layout.splits for backend in (split.old, split.new)}
+    return sides | {acl.backend for acl in layout.acls} | {listener.backend for listener in layout.listeners}
 
 
 def _servers(section: Section, servers: tuple[Server, ...]) -> tuple[list[Step], list[Step], int]:

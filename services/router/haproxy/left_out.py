@@ -40,9 +40,11 @@ class LeftOut:
         if not self._entries:
             return wanted
         gone = {app for app, port in self._entries if not port}
+        backends = {name: one for name, one in wanted.backends.items() if one.app not in gone}
         return replace(
             wanted,
-            backends={name: one for name, one in wanted.backends.items() if one.app not in gone},
+            backends=backends,
+            splits=tuple(one for one in wanted.splits if one.old in backends and one.new in backends),
             acls=tuple(acl for acl in wanted.acls if acl.app not in gone),
             listeners=tuple(
                 one for one in wanted.listeners if one.app not in gone and (one.app, one.port) not in self._entries

@@ -83,8 +83,21 @@ class Acl:
 
 
 @dataclass(frozen=True, slots=True)
+class Split:
+    """The backend `old` of an application gives a share of its requests to `new`, of its canary. `table` counts."""
+
+    app: str
+    old: str
+    new: str
+    table: str
+
+
+@dataclass(frozen=True, slots=True)
 class Maps:
-    """Keys to backends (`apps`: backends to application ids). A path key is host + path; both are prefixes."""
+    """Keys to backends (`apps`: backends to application ids). A path key is host + path; both are prefixes.
+
+    `apps` also leads from `share:ID` to the share of a canary. An operator's older template would not load a new map.
+    """
 
     hosts: Mapping[str, str] = field(default_factory=dict)
     paths: Mapping[str, str] = field(default_factory=dict)
@@ -104,6 +117,8 @@ class Wanted:
     maps: Maps = field(default_factory=Maps)
     acls: tuple[Acl, ...] = ()
     listeners: tuple[Listener, ...] = ()
+    splits: tuple[Split, ...] = ()
+    shares: Mapping[str, int] = field(default_factory=dict)  # application -> requests of 10,000 for its canary
 
 
 SlotState = Literal["free", "ready", "draining"]
@@ -148,6 +163,7 @@ class Layout:
     acls: tuple[Acl, ...] = ()
     listeners: tuple[Listener, ...] = ()
     certificates: str = ""  # a fingerprint of the folder; empty: no TLS
+    splits: tuple[Split, ...] = ()
 
     def section_of(self, wanted: str) -> Section | None:
         """Return the section that serves a wanted backend."""

@@ -40,6 +40,7 @@ class Renderer:
         acls = [(acl, layout.claims[acl.backend]) for acl in layout.acls]
         listeners = [(one, layout.claims[one.backend]) for one in layout.listeners]
         described = f"{self._base}\n{sections}\n{acls}\n{listeners}\n{layout.certificates}"
+        described += "".join(f"\n{split}" for split in layout.splits)
         return hashlib.sha256(described.encode()).hexdigest()[:32]
 
     def config(self, layout: Layout) -> str:

@@ -14,7 +14,7 @@ from services.common import no_contact
 # What is used of an application's and a task's document, hence what is kept in memory and on disk.
 APP_FIELDS = (
     *("id", "version", "versionInfo", "env", "labels", "healthChecks", "readinessChecks", "readinessCheckResults"),
-    *("deployments", "ports", "portDefinitions", "networks", "ipAddress", "tasks"),
+    *("deployments", "ports", "portDefinitions", "networks", "ipAddress", "tasks", "instances"),
 )
 TASK_FIELDS = ("id", "host", "ports", "state", "version", "healthCheckResults", "ipAddresses")
 RUNNING, UNREACHABLE = "TASK_RUNNING", "TASK_UNREACHABLE"
@@ -63,6 +63,7 @@ class App:
     changing: bool = False  # being deployed with readiness checks: results come without an event
     tasks: tuple[Task, ...] = ()
     defined: str = ""  # when the definition came, without regard to scaling; ISO 8601
+    instances: int = 0  # that it is meant to have
 
     def endpoint(self, task: Task, index: int) -> tuple[str, int] | None:
         """Return the host and port at which the task answers for the application's port of that index."""
@@ -145,6 +146,7 @@ def _app(document: Mapping[str, Any]) -> App:
             )
         ),
         defined=_defined(document),
+        instances=max(0, int(document.get("instances") or 0)),
     )
 
 

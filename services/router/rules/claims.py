@@ -40,8 +40,7 @@ class Reader:
     def claims(self, rule: Rule | None, refused: Mapping[str, str]) -> list[Claim]:
         """Return the claims; problems go to the list. `refused`: texts of rules that HAProxy rejects."""
         app = self._app
-        if not APP_ID.fullmatch(app.id) or not NAME.fullmatch(app.id.replace("/", "::") + "-cluster-000-000000"):
-            self._problem("app", "its id cannot be the name of a backend")
+        if not self.has_usable_id():
             return []
         found = labels.read(app, self._settings.groups)
         number, wrong = labels.tcp_port(app.env)
@@ -62,12 +61,19 @@ class Reader:
         asked = rule or number or wrong or any(port.asks for port in found.ports)
         if found.default and has_port and not asked and self._settings.default_routes and app.id != "/":
             claims.append(self._claim("prefixes", f"{app.id}/", 0, web, "app"))
-        return list(self._permitted(claims))
+        return list(self.permitted(claims))
+
+    def has_usable_id(self) -> bool:
+        """Return whether backends can be named after it. If not, that is a problem."""
+        if APP_ID.fullmatch(self._app.id) and NAME.fullmatch(self._app.id.replace("/", "::") + "-cluster-000-000000"):
+            return True
+        self._problem("app", "its id cannot be the name of a backend")
+        return False
 
     def _problem(self, source: str, message: str) -> None:
         self._problems.append(Problem(self._app.id, source, message))
 
-    def _permitted(self, claims: Iterable[Claim]) -> Iterator[Claim]:
+    def permitted(self, claims: Iterable[Claim]) -> Iterator[Claim]:
         """Yield the claims without hosts that are reserved for others."""
         for claim in claims:
             holder = None

@@ -12,9 +12,10 @@ import logging
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from services.router.haproxy.model import Acl, Backend, Listener, Maps, Server, Wanted
+from services.router.haproxy import counts
+from services.router.haproxy.model import Acl, Backend, Listener, Maps, Server, Split, Wanted
 from services.router.marathon.view import App
-from services.router.rules import acl, groups, inherited
+from services.router.rules import acl, canaries, groups, inherited
 from services.router.rules.claims import Problem, Reader
 from services.router.rules.codec import Rule
 from services.router.rules.owners import RANK, Claim, owner, settle
@@ -63,7 +64,7 @@ def make(
     granted = settled.granted.values()
     texts = [members for members in granted if members[0].kind == "rule"]
     others = [members for members in granted if members[0].kind != "rule"]
-    builder = _Builder(servers)
+    builder = _Builder(servers, canaries.find(apps, settings, []))
     # Rules come last, the oldest first: HAProxy tries them in this order.
     for members in (*sorted(others, key=_by_name), *sorted(texts, key=lambda one: one[0].age)):
         with _alone(members[0].app.id, problems):
@@ -131,12 +132,17 @@ def _claims(
     """Return what all applications ask for."""
     claims: list[Claim] = []
     for _, app in sorted(apps.items()):
+        if canaries.is_canary(app):
+            continue
         with _alone(app.id, problems):
             own = Reader(app, settings, problems).claims(rules.get(app.id), refused)
             if record := kept.get(inherited.entry(app.id)):
                 own, notes = inherited.claims(app, rules.get(app.id), record, own, settings)
                 problems += notes
             claims += own
+    for canary in canaries.find(apps, settings, problems):
+        with _alone(canary.app.id, problems):
+            claims += canaries.for_testers(canary, claims, settings, problems)
     return claims
 
 
@@ -159,13 +165,16 @@ def _by_name(members: list[Claim]) -> tuple[str, int, int, str, str]:
 class _Builder:
     """Collects backends and what points at them."""
 
-    def __init__(self, servers: Callable[[App, int], tuple[Server, ...]]) -> None:
+    def __init__(self, servers: Callable[[App, int], tuple[Server, ...]], found: list[canaries.Canary]) -> None:
         self.names: dict[str, list[str]] = {}
         self._servers = servers
         self._backends: dict[str, Backend] = {}
         self._maps: dict[str, dict[str, str]] = {"hosts": {}, "paths": {}, "prefixes": {}}
         self._acls: list[Acl] = []
         self._listeners: list[Listener] = []
+        self._canaries = {app.id: canary for canary in found for app in (canary.app, canary.parent)}
+        self._splits: dict[str, Split] = {}  # by the parent's backend
+        self._shares: dict[str, int] = {}
 
     def add(self, members: list[Claim]) -> None:
         """Add what one owner was granted: a key, a port or a rule, for one application or for those of a group."""
@@ -188,10 +197,14 @@ class _Builder:
     def wanted(self) -> Wanted:
         """Return all of it."""
         listeners = tuple(sorted(self._listeners, key=lambda one: one.port))
-        return Wanted(self._backends, Maps(**self._maps), tuple(self._acls), listeners)
+        splits = tuple(split for _, split in sorted(self._splits.items()))
+        return Wanted(self._backends, Maps(**self._maps), tuple(self._acls), listeners, splits, self._shares)
 
     def _backend(self, claim: Claim) -> str:
         """Return the backend of a port; other settings than those of an earlier route make a backend of their own."""
+        canary = self._canaries.get(claim.app.id)
+        if canary and claim.app is canary.app:  # for testers
+            return self._splits[self._backend(replace(claim, app=canary.parent))].new
         suffix = "cluster" if claim.shape.mode == "http" else "tcp"
         name = f"{claim.app.id.replace('/', '::')}-{suffix}" + (f"-{claim.index}" if claim.index else "")
         if claim.shape.redirect:
@@ -203,7 +216,18 @@ class _Builder:
         if name not in self._backends:
             servers = () if claim.shape.redirect else self._servers(claim.app, claim.index)
             self._backends[name] = Backend(name, claim.app.id, claim.shape, servers)
+            if canary and claim.shape.mode == "http" and not claim.shape.redirect:
+                self._split(name, claim, canary)
         return name
+
+    def _split(self, old: str, claim: Claim, canary: canaries.Canary) -> None:
+        """Give the canary a backend with the same settings as one of its parent."""
+        new, parent, servers = f"{old}-canary", canary.parent.id, self._servers(canary.app, claim.index)
+        self._backends[new] = Backend(new, canary.app.id, claim.shape, servers)
+        self._splits[old] = Split(parent, old, new, counts.table(parent, canary.release))
+        self._shares[parent] = max(self._shares.get(parent, 0), canary.share(len(servers)))
+        for app in (parent, canary.app.id):
+            self.names.setdefault(app, [])
 
     def _joined(self, members: list[Claim]) -> str:
         """Return the backend of a deployment group for one key: it stays while its applications come and go."""

@@ -90,6 +90,7 @@ class Tasks:
     """HTTP servers in one thread; each answers with its name.
 
     `GET /slow` takes until `finish()`, `GET /location=URL` answers with that header, `POST` echoes.
+    A server answers 500 to `/fail=NAME` with its name, and closes the connection at `/drop=NAME`.
     """
 
     def __init__(self) -> None:
@@ -117,6 +118,10 @@ class Tasks:
 
         self._call(close())
 
+    def hold(self) -> None:
+        """Let slow requests wait again."""
+        self._loop.call_soon_threadsafe(self._finished.clear)
+
     def finish(self) -> None:
         """Let the slow requests go on."""
         self._loop.call_soon_threadsafe(self._finished.set)
@@ -142,6 +147,8 @@ class Tasks:
                 if headers.get("upgrade") == "websocket":
                     await self._echo(name, reader, writer)
                     break
+                if path == f"/drop={name}":
+                    break
                 if path.startswith("/slow"):
                     self.waiting += 1
                     await self._finished.wait()
@@ -149,7 +156,8 @@ class Tasks:
                 text = json.dumps({"name": name, "method": method, "path": path, "headers": headers}).encode()
                 text = text if method != "POST" else body
                 location = path.partition("/location=")[2].encode()
-                writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n" % len(text))
+                status = b"500 Broken" if path == f"/fail={name}" else b"200 OK"
+                writer.write(b"HTTP/1.1 %s\r\nContent-Length: %d\r\n" % (status, len(text)))
                 writer.write((b"Location: %s\r\n\r\n" % location if location else b"\r\n") + text)
                 await writer.drain()
         writer.close()

@@ -6,7 +6,7 @@ import time
 from urllib.parse import urlencode, urlsplit
 
 import pytest
-from router_lab import call, task, until, vhost
+from router_lab import app, call, task, until, vhost
 from small_prometheus import prometheus
 
 from services.console.explain import queries
@@ -17,6 +17,9 @@ pytestmark = pytest.mark.services
 def test_requests_count_for_their_application_also_without_a_healthy_task(edge, marathon, tasks, tmp_path):
     marathon.put(vhost("/shop/old", "old.example", [task("old.1", tasks.start("old.1"))], HAPROXY_0_BALANCE="source"))
     edge.serves("old.example")  # its own settings need a reload, so its backend has its name
+    marathon.put(vhost("/shop/tried", "tried.example", []))
+    marathon.put(app("/shop/tried.canary", [task("c.1", tasks.start("c.1"))], labels={"UTOPIA_CANARY": "100"}))
+    edge.serves("tried.example")
     marathon.put(vhost("/shop/new", "new.example", [task("new.1", tasks.start("new.1"))]))
     marathon.put(vhost("/shop/down", "down.example", []))
     edge.serves("new.example")
@@ -30,19 +33,21 @@ def test_requests_count_for_their_application_also_without_a_healthy_task(edge, 
             return call(urlsplit(url).port, f"/api/v1/query?{urlencode({'query': query})}").json()["data"]["result"]
 
         def values(query):
-            names, now = ["shop/old", "shop/new", "shop/down"], int(time.time())
+            names, now = ["shop/old", "shop/new", "shop/down", "shop/tried"], int(time.time())
             used = [each["metric"]["proxy"] for each in ask(queries.spares(names, now - 60, now))]
             result = ask(query(queries.Scope(names, used), 60))
             return {each["metric"]["app"].removeprefix("/shop/"): float(each["value"][1]) for each in result}
 
         def counted():
             assert [edge.get(f"{name}.example").status for name in ("old", "new", "down")] == [200, 200, 503]
-            return sum(value > 0 for value in values(queries.requests).values()) == 3
+            assert edge.name("tried.example") == "c.1"
+            return sum(value > 0 for value in values(queries.requests).values()) == 4
 
         until(counted, lambda: f"not all requests are counted: {values(queries.requests)}")
         assert {name: value > 0 for name, value in values(queries.failed).items()} == {
             "old": False,
             "new": False,
+            "tried": False,
             "down": True,
         }
         assert values(queries.response_time).keys() >= {"old", "new"}

@@ -97,6 +97,21 @@ def test_a_first_release_waits_for_its_callers_but_not_for_a_dead_agent(monkeypa
     scenario(play, agents=1)
 
 
+def test_a_canary_calls_as_its_application_and_gets_no_direct_calls():
+    async def play(cluster):
+        async with cluster.leading() as core:
+            mark = {"UTOPIA_CANARY": "50"}
+            called = container("/shop/db", {"UTOPIA_CALLERS": "bank/web"}), container("/shop/db.canary", mark)
+            await cluster.deploy(*called, *(container(f"/bank/{name}.canary", USES | mark) for name in ("web", "x")))
+            agent = await Agent(cluster).follow()
+            denied = {task.app: task.denied for task in agent.feed.tasks.values() if task.uses}
+            assert denied == {"/bank/web.canary": (), "/bank/x.canary": ("/shop/db",)}
+            [old] = core.registry.of("/shop/db").values()
+            assert [each.task for each in agent.instances] == [old.task_id]
+
+    scenario(play, agents=1)
+
+
 def test_a_new_leader_has_the_same_feed_and_waits_for_the_agent():
     async def play(cluster):
         async with cluster.leading() as core:

@@ -1,0 +1,35 @@
+"""Read what HAProxy has counted for a canary. The template fills a stick table for each."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import Counter
+
+from services.common.canary_counts import Counts, Side, bucket
+from services.router.haproxy import runtime
+
+# SIDE has all requests and the failures. SIDE:DIGITS:FIRST has the answers by microseconds: new:5:12 is 12000 to 12999.
+_ENTRY = re.compile(r" key=(old|new)(?::(\d+):(\d+))? .*\bgpc0=(\d+) .*\bhttp_req_cnt=(\d+)")
+_PID = re.compile(r"^Pid: (\d+)$", re.MULTILINE)
+
+
+def table(app: str, release: str) -> str:
+    """Return the name of the table for a release of the application."""
+    return "canary-" + hashlib.sha256(f"{app} {release}".encode()).hexdigest()[:16]
+
+
+async def read(worker: runtime.Runtime, name: str) -> Counts | None:
+    """Return the counts of the present process, or None if it has no such table. Raises RuntimeSocketError."""
+    info, entries = await worker.run(["show info", runtime.command("show", "table", name)])
+    pid = _PID.search(info)
+    if not pid or not entries.startswith("# table:"):
+        return None
+    totals = {"old": (0, 0), "new": (0, 0)}
+    times: dict[str, Counter[int]] = {side: Counter() for side in totals}
+    for side, digits, first, failed, requests in _ENTRY.findall(entries):
+        if digits:
+            times[side][bucket((int(first) + 0.5) * 10 ** (int(digits) - len(first)))] += int(requests)
+        else:
+            totals[side] = int(requests), int(failed)
+    return Counts(Side(*totals["old"], times["old"]), Side(*totals["new"], times["new"]), int(pid[1]))
