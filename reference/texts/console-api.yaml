@@ -140,6 +140,7 @@ POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment 
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
   A stream of events, also after the deployment's end. The release `current` is the one in progress.
 DELETE /v1/apps/{team}/{name}/deployments/current: The deployment that is being stopped.
+POST /v1/apps/{team}/{name}/deployments/current/promote: The deployment, with its `canary`.
 POST /v1/apps/{team}/{name}/turns/{ticket}: >-
   Takes or renews a place among the clients that wait to deploy. `ahead` lists who comes first.
   A place expires within 30 s, or with `leave`.

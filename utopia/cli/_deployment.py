@@ -14,6 +14,7 @@ from utopia.console import saved_rules
 from utopia.console.client import AwayError, Console, app_path
 from utopia.console.following import BACK, LOST, follow
 from utopia.console.turn import Turn
+from utopia.definition.canaries import NEXT_STEPS
 from utopia.errors import DeclinedError, Exit, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
@@ -35,6 +36,7 @@ class Deployment:
     wait: float = 0.0
     detach: bool = False
     verdict: bool | None = False
+    paused: bool = field(default=False, init=False)  # its canary waits
     _turn: Turn | None = field(default=None, init=False)
     _deadline: float = field(default=0.0, init=False)  # of `wait`
     _shown: list[str] = field(default_factory=list, init=False)
@@ -200,9 +202,9 @@ class Deployment:
             next_steps=["utopia status    shows whether the deployment has started"],
         ) from away
 
-    def follow(self, release: int, *, stops: bool = False) -> int:
+    def follow(self, release: int, *, stops: bool = False, promotes: bool = False, after: int = 0) -> int:
         """Show the events of a deployment, and return its exit status. `stops`: the aim is that it is rolled back."""
-        return _Follower(self, release, stops).run()
+        return _Follower(self, release, stops, promotes=promotes, after=after).run()
 
     def free_plan(self, request: Mapping[str, Any]) -> Json:
         """Return the plan when no other deployment is in progress."""
@@ -211,6 +213,10 @@ class Deployment:
             plan = self.plan(request)
             if not plan["running"] or plan.get("stops"):
                 return plan
+            if request["do"] == "scale" and plan["running"].get("canary") and self._may_wait():  # not for its end
+                self._show_once(_other(plan)[:1])
+                time.sleep(_ASK_SECONDS)
+                continue
             self._shown = []
             if self._may_wait():
                 self.screen.lines(_other(plan))
@@ -223,13 +229,14 @@ class Deployment:
     def _choose(self, plan: Json) -> None:
         """Let a person wait for the other deployment. Raise the error for everyone else."""
         self.screen.lines(_other(plan))
+        waits = plan["running"].get("canary", {}).get("stage") == "waiting"
         busy = UtopiaError(
             "another deployment is in progress; nothing was changed",
             Exit.IN_PROGRESS,
-            next_steps=["try again later, or wait with `--wait 10m`"],
+            next_steps=NEXT_STEPS if waits else ["try again later, or wait with `--wait 10m`"],
             more={"running": plan["running"]},
         )
-        if not self.screen.asks:
+        if waits or not self.screen.asks:
             raise busy
         self.screen.gap()
         question = "[w] wait, then show my plan again   [f] follow this deployment   [q] quit: "
@@ -255,11 +262,14 @@ class Deployment:
 class _Follower:
     """Shows one deployment. The platform conducts it, so this can stop at any time."""
 
-    def __init__(self, deployment: Deployment, release: int, stops: bool) -> None:
+    def __init__(
+        self, deployment: Deployment, release: int, stops: bool, *, promotes: bool = False, after: int = 0
+    ) -> None:
+        self._deployment, self._pauses = deployment, not (stops or promotes)
         self._screen, self._console = deployment.screen, deployment.console
         self._path = app_path(deployment.app, "deployments", release, "events")
         self._release, self._timeout = release, deployment.timeout
-        self._stops, self._after = stops, 0
+        self._stops, self._after = stops, after
         self._clock = self._progress = ""
         self._verdict_path = app_path(deployment.app, "releases", release, "verdict")
         waits = not self._screen.asks if deployment.verdict is None else deployment.verdict
@@ -284,12 +294,21 @@ class _Follower:
                     return self._watched(watch, deadline) if watch else status
                 elif document:
                     self._event(document)
+                    if self._pauses and "pause" in document:
+                        return self._paused(document["pause"])
                 if time.monotonic() > deadline:
                     return self._continues("The time is over. ", Exit.CONTINUES)
         except KeyboardInterrupt:
             self._screen.gap()
             return self._continues("", Exit.INTERRUPTED)
         raise AssertionError("a stream ends with an event or an error")
+
+    def _paused(self, pause: Json) -> int:
+        self._deployment.paused = True
+        self._screen.gap()
+        self._screen.line(f"Release {self._release} is not live yet. Testers reach it at {pause['url']}")
+        self._screen.lines(layout.steps("next: ", pause["next"]))
+        return int(pause["status"])
 
     def _watched(self, watch: Json, deadline: float) -> int:
         """Say that the platform watches the release, and wait for its verdict if that is wanted."""

@@ -50,7 +50,8 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
         if status := _status(screen, step):
             _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
             again = "the same command continues there; it skips what is done"
-            raise UtopiaError(f"`{do} --all` has stopped at {app}", status, next_steps=[again])
+            first = [f"utopia promote -a {app}"] if step.deployment.paused and status == Exit.CONTINUES else []
+            raise UtopiaError(f"`{do} --all` has stopped at {app}", status, next_steps=[*first, again])
         results[app] = _DONE[do] if step.plan["changed"] else "unchanged"
     if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
         what = f"the set is deployed, but there is a problem with {', '.join(sick)}"
@@ -61,7 +62,8 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
 def _status(screen: Screen, step: Step) -> int:
     with screen.about(step.member.path, step.deployment.app):
         try:
-            return step.deployment.run(step.request)
+            # Later members may need the new release, so a canary that waits stops the set.
+            return step.deployment.run(step.request) or (Exit.CONTINUES if step.deployment.paused else Exit.OK)
         except UtopiaError as error:
             error.what = error.what.replace("nothing was changed", f"{step.deployment.app} was not changed")
             screen.error(error)

@@ -38,6 +38,8 @@ def _remarks(releases: list[dict[str, Any]]) -> list[str]:
     for release in releases:
         if cause := ((release.get("verdict") or {}).get("error") or {}).get("cause"):
             lines.append(f"release {release['release']} failed: {cause}")
+        if (canary := release.get("canary")) and canary["verdict"] == "failed":
+            lines.append(f"release {release['release']} failed as a canary: {canary['text']}")
         if reason := release.get("no_rollback"):
             numbers.setdefault(reason, []).append(str(release["release"]))
     lines += [f"no rollback to {', '.join(each)}: {reason}" for reason, each in numbers.items()]

@@ -7,7 +7,7 @@ import argparse
 from utopia.cli._parser import duration, wait_option
 from utopia.screen.output import Screen
 
-HELP = "Return to the last good release. During a deployment: stop it"
+HELP = "Return to the last good release. During a deployment or a canary: stop it"
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:

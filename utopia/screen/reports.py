@@ -44,8 +44,15 @@ def _author(app: Json) -> str:
 def _remark(app: Json) -> str:
     if app["deploying"]:
         return "deploying"
+    if app.get("canary") and not app["problem"]:
+        return _canary(app["canary"])
     failure = f"{app['failure']}; " if app.get("failure") else ""
     return f"{failure}next: utopia why -a {app['team']}/{app['name']}" if app["problem"] else ""
+
+
+def _canary(canary: Json) -> str:
+    state = ", ".join(filter(None, (canary["verdict"], canary["stage"])))
+    return f"canary: release {canary['release']} with {canary['share']}% of the requests, {state}"
 
 
 def one_app(environment: str, app: Json) -> list[str]:
@@ -62,6 +69,8 @@ def one_app(environment: str, app: Json) -> list[str]:
     lines += [f"{name}: {text}" for name, text in app.get("routing", {}).items()]
     if app["deploying"]:
         lines.append("deploying")
+    if canary := app.get("canary"):
+        lines += [_canary(canary), *(f"  {text}" for text in (canary["text"], f"testers: {canary['url']}") if text)]
     lines += [f"warning: {text}" for text in app.get("reminders", ())]
     if processes := app.get("processes"):
         table = [(each["name"], healthy(each), f"{each['memory']} MiB", each["problem"]) for each in processes]
@@ -120,6 +129,9 @@ def _result(release: Json) -> str:
         marks.append(f"{release['do']} of the data")
     elif release.get("copy_of"):
         marks.append(f"rollback to {release['copy_of']}")
+    if canary := release.get("canary"):
+        marks.append(f"canary: {canary['verdict'] or 'no verdict'}")
+        marks += [f"promoted by {canary['promoted_by']}"] if canary["promoted_by"] else []
     secrets = [f"secret {name} {old} -> {new}" for name, (old, new) in release.get("secrets", {}).items()]
     marks += secrets if len(secrets) < 3 else [f"{len(secrets)} secrets"]
     return str(release["result"] or "in progress") + (f" ({', '.join(marks)})" if marks else "")

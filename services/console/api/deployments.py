@@ -114,10 +114,10 @@ async def stop(request: web.Request) -> web.Response:
     return web.json_response(found.document(), status=202)
 
 
-async def halt(request: web.Request, app: str) -> Running:
+async def halt(request: web.Request, app: str, release: int | None = None) -> Running:
     """Stop the deployment in progress, and record it. Raise ConsoleError."""
     person = permit(request, "rollback", app.partition("/")[0])
-    found = await requests.stop(request.app[CONSOLE], app, person.name)
+    found = await requests.stop(request.app[CONSOLE], app, person.name, release)
     audit.record(person.name, "stop", "started", source=source(request), app=app, release=found.job.release)
     return found
 

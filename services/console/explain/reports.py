@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from services.console import moved
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import (
+    canary,
     certificates,
     changed_secrets,
     evidence,
@@ -38,6 +39,7 @@ from services.console.records.addresses import address, tcp_address
 from services.console.records.documents import LIVE, Release
 from services.console.records.spec import Spec
 from utopia.definition import Application
+from utopia.definition.canaries import id_of
 
 Json = dict[str, Any]
 MOST = 50  # applications whose deployments in Marathon are explained
@@ -56,6 +58,11 @@ async def _rows(console: Console) -> list[Json]:
         evidence.unreached(console),
         evidence.failing(console),
     )
+    # A canary may wait for days, and must not hide the problems of the old release.
+    ids = {each["id"] for each in documents}
+    tried = await asyncio.gather(*(running.read(console.store, name) for name in deploying if id_of(name) in ids))
+    steady = {each.job.app: {"canary": each.canary} for each in tried if each and each.is_steady}
+    deploying = [name for name in deploying if name not in steady]
     changing = {str(each["id"]).strip("/"): each["deployments"] for each in documents if each.get("deployments")}
     others = [name for name in changing if name not in deploying][:MOST]
     latest = await asyncio.gather(*(recent.read(console, name) for name in others))
@@ -65,6 +72,7 @@ async def _rows(console: Console) -> list[Json]:
         if _failed(releases, [str(each["id"]) for each in changing[name]])
     ]
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
+    rows = [row | steady.get(f"{row['team']}/{row['name']}", {}) for row in rows]
     rows = sorted([*rows, *await first_release.rows(console, rows)], key=lambda row: f"{row['team']}/{row['name']}")
     return await jobs.in_rows(console, rows)
 
@@ -111,10 +119,10 @@ async def _with_workers(
 
 
 async def _state(console: Console, name: str) -> Json:
-    found, releases, job, failing = await asyncio.gather(
+    found, releases, active, failing = await asyncio.gather(
         situation.observed(console, name),
         recent.read(console, name),
-        running.job_of(console.store, name),
+        running.read(console.store, name),
         evidence.failing(console),
     )
     attribution = Attribution(console, name)
@@ -122,8 +130,9 @@ async def _state(console: Console, name: str) -> Json:
     live = situation.live_release(found, releases)
     settings = (await specs.live(console, found, live)).application
     now, start = time.time(), settings.health.start if settings.health else 0
+    is_busy = active is not None and not active.is_steady
     row = status.one(
-        found, job is not None, now, failed=_failed(releases, found.deployments), failing=failing.get(name), start=start
+        found, is_busy, now, failed=_failed(releases, found.deployments), failing=failing.get(name), start=start
     )
     answering = await serving.releases(attribution, found)
     failure = "" if row["deploying"] else serving.failure(found, live, answering)
@@ -132,6 +141,7 @@ async def _state(console: Console, name: str) -> Json:
         "problem": lost_data.SHORT if await lost_data.host(console, found) else row["problem"] or failure,
         "failure": failure,
         "serving": answering,
+        **({"canary": active.canary} if active and active.canary else {}),
         "release_age": short_duration(max(0.0, now - live.at)) if live else "",  # a restart resets `age`
         "address": tcp_address(settings),
         "routing": summary(settings),
@@ -150,7 +160,9 @@ async def _state(console: Console, name: str) -> Json:
 async def explanation(console: Console, name: str) -> Json:
     """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError."""
     found, failed = await asyncio.gather(_with_workers(console, name, _explanation), jobs.failed(console, name))
-    document = jobs.in_explanation(in_explanation(*found), failed)
+    active = await running.read(console.store, name)
+    document = in_explanation(*found, has_canary=bool(active and active.canary))
+    document = jobs.in_explanation(canary.in_explanation(document, active), failed)
     document = await refused_calls.in_explanation(console, name, document)
     document["risks"] = [*await changed_secrets.risks(console, name), *document["risks"]]
     if document["problems"]:

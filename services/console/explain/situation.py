@@ -57,14 +57,15 @@ async def observed(console: Console, name: str) -> App:
 
 async def gather(console: Console, name: str) -> Situation:
     """Return the situation of TEAM/NAME. Raise ConsoleError. Sources that only help may be away."""
-    app, queue, releases, job, starts, failing = await asyncio.gather(
+    app, queue, releases, active, starts, failing = await asyncio.gather(
         observed(console, name),
         marathon_lists.queue(console, f"/{name}"),
         recent.read(console, name),
-        running.job_of(console.store, name),
+        running.read(console.store, name),
         usage.starts(console, f"/{name}"),
         evidence.failing(console),
     )
+    job = active.job if active and not active.is_steady else None
     live = live_release(app, releases)
     newest = (live.copy_of or live.release) if live else 0  # as `rollback` does: never forward to what was left
     previous = next((each for each in releases if each.release < newest and each.result == LIVE), None)

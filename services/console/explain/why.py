@@ -100,7 +100,11 @@ def _undone(release: Release, cause: str) -> Problem:
         outcome(release),
         facts=[("cause", cause)] if cause else [],
         # Without a version, it was never sent: its release command has failed.
-        next=[f"utopia logs --release {release.release}" if release.version else "utopia job logs release"],
+        next=[
+            f"utopia logs --release {release.release}"
+            if release.version or release.canary
+            else "utopia job logs release"
+        ],
     )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from utopia.definition.canaries import PROCESS
 from utopia.definition.processes import MAIN
 
 Json = dict[str, Any]
@@ -24,13 +25,19 @@ def in_state(main: Json, workers: Mapping[str, Json]) -> Json:
     }
 
 
-def in_explanation(main: Json, workers: Mapping[str, Json]) -> Json:
+def in_explanation(main: Json, workers: Mapping[str, Json], *, has_canary: bool = False) -> Json:
     """Return the answer to `utopia why` with the problems of the workers."""
-    problems = [_of_process(name, problem) for name, each in workers.items() for problem in each["problems"]]
+    problems = [
+        _of_process(name, problem, is_canary=has_canary and name == PROCESS)
+        for name, each in workers.items()
+        for problem in each["problems"]
+    ]
     titles = [f"{name}: {each['title']}" for name, each in workers.items()]
     return {**main, "title": "; ".join([main["title"], *titles]), "problems": [*main["problems"], *problems]}
 
 
-def _of_process(name: str, problem: Json) -> Json:
+def _of_process(name: str, problem: Json, *, is_canary: bool) -> Json:
+    if is_canary:
+        return {**problem, "text": f"The canary: {problem['text']}"}
     steps = [step.replace(" in utopia.yaml", f" under `processes.{name}` in utopia.yaml") for step in problem["next"]]
     return {**problem, "text": f"Process {name}: {problem['text']}", "next": steps}

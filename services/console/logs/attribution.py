@@ -52,6 +52,9 @@ class Attribution:
             number = number or await self._labelled(f"/{self.app}.{name}", version)
         if number is not None:
             return number
+        for release in await self._latest():
+            if release.canary and version in release.canary["versions"]:
+                return release.release
         older = [release for release in await self._latest() if release.version and release.version <= version]
         return max(older, key=lambda release: release.version).release if older else None
 

@@ -7,6 +7,9 @@ from dataclasses import dataclass, field
 from services.console.records.actions import kind_of
 from services.console.records.documents import Job, Journal, Json, load
 from services.console.records.spec import Spec
+from utopia.definition import Application
+from utopia.definition.canaries import size
+from utopia.rules.quota import Use
 
 STARTING, COMPARING, WAITING, PROMOTING, STOPPING = "starting", "comparing", "waiting", "promoting", "stopping"
 STEADY = (COMPARING, WAITING)  # both releases serve, and no instance is being replaced
@@ -23,6 +26,7 @@ class State:
     old: Json = field(default_factory=dict)  # its numbers
     new: Json = field(default_factory=dict)
     evidence: Json = field(default_factory=dict)
+    announced: list[str] = field(default_factory=list)  # the verdicts that have an event
     versions: list[str] = field(default_factory=list)  # of the canary in Marathon
     since: float = 0.0  # when all its instances served
     known_exit: str = ""  # the last task that ended before that
@@ -34,6 +38,18 @@ def is_due(do: str, spec: Spec, before: Spec | None) -> bool:
     new, old = spec.application, before.application if before else None
     is_wanted = new.update.canary is not None and kind_of(do).new_settings
     return is_wanted and old is not None and old.instances > 0 and new.instances > 0
+
+
+def use(app: Application) -> Use:
+    """Return what the canary of a release takes of its team's quota."""
+    instances = size(app.update.canary or 0, app.instances)
+    return Use(app.cpu * instances, app.memory * instances, instances)
+
+
+def summary(job: Job, state: State) -> Json:
+    """Return `canary` of the release's record."""
+    kept = {"verdict": state.verdict, "text": state.text, "versions": state.versions}
+    return {"share": (job.canary or {})["share"], "promoted_by": job.promoted_by, **kept}
 
 
 def document(job: Job, journal: Journal | None) -> Json | None:

@@ -15,6 +15,7 @@ from services.console.records.documents import LIVE, Json, Release
 from services.console.records.running import Running
 from services.console.records.spec import Spec
 from services.console.records.workers import counted, named, process_of, read
+from utopia.definition.labels import CANARY
 
 RELEASE = specs.RELEASE
 
@@ -91,7 +92,8 @@ async def gather(console: Console, app: str) -> Facts:
         history.latest(console.store, app),
     )
     facts, found = await asyncio.gather(of(console, app, live, releases), read(console, app, named(releases)))
-    return replace(facts, running=active, workers={name: each for name, each in found.items() if process_of(each)})
+    workers = {name: each for name, each in found.items() if process_of(each) and CANARY not in each.labels}
+    return replace(facts, running=active, workers=workers)
 
 
 async def of(console: Console, app: str, live: App | None, releases: Sequence[Release]) -> Facts:

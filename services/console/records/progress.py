@@ -22,10 +22,11 @@ MOST_LINES = 5  # of the answer to a health check
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """One line for people, and details below it."""
+    """One line for people, and details below it. `pause`: a canary begins to wait, so clients stop following."""
 
     text: str
     lines: tuple[str, ...] = ()
+    pause: dict[str, Any] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,12 +11,17 @@ from services.console.platform.marathon import App
 from services.console.records import recent
 from services.console.records.documents import Release
 from services.console.records.spec import Spec
-from utopia.definition import labels, processes
+from utopia.definition import canaries, labels, processes
 
 
 def named(releases: Iterable[Release]) -> list[str]:
-    """Return the processes of all these releases. A failed one may have left some behind."""
-    return sorted({name for each in releases for name in (each.spec or {}).get("application", {}).get("processes", ())})
+    """Return the processes of all these releases. A failed one may have left some behind. A canary counts as one."""
+    found: set[str] = set()
+    for each in releases:
+        found.update(
+            (each.spec or {}).get("application", {}).get("processes", ()), [canaries.PROCESS] if each.canary else ()
+        )
+    return sorted(found)
 
 
 def process_of(app: App) -> str:

@@ -31,19 +31,20 @@ class Traffic(NamedTuple):
 
 async def crash(console: Console, watch: Watch, app: App) -> Failed | None:
     """Return the failure if an instance of the release has ended by its own fault."""
-    if failed := await _crash(console, watch, app, watch.known_exit):
+    if failed := await crash_of(console, watch.release, app, watch.known_exit):
         return failed
     for name, worker in (await workers.read(console, watch.app, watch.workers)).items():
-        if failed := await _crash(console, watch, worker, watch.workers[name]):
+        if failed := await crash_of(console, watch.release, worker, watch.workers[name]):
             return replace(failed, text=f"{name}: {failed.text}", cause=f"{name}: {failed.cause}")
     return None
 
 
-async def _crash(console: Console, watch: Watch, app: App, known_exit: str) -> Failed | None:
+async def crash_of(console: Console, release: int, app: App, known_exit: str) -> Failed | None:
+    """Return the crash of a release in one process, unless it is that of the task `known_exit`."""
     last = app.failure
     if last is None or last.task == known_exit or not failures.is_crash(last):
         return None
-    if await Attribution(console, app.id.strip("/")).release(last.version) != watch.release:
+    if await Attribution(console, app.id.strip("/")).release(last.version) != release:
         return None
     if last.state == "TASK_KILLED" and await mesos.silent(console, [last.host]):  # checks fail on a dead host, too
         return None

@@ -15,6 +15,7 @@ from services.console.records import running, watches
 from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
 from services.console.releases import interrupted, watching
+from services.console.releases.canary import Canary
 from services.console.releases.deployment import Deployment
 from services.console.releases.recorder import Recorder
 
@@ -29,7 +30,7 @@ Begin = Callable[[Console, Job], Awaitable[tuple[Recorder, Deployment]]]
 async def begin_deployment(console: Console, job: Job) -> tuple[Recorder, Deployment]:
     """Return the record of a job, and what conducts it. Raise AwayError and ReplacedError."""
     recorder = await Recorder.begin(console, job)
-    return recorder, Deployment(console, recorder)
+    return recorder, (Canary if job.canary else Deployment)(console, recorder)
 
 
 async def run(console: Console, begin: Begin = begin_deployment) -> None:

@@ -78,7 +78,9 @@ class Deployment:
         if self._record.journal.step == ENDED:
             await self._record.unlock()
             return
-        app = await marathon.read(self._console.marathon, self.job.app_id)
+        await self._step(await marathon.read(self._console.marathon, self.job.app_id))
+
+    async def _step(self, app: App | None) -> None:
         match self._record.journal.step:
             case release_command.STEP:
                 await release_command.advance(self._console, self._record, app)

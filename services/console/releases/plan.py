@@ -22,6 +22,7 @@ from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
+    canary_plan,
     databases,
     digests,
     draft,
@@ -36,7 +37,7 @@ from services.console.releases import (
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
 from services.console.rules import checks, data, house, neighbours, surroundings, trial
-from services.console.rules.finding import Finding, Proposal
+from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 
 
@@ -61,6 +62,8 @@ class Plan:
     move: Json | None = None  # of `data`: `from` and `to`, and its `bytes` if they are known
     commands: Sequence[command_lines.Line] = ()
     databases: Sequence[Json] = ()  # the deployments that must come first
+    canary: Json | None = None  # of the job, if the release begins as one
+    beside: bool = False  # it scales next to a canary, which keeps the lock
 
 
 async def make(console: Console, app: str, request: Request, *, automatic: bool = False) -> Plan:
@@ -130,10 +133,27 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     if drafted.changed:
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
+    plan = await _with_canary(console, plan, request, spec)
     commands = command_lines.of(spec, proposal.program) if request.kind.reads_file else []
     return replace(
         plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands, databases=first.due
     )
+
+
+async def _with_canary(console: Console, plan: Plan, request: Request, spec: Spec) -> Plan:
+    """Return the plan with its own canary, or next to the one that runs. Raise ConsoleError."""
+    facts, drafted = plan.facts, plan.draft
+    if facts.running:
+        return replace(plan, beside=request.kind.scales and facts.running.admits_scaling)
+    if not drafted.changed:
+        return plan
+    canary = canary_plan.wanted(console.settings, request.do, spec, facts)
+    if canary and facts.spec:
+        refuse(await canary_plan.findings(console, spec, facts.spec))
+        if plan.capacity["fits"]:
+            plan = replace(plan, capacity=await canary_plan.room(console, spec, facts, request.left) or plan.capacity)
+    lines = [*drafted.changes, *canary_plan.lines(request.do, spec, canary)]
+    return replace(plan, canary=canary, draft=replace(drafted, changes=lines))
 
 
 UNKNOWN: Json = {"fits": True, "text": "", "lines": []}
@@ -252,12 +272,13 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "rules": plan.ruling.document() if plan.ruling else None,
         "capacity": plan.capacity,
         "base": facts.base + plan.mark,
-        "running": facts.running.document() if facts.running else None,
+        "running": facts.running.document() if facts.running and not plan.beside else None,
         "stops": plan.stops,
         "watch": verdicts.pending(plan.watch) if plan.watch else None,
         "failed_as": _failed_as(plan),
         **({"commands": [line.document() for line in plan.commands]} if plan.commands else {}),
         **({"databases": plan.databases} if plan.databases else {}),
+        **({"canary": plan.canary} if plan.canary else {}),
         **({"move": plan.move} if plan.move else {}),
     }
 

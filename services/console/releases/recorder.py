@@ -15,7 +15,7 @@ from services.console.platform.marathon import short_id
 from services.console.records import documents, history, journals, running
 from services.console.records.documents import Job, Journal, Json
 from services.console.records.progress import Event
-from services.console.releases import ends
+from services.console.releases import canary_instances, ends
 from services.console.webhooks import messages, outbox
 
 log = logging.getLogger(__name__)
@@ -49,6 +49,7 @@ class Recorder:
         kept = list(self.journal.events)
         kept += [
             {"n": len(kept) + n, "at": at, "text": event.text, "lines": list(event.lines)}
+            | ({"pause": event.pause} if event.pause else {})
             for n, event in enumerate(events, 1)
         ]
         journal = replace(self.journal, events=kept, **changes)
@@ -65,6 +66,8 @@ class Recorder:
     async def unlock(self) -> None:
         """Record the result, and unlock the application. Clients see the end after this."""
         store, job, end = self._console.store, self.job, self.journal.end or {}
+        if job.canary:  # however the deployment has ended, no canary outlasts its lock
+            await canary_instances.retire(self._console, job)
         if job.makes_release:
             fields = {name: end[name] for name in ("result", "seconds", "left")}
             await history.change(store, job.app, job.release, **fields)

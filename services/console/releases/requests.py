@@ -18,12 +18,13 @@ from services.console.records.documents import LIVE, Job, Journal, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import databases, draft, release_command
+from services.console.releases import canary_plan, databases, draft, release_command
 from services.console.releases import plan as planning
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import checks, house, way_back
 from services.console.rules.finding import Proposal
+from utopia.definition import canaries
 from utopia.definition.marathon import rule_routes
 
 
@@ -65,6 +66,7 @@ async def launch(console: Console, plan: Plan, request: Request, by: str, first:
         return Started(planning.document(console, plan), False)
     job = replace(_job(console, plan, request, by), undoable=await _undoable(console, plan, request))
     job = _with_workers(job, plan, request)
+    first = canary_plan.JOURNAL if plan.canary else first
     if plan.move:  # the settings stay, so there is nothing to watch or to roll back to
         job = replace(job, source=plan.move["from"], target=plan.move["to"], watch=0, undoable=False)
     if not request.kind.removes:
@@ -76,16 +78,18 @@ async def launch(console: Console, plan: Plan, request: Request, by: str, first:
             await release_command.prepare(console, job, plan.draft.spec)
             if first:
                 await journals.begin(console.store, job, replace(first, id=job.id))
-        if not await running.start(console.store, job):
+        if not await (running.start_beside if plan.beside else running.start)(console.store, job):
             if job.makes_release:
                 await history.forget(console.store, app, job.release)
             raise in_progress(console, app, await running.read(console.store, app))
     return Started(planning.document(console, plan, job.release), True)
 
 
-async def stop(console: Console, app: str, by: str) -> Running:
-    """Stop the deployment in progress and roll it back. Raise ConsoleError if there is none."""
+async def stop(console: Console, app: str, by: str, release: int | None = None) -> Running:
+    """Stop the deployment in progress and roll it back. Raise ConsoleError if there is none, or not of `release`."""
     while found := await running.read(console.store, app):
+        if release not in (None, found.job.release):
+            raise unchanged(f"release {found.job.release} is being deployed, not {release}", 409, "utopia status")
         if found.job.stopped_by or await running.stop(console.store, found, by):
             return found
     raise ConsoleError(
@@ -104,6 +108,7 @@ def in_progress(console: Console, app: str, found: Running | None) -> ConsoleErr
     return unchanged(
         "another deployment is in progress",
         409,
+        *(canaries.NEXT_STEPS if found and found.is_steady else ()),
         "try again later, or wait with `--wait 10m`",
         status=Exit.IN_PROGRESS,
         lines=lines,
@@ -114,7 +119,7 @@ def in_progress(console: Console, app: str, found: Running | None) -> ConsoleErr
 def _check(console: Console, plan: Plan) -> None:
     """Raise ConsoleError if the deployment cannot start."""
     facts = plan.facts
-    if facts.running:
+    if facts.running and not plan.beside:
         raise in_progress(console, facts.app, facts.running)
     if facts.deployments and not facts.left:
         raise unchanged(
@@ -165,6 +170,7 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
         changed=_suspects(drafted.changes),
         watch=drafted.spec.application.update.watch if drafted.spec and drafted.definition else 0,
         clears=facts.left,
+        canary=plan.canary,
         revisions=drafted.release.get("secrets", {}),
         url=address(console.settings, facts.app, drafted.routes),
     )

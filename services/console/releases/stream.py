@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
 from services.console.records import history, journals, running, watches
-from services.console.records.documents import Journal, Json
+from services.console.records.documents import Job, Journal, Json, load
 
 SECONDS = 0.4  # between two checks
 
@@ -62,6 +62,8 @@ async def known(console: Console, app: str, release: int | None) -> Events:
     job = await running.job_of(store, app)
     if release is None and job:
         release = job.release
+    if job and job.beside and job.beside["release"] == release:
+        job = load(Job, job.beside)
     journal = None if release is None else await journals.of_release(store, app, release)
     active = job is not None and job.release == release
     if release is None or (journal is None and not active):

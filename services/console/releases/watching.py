@@ -129,7 +129,7 @@ async def _replaced_instances(console: Console, watch: Watch, app: App) -> bool:
     """Return whether a restart or another deployment has followed the release's own."""
     record = await history.read(console.store, watch.app, watch.release)
     later = [number for number in await history.numbers(console.store, watch.app) if number > watch.release]
-    started = any(each.version for each in await history.latest(console.store, watch.app, len(later)))
+    started = any(each.version or each.canary for each in await history.latest(console.store, watch.app, len(later)))
     return record is None or started or app.config_version > record.version
 
 

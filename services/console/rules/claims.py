@@ -72,7 +72,7 @@ async def _counts(store: Store, job: str, claim: Json) -> bool:
     if time.time() < claim["until"]:
         return True
     lock = await running.job_of(store, claim["app"])
-    return lock is not None and lock.id == job
+    return lock is not None and job in (lock.id, (lock.beside or {}).get("id"))
 
 
 async def add(store: Store, known: Account, job: Job, use: Use) -> bool:

@@ -13,15 +13,16 @@ from services.console import audit
 from services.console.errors import AwayError, ConsoleError, unchanged
 from services.console.phrases import count, joined
 from services.console.platform.context import Console
-from services.console.records import workers
+from services.console.records import canaries, workers
 from services.console.records.actions import HasKind, kind_of
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Job, Json
 from services.console.records.facts import Facts
-from services.console.records.spec import Spec
+from services.console.records.spec import Spec, load
 from services.console.rules import claims, finding, published, waivers
 from services.console.rules.claims import Account
 from services.console.rules.published import Published
 from services.console.settings import Settings
+from utopia.definition import processes
 from utopia.rules import quota
 from utopia.rules.book import ERROR, WARN, Book
 from utopia.rules.catalogue import FREEZE, QUOTA
@@ -40,6 +41,7 @@ class Action(HasKind):
     """`spec` would replace `before`. `undoes`: a rollback that takes back a new or failed release.
 
     `in_file`: the numbers of instances in the file of a deployment, by process; "" is the main one.
+    `tried`: the release that runs as a canary meanwhile, with the numbers of instances that `scale` gives it.
     """
 
     do: str
@@ -48,6 +50,7 @@ class Action(HasKind):
     changed: bool = True
     undoes: bool = False
     in_file: Mapping[str, int] = field(default_factory=dict)
+    tried: Spec | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,6 +125,7 @@ async def rule_on(
     action = Action(
         do=do, spec=spec, before=facts.spec, changed=changed, undoes=undoes(facts, copy_of), in_file=in_file or {}
     )
+    action = replace(action, tried=_tried(facts, spec) if action.kind.scales else None)
     app, settings = spec.application, console.settings
     rules, own = await asyncio.gather(published.read(console.store, newest=True), waivers.of_app(console.store, app.id))
     account = await claims.account(console, app.team) if rules.book.limits(app.team) else None
@@ -135,6 +139,19 @@ async def rule_on(
     then = account and replace(account, uses={**account.uses, app.id: quota.of_application(app)})
     back = Action(do=do, spec=facts.spec, before=spec)
     return replace(ruling, one_way=verdict_on(settings, rules.book, own, back, then).broken(ERROR))
+
+
+def _tried(facts: Facts, scaled: Spec) -> Spec | None:
+    number = facts.running.job.release if facts.running and facts.running.canary else None
+    stored = next((each.spec for each in facts.releases if each.release == number), None)
+    if not stored:
+        return None
+    new = load(stored).scaled(scaled.application.instances)
+    for name in new.application.processes.keys() & scaled.application.processes.keys():
+        new = new.with_application(
+            processes.scaled(new.application, name, scaled.application.processes[name].instances)
+        )
+    return new
 
 
 async def blocking(console: Console, spec: Spec) -> list[str]:
@@ -176,7 +193,12 @@ def _uses(action: Action, account: Account) -> tuple[quota.Use, quota.Use]:
     before = account.uses.get(action.spec.application.id, quota.Use())
     if action.before:  # a process that is missing now must not turn `scale 0` into growth
         before |= quota.of_application(action.before.application)
-    return before, quota.of_application(action.spec.application)
+    after = quota.of_application(action.spec.application)
+    if action.tried:  # the canary follows the new number, and so does its release at the promotion
+        after = (after + canaries.use(action.tried.application)) | quota.of_application(action.tried.application)
+    elif action.before and action.changed and canaries.is_due(action.do, action.spec, action.before):
+        after |= quota.of_application(action.before.application) + canaries.use(action.spec.application)
+    return before, after
 
 
 def _with_action(settings: Settings, book: Book, action: Action, verdict: Verdict) -> Verdict:

@@ -32,6 +32,20 @@ def of_deployment(settings: Settings, job: Job, end: Json) -> Json:
     return {**body, "release": job.release, **fields}
 
 
+def of_canary(settings: Settings, job: Job, pause: Json, now: float) -> Json:
+    """Return the body for a canary that begins to wait."""
+    result, summary = pause["verdict"] or "not compared", _line(pause["text"])
+    body = _body(settings, f"canary-{job.id}-{result}", job.app, now, summary)
+    return {
+        **body,
+        "release": job.release,
+        "by": job.by,
+        "ok": not pause["status"],
+        "result": result,
+        "summary": summary,
+    }
+
+
 def of_verdict(settings: Settings, watch: Watch, verdict: Json) -> Json:
     """Return the body for the end of a release's watch."""
     fields, name = _outcome(verdict), f"verdict-{watch.app}-{watch.release}-{watch.began:.0f}"

@@ -1,0 +1,24 @@
+"""Add the canary of an application to the answer of `utopia why`. Pure."""
+
+from __future__ import annotations
+
+from services.console.explain.problem import Problem
+from services.console.records.canaries import FAILED
+from services.console.records.documents import Json
+from services.console.records.running import Running
+from utopia.definition.canaries import NEXT_STEPS
+
+
+def in_explanation(document: Json, found: Running | None) -> Json:
+    """Return it with a note about the canary. One that has failed and still serves is a problem."""
+    if found is None or (canary := found.canary) is None or not found.is_steady:
+        return document
+    has_failed = canary["verdict"] == FAILED
+    facts = {"verdict": canary["verdict"] or "none", "found": canary["text"], "testers": canary["url"]}
+    entry = Problem(
+        f"Release {canary['release']} is a canary with {canary['share']}% of the requests.",
+        facts=[(name, text) for name, text in facts.items() if text],
+        next=list(NEXT_STEPS[1:] if has_failed else NEXT_STEPS),
+    )
+    kind = "problems" if has_failed else "notes"
+    return {**document, kind: [entry.document(), *document[kind]]}

@@ -1,0 +1,35 @@
+"""Promote a canary."""
+
+from __future__ import annotations
+
+import argparse
+
+from utopia.cli._parser import duration
+from utopia.screen.output import Screen
+
+HELP = "Give all requests to the release that runs as a canary"
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add the options."""
+    parser.add_argument("release", nargs="?", type=int, metavar="N", help="only if the canary is this release")
+    parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
+    parser.add_argument(
+        "--verdict",
+        action=argparse.BooleanOptionalAction,
+        help="wait until the watch after the deployment is over; default: only without a terminal",
+    )
+
+
+def run(args: argparse.Namespace, screen: Screen) -> int:
+    """Return the result of the deployment."""
+    from utopia.cli import _context
+    from utopia.cli._deployment import Deployment
+    from utopia.console.client import app_path
+
+    console, app = _context.console(args), _context.app(args)
+    found = console.post(app_path(app, "deployments/current/promote"), {"release": args.release})
+    screen.json({"promoted": found})
+    screen.line(f"Promoting release {found['release']} of {app} on {console.environment.name}.")
+    deployment = Deployment(screen=screen, console=console, app=app, timeout=args.timeout, verdict=args.verdict)
+    return deployment.follow(found["release"], after=found["after"], promotes=True)
