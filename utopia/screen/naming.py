@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 
 _READ_A_FILE = ("deploy", "plan", "run", "validate")
 _OF_AN_APPLICATION = ("config", "data", "exec", "job", "logs", "releases", "remove", "restart", "rollback", "rules")
-_NAMES = "|".join((*_READ_A_FILE, *_OF_AN_APPLICATION, "calls", "scale", "secret", "status", "why"))
+_NAMES = "|".join((*_READ_A_FILE, *_OF_AN_APPLICATION, "calls", "promote", "scale", "secret", "status", "why"))
 _COMMAND = re.compile(rf"(?:^ *|: +|`)utopia ({_NAMES})\b.*?(?=  | < | -- |[`,;]|$)")
 
 

@@ -33,6 +33,7 @@ from utopia.definition.canaries import AUTO, size
 
 STEP = "canary"
 _SAVE_SECONDS = 5.0  # between writes of the evidence. The edges' counters let the next leader catch up
+_GRACE_SECONDS = 60.0  # beyond `update.compare`, so that a moment of doubt fails no pipeline
 _MOST_VERSIONS = 50
 
 
@@ -156,7 +157,9 @@ class Canary(Deployment):
     async def _decide(self, result: str, own: App, now: float) -> None:
         """Promote, or wait. The comparison goes on meanwhile, so more requests can still bring a verdict."""
         state, is_automatic = self._state, self._wanted["promote"] == AUTO
-        if (result or is_automatic) and now < state.since + self._wanted["compare"]:
+        may_pass_soon = result == verdict.TOO_FEW and state.stage == COMPARING and state.new["requests"]
+        due = state.since + self._wanted["compare"] + (_GRACE_SECONDS if may_pass_soon else 0)
+        if (result or is_automatic) and now < due:
             return
         reached = {verdict.SAME: canaries.PASSED, verdict.TOO_FEW: canaries.TOO_FEW, "": ""}[result]
         obstacle = ""

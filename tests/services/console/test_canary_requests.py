@@ -1,0 +1,106 @@
+"""Canaries under about 50 real requests a second, with real HAProxy, router, scheduler, ZooKeeper and consoles."""
+
+import json
+import signal
+
+import pytest
+from console_lab import HOST, utopia_yaml
+from serving_lab import ServingLab
+from steady_client import SteadyClient
+from waiting import eventually
+
+pytestmark = [pytest.mark.nightly, pytest.mark.timeout(600)]
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with ServingLab(tmp_path_factory.mktemp("edge")) as lab:
+        yield lab
+
+
+def deploy(site, app, version, update="canary: 10%", **config):
+    file = utopia_yaml(app, update=f"{{watch: 0, {update}}}", config=json.dumps({"VERSION": version, **config}))
+    return site.client().deploy(app, file)["release"]
+
+
+def users(site, app, suffix=""):
+    return SteadyClient(HOST, site.port, f"{app.partition('/')[2]}{suffix}.localhost", pause=0.045)
+
+
+def sample(site, app, number, suffix=""):
+    with users(site, app, suffix) as client:
+        eventually(lambda: client.seen.requests > number, 120, site.logs)
+    return client.seen
+
+
+def tasks(site, app):
+    return {each["id"] for each in site.marathon("/v2/tasks")["tasks"] if each["appId"].startswith(f"/{app}")}
+
+
+def canary(site, app):
+    return site.client().ask("GET", f"/v1/apps/{app}")["canary"]
+
+
+@pytest.fixture(autouse=True)
+def old(site, app):
+    assert site.client().follow(app, deploy(site, app, "old"))[1]["status"] == 0
+    eventually(lambda: not sample(site, app, 10).failures, 60, site.logs)
+    return tasks(site, app)
+
+
+@pytest.mark.parametrize(
+    ("config", "cause", "most"), [({"FAILS": 5}, "fails more often", 30), ({"MILLISECONDS": 90}, "is slower", 0)]
+)
+def test_worse(site, app, old, config, cause, most):
+    with users(site, app) as client:
+        texts, end = site.client().follow(app, deploy(site, app, "new", **config))
+    print(*texts, end, client.summary(), sep="\n")  # noqa: T201 - the result of the measurement
+    assert (end["status"], cause in end["error"]["cause"]) == (21, True)
+    assert len(client.seen.failures) <= most
+    assert all(reason == "HTTP 500 new" for _, _, reason in client.seen.failures)
+    assert tasks(site, app) == old
+
+
+def test_a_new_leader_and_a_restarted_edge_change_neither_share_nor_verdict(site, app):
+    deploy(site, app, "new", "canary: 10%, compare: 40s, promote: manual")
+    with users(site, app):
+        eventually(lambda: canary(site, app)["new"].get("requests", 0) > 60, 120, site.logs)
+    before, instances = canary(site, app)["new"]["requests"], tasks(site, app)
+    leader = site.leader()
+    leader.end(signal.SIGKILL)
+    site.restart_edge()
+    site.leader(after=leader)
+    leader.start()
+    seen = sample(site, app, 1200)
+    assert 0.06 < seen.bodies["new"] / seen.bodies.total() < 0.14
+    eventually(lambda: canary(site, app)["new"]["requests"] >= before + seen.bodies["new"], 30, site.logs)
+    assert tasks(site, app) == instances
+    with users(site, app) as client:
+        pause = next(event["pause"] for event in site.client().events(app) if "pause" in event)
+        assert (pause["verdict"], pause["status"]) == ("passed", 0), pause
+        site.client().ask("POST", f"/v1/apps/{app}/deployments/current/promote", {})
+        assert site.client().follow(app, 2)[1]["status"] == 0
+    client.expect_no_failure()
+    assert set(sample(site, app, 30).bodies) == {"new"}
+
+
+def test_a_good_one_promotes_itself(site, app):
+    with users(site, app) as client:
+        events = list(site.client().events(app, deploy(site, app, "new", "canary: 20%, compare: 20s")))
+    client.expect_no_failure()
+    assert events[-1]["end"]["status"] == 0
+    assert any(event["text"].startswith("promoted; the canary has passed") for event in events)
+    assert not any("pause" in event for event in events)
+
+
+def test_blue_green(site, app):
+    with users(site, app) as client:
+        next(event for event in site.client().events(app, deploy(site, app, "new", "canary: 0")) if "pause" in event)
+        assert set(sample(site, app, 30, "--canary").bodies) == {"new"}
+        assert set(client.seen.bodies) == {"old"}
+        site.client().ask("POST", f"/v1/apps/{app}/deployments/current/promote", {})
+        eventually(lambda: client.seen.bodies["new"] > 20, 60, site.logs)
+        answered = client.seen.bodies["old"]
+        assert site.client().follow(app, 2)[1]["status"] == 0
+    client.expect_no_failure()
+    assert client.seen.bodies["old"] == answered, "all requests change sides at once"

@@ -1,0 +1,87 @@
+"""Which releases begin as a canary, and what the rules say about one."""
+
+from asyncio import run
+from dataclasses import replace
+
+import pytest
+from planning_console import APP, Planning, file, lines
+
+from services.console.errors import ConsoleError
+from services.console.records import journals, running
+from services.console.releases import promotion, requests
+from services.console.releases.request import Request
+from services.console.rules import published
+
+OLD = {"owner": "shop@example.com", "health": "/health", "instances": 4, "update": {"canary": "30%"}}
+NEW = OLD | {"image": "example/cart:2"}
+
+
+@pytest.fixture
+def platform():
+    made = Planning()
+    assert "canary" not in run(made.deploy(**OLD))
+    return made
+
+
+def start(platform, do, **request):
+    return run(requests.start(platform.console, APP, Request(do=do, **request), "dev1"))
+
+
+def waiting(platform, **changes):
+    start(platform, "deploy", file=file(**NEW | changes))
+    store = platform.console.store
+    job = run(running.job_of(store, APP))
+    journal, revision = run(journals.read(store, job))
+    run(journals.save(store, job, replace(journal, canary={"stage": "waiting"}), revision))
+
+
+def publish(platform, text):
+    run(published.write(platform.console.store, text, "operator"))
+
+
+def test_only_new_settings_are_tried(platform):
+    line = "canary: 30% of the requests, on 2 more instances"
+    assert any(each.startswith(line) for each in lines(run(platform.deploy(**NEW))))
+    assert "canary" in run(platform.plan("config", config={"A": "1"}))
+    assert not any("canary" in run(platform.plan(do)) for do in ("rollback", "restart"))
+    run(platform.do("scale", instances=0))
+    assert "canary" not in run(platform.deploy(**OLD))
+
+
+@pytest.mark.parametrize("edge", [{"http2": True}, {"allow": "10.0.0.0/8"}])
+def test_both_sides_need_the_same_edge(platform, edge):
+    with pytest.raises(ConsoleError, match="cannot begin as a canary"):
+        run(platform.deploy(**NEW, edge=edge))
+
+
+def test_bamboo_cannot_share_requests(platform):
+    del platform.answers["/api/problems"]
+    with pytest.raises(ConsoleError, match="cannot work on"):
+        run(platform.deploy(**NEW))
+
+
+def test_the_canary_needs_space(platform):
+    large = NEW | {"memory": 40_000}
+    assert run(platform.plan("deploy", file=file(**large | {"update": None})))["capacity"]["fits"]
+    assert "the canary needs 2 instances" in run(platform.plan("deploy", file=file(**large)))["capacity"]["cause"]
+
+
+def test_the_quota_counts_the_canary_and_its_promotion(platform):
+    publish(platform, "team-quota: {default: {instances: 5}}")
+    with pytest.raises(ConsoleError, match="1 house rule failed"):
+        waiting(platform)
+    publish(platform, "team-quota: {default: {memory: 5120}}")
+    waiting(platform, memory=1024)
+    with pytest.raises(ConsoleError, match="1 house rule failed"):
+        start(platform, "scale", instances=6)
+    assert start(platform, "scale", instances=5).started
+    with pytest.raises(ConsoleError, match="another deployment is in progress"):
+        start(platform, "scale", instances=3)
+
+
+def test_a_later_freeze_prevents_the_promotion_but_not_the_stop(platform):
+    waiting(platform)
+    publish(platform, "no-freeze: {from: 2000-01-01, to: 2999-01-01}")
+    with pytest.raises(ConsoleError, match="1 house rule failed"):
+        run(promotion.request(platform.console, APP, "dev1"))
+    assert start(platform, "rollback").document["stops"]
