@@ -88,5 +88,5 @@ def _revisions(release: Release | None) -> Mapping[str, int]:
 
 
 def _tried(secret: Secret, releases: Sequence[Release]) -> Release | None:
-    started = (each for each in releases if each.result != NOT_STARTED and (each.result or each.version))
+    started = (each for each in releases if each.result != NOT_STARTED and (each.result or each.version or each.canary))
     return next((each for each in started if each.secrets.get(secret.name, ())[1:] == [secret.revision]), None)
