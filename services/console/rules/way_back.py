@@ -70,7 +70,7 @@ async def obstacles_from(
     found = {}
     for release, spec in zip(releases, values, strict=True):
         if not release.version:
-            found[release.release] = "it was never started"
+            found[release.release] = "it was never promoted" if release.canary else "it was never started"
         elif spec is None:
             found[release.release] = "0.2.0 did not store its settings, and Marathon has dropped them"
         else:
