@@ -1,4 +1,4 @@
-"""Make the pictures of the dashboard in docs/.
+"""Make the pictures of the dashboard in docs/. That of the README comes from pictures_of_local.py.
 
     .venv/bin/python tests/pictures.py [FOLDER]
 
@@ -35,7 +35,6 @@ APP = "shop/checkout"
 RELEASES = {"first version": 5 * 86400, "new totals": 9 * 3600, "fix rounding": 8 * 3600, "faster checkout": 1500}
 REQUESTS = {APP: 4.0, "shop/catalog": 9.0, "shop/search": 2.0, "pay/gateway": 0.6, "pay/reports": 0.0}  # per second
 PICTURES = {  # in docs/: the page, its colours, and the height
-    "dashboard": ("/", "light", 880),
     "dashboard-metrics": (f"/apps/{APP}?period=24h", "light", 800),
     "dashboard-dark": (f"/apps/{APP}?period=7d", "dark", 800),
     "dashboard-application": ("/apps/shop/mail", "light", 920),
@@ -45,7 +44,7 @@ PICTURES = {  # in docs/: the page, its colours, and the height
     "dashboard-hosts": ("/hosts", "light", 440),
     "dashboard-audit": ("/audit", "light", 480),
 }
-MORE = {"hour": f"/apps/{APP}", "teams": "/teams", "start": "/", "login": "/login"}
+MORE = {"overview": "/", "hour": f"/apps/{APP}", "teams": "/teams", "start": "/", "login": "/login"}
 
 
 def week(app: str, usual: float) -> dict[str, Samples]:
@@ -112,29 +111,37 @@ def take(lab: ConsoleLab, folder: Path | None) -> None:
     client, htmx = lab.client(name="ops1", operator=True), scripts()[0]
     url = f"https://127.0.0.1:{lab.consoles[0].port}"
     with chromium() as browser:
-        context = browser.new_context(ignore_https_errors=True)
+        context = logged_in(browser, url, client._token)
         context.route("**/static/htmx.min.js", lambda route: route.fulfill(body=htmx, content_type="text/javascript"))
-        flags: dict[str, Any] = {"secure": True, "httpOnly": True, "sameSite": "Lax"}
-        context.add_cookies([{"name": COOKIE, "value": client._token, "url": url, **flags}])
         page = context.new_page()
-
-        def picture(file: Path, path: str, colours: str, width: int, height: int) -> None:
-            page.set_viewport_size({"width": width, "height": height})
-            page.emulate_media(color_scheme=colours)
-            eventually(lambda: _complete(page, url + path), 60, lambda: page.inner_text("main"))
-            page.screenshot(path=file, full_page=folder is not None)
-            print(file)  # noqa: T201
-
         if folder is None:
             for name, (path, colours, height) in PICTURES.items():
-                picture(DOCS / f"{name}.png", path, colours, 1200, height)
+                picture(page, DOCS / f"{name}.png", url + path, colours, (1200, height))
             return
         link = client.ask("POST", "/v1/people", {"name": "dev2", "teams": ["shop"]})["link"].removeprefix(url)
         for name, path in {**{name: each[0] for name, each in PICTURES.items()}, **MORE, "invitation": link}.items():
             if name == "start":  # this page and the following ones are for people without a login
                 context.clear_cookies()
             for colours, width in (("light", 1200), ("dark", 1200), ("light", 375)):
-                picture(folder / f"{name}-{colours}-{width}.png", path, colours, width, 640)
+                picture(page, folder / f"{name}-{colours}-{width}.png", url + path, colours, (width, 0))
+
+
+def logged_in(browser: Any, url: str, token: str) -> Any:
+    """Return a context of the browser with a session at a console on this machine."""
+    context = browser.new_context(ignore_https_errors=True)
+    flags = {"secure": True, "httpOnly": True, "sameSite": "Lax"}
+    context.add_cookies([{"name": COOKIE, "value": token, "url": url, **flags}])
+    return context
+
+
+def picture(page: Any, file: Path, url: str, colours: str, size: tuple[int, int]) -> None:
+    """Write one picture. With the height 0, it has the whole page."""
+    width, height = size
+    page.set_viewport_size({"width": width, "height": height or 640})
+    page.emulate_media(color_scheme=colours)
+    eventually(lambda: _complete(page, url), 60, lambda: page.inner_text("main"))
+    page.screenshot(path=file, full_page=not height)
+    print(file)  # noqa: T201
 
 
 def _complete(page: Any, url: str) -> bool:
