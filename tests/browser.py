@@ -59,3 +59,14 @@ def proof(page: Page) -> dict[str, str]:
     found = re.search(r'name="session" value="([0-9a-f]{64})"', page.html)
     assert found, page.html
     return {"session": found[1]}
+
+
+def fields(page: Page) -> dict[str, str]:
+    """Return what a browser sends for the last form of a page, if nothing is typed."""
+    form = page.html.rpartition("<form ")[2]
+    found = dict(re.findall(r'(?s)<textarea [^>]*name="(\w+)"[^>]*>\n?(.*?)</textarea>', form))
+    for tag in re.findall(r"<input [^>]*>", form):
+        given = dict(re.findall(r'(\w+)="([^"]*)"', tag))
+        if given.get("type") not in ("radio", "checkbox") or tag.endswith(" checked>"):
+            found[given["name"]] = given.get("value", "")
+    return {name: re.sub(r"\r?\n", "\r\n", unescape(value)) for name, value in found.items()}

@@ -11,6 +11,11 @@ _PAGES = {
     "/apps/{team}/{name}/config": "/apps/{app}/config",
     "/apps/{team}/{name}/deployments/{release}": "/apps/{app}/deployments/2",
     "/apps/{team}/{name}/{do}": "/apps/{app}/scale?instances=3",
+    "/apps/{team}/{name}/config/edit": "/apps/{app}/config/edit",
+    "/apps/{team}/{name}/secrets/set": "/apps/{app}/secrets/set",
+    "/apps/{team}/{name}/jobs/run": "/apps/{app}/jobs/run",
+    "/people": "/people",
+    "/people/invite": "/people/invite",
     "/logs": "/logs?app={app}",
     "/teams": "/teams",
     "/hosts": "/hosts",
@@ -21,9 +26,10 @@ _PAGES = {
     "/audit": "/audit",
 }
 ROUTES = frozenset(_PAGES)
-# Files, pages without a login, and one that only exists during a deployment
+# Files, pages without a login, and those that need a deployment in progress or a run
 OTHERS = frozenset(
-    {"/static/{file}", "/docs", "/docs/{page}", "/login", "/install", "/welcome/{code}", "/apps/{team}/{name}/stop"}
+    {"/static/{file}", "/docs", "/docs/{page}", "/login", "/install", "/welcome/{code}"}
+    | {"/apps/{team}/{name}/" + page for page in ("stop", "promote", "runs/{run}")}
 )
 
 

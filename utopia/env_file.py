@@ -72,6 +72,8 @@ def read(
     check: Callable[[str, str], str] = usual_problem,
     wanted: Callable[[str], bool] = lambda _name: True,
     warn: Callable[[Problem], None] = lambda _problem: None,
+    *,
+    may_be_empty: bool = False,
 ) -> dict[str, str]:
     """Return the `wanted` variables of a file. `check` returns the problem of one. Raise EnvFileError.
 
@@ -96,7 +98,7 @@ def read(
             problems.append(Problem(line, f"the file has more than {variables.MOST_VARIABLES} variables"))
         if len(found) > variables.MOST_VARIABLES or len(problems) >= MOST_PROBLEMS:
             break
-    if problems or not line:
+    if problems or not (line or may_be_empty):
         raise EnvFileError(problems or [Problem(0, "there is no line NAME=VALUE")])
     return found
 

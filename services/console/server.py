@@ -21,13 +21,26 @@ from services.console.api import runs as runs_api
 from services.console.api import secrets as secrets_api
 from services.console.api import webhooks as webhooks_api
 from services.console.api.requests import CONSOLE
-from services.console.pages import actions, audit, files, logs, manual, overview, start, teams
+from services.console.pages import (
+    actions,
+    audit,
+    config_form,
+    files,
+    logs,
+    manual,
+    overview,
+    runs,
+    secret_form,
+    start,
+    teams,
+)
 from services.console.pages import application as application_page
 from services.console.pages import calls as calls_page
 from services.console.pages import config as config_page
 from services.console.pages import deployments as deployment_page
 from services.console.pages import jobs as jobs_page
 from services.console.pages import login as login_page
+from services.console.pages import people as people_page
 from services.console.pages import platform as platform_pages
 from services.console.pages.sections import SECTIONS, Sections
 from services.console.platform.context import Console
@@ -48,6 +61,10 @@ PAGES = (
     teams,
     audit,
     jobs_page,
+    config_form,
+    secret_form,
+    runs,
+    people_page,
     manual,
 )
 MOST_BYTES = 1024 * 1024  # of a request's body

@@ -30,7 +30,12 @@ _STARTS = {"move": move_plan.start, "restore": restore_plan.start}
 
 async def plan(request: web.Request) -> web.Response:
     """Return what a request would change."""
-    console, app, wanted = request.app[CONSOLE], app_of(request), await body(request, Request)
+    return web.json_response(await planned(request, app_of(request), await body(request, Request)))
+
+
+async def planned(request: web.Request, app: str, wanted: Request) -> Json:
+    """Return the plan as the person may see it. Raise ConsoleError."""
+    console = request.app[CONSOLE]
     if wanted.kind.sets_config or wanted.kind.moves_data:  # the plan would confirm a guessed value, or read disks
         permit(request, wanted.do, request.match_info["team"])
     # A file has values, too. Lines, title, number and warnings of its plan all show whether they are the live ones.
@@ -44,7 +49,7 @@ async def plan(request: web.Request) -> web.Response:
             who, what = request[PERSON].name, f"plan {wanted.do}"
             audit.record(who, what, audit.refusal(error), source=source(request), app=app, **_details(wanted))
         raise
-    return web.json_response({**found, "changes": shown(request, found["changes"])})
+    return {**found, "changes": shown(request, found["changes"])}
 
 
 async def start(request: web.Request) -> web.Response:

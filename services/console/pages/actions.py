@@ -1,4 +1,4 @@
-"""Change an application, or stop its deployment. Each page shows the plan first, and asks for confirmation."""
+"""Change an application, stop its deployment or promote its canary. Each page asks for confirmation first."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from aiohttp import web
 from services.console.api import deployments
 from services.console.api.requests import CONSOLE, app_of, form_fields, permit
 from services.console.errors import ConsoleError, Exit, unchanged
+from services.console.pages import standing
 from services.console.pages.application import APP
-from services.console.pages.rendering import page
 from services.console.records import running
 from services.console.records.actions import KINDS, kind_of
 from services.console.releases import plan as planning
@@ -31,10 +31,9 @@ async def confirmation(request: web.Request) -> web.Response:
         plan = planning.document(console, await planning.make(console, name, _wanted(do, request.query)))
         if plan["stops"]:
             raise web.HTTPSeeOther(f"/apps/{name}/stop")
-    return page(
+    return await standing.form(
         request,
         "confirm.html",
-        name=name,
         kind=kind_of(do),
         plan=plan,
         instances=instances,
@@ -54,7 +53,8 @@ async def start(request: web.Request) -> web.StreamResponse:
             f"the name was not {name}", 400, "go back, and type the name of the application that you want to stop"
         )
     # A rollback would stop a deployment that began after the person saw the plan.
-    if found := await running.read(request.app[CONSOLE].store, name):
+    found = await running.read(request.app[CONSOLE].store, name)
+    if found and not (wanted.kind.scales and found.admits_scaling):
         raise requests.in_progress(request.app[CONSOLE], name, found)
     plan, started = await deployments.begin(request, name, wanted)
     raise web.HTTPSeeOther(f"/apps/{name}" + (f"/deployments/{plan['release']}" if started and plan["release"] else ""))
@@ -67,23 +67,47 @@ async def stopping(request: web.Request) -> web.Response:
     found = await running.read(request.app[CONSOLE].store, name)
     if found is None:
         raise ConsoleError(f"no deployment of {name} is in progress", status=Exit.INVALID, http=404)
-    return page(request, "stop.html", name=name, running=found.document(), stopped_by=found.job.stopped_by)
+    return await standing.form(
+        request, "stop.html", found=found, running=found.document(), stopped_by=found.job.stopped_by
+    )
 
 
 async def stop(request: web.Request) -> web.StreamResponse:
     """Stop the deployment in progress, and lead to its result."""
     name = app_of(request)
-    found = await deployments.halt(request, name)
+    found = await deployments.halt(request, name, _number(await form_fields(request), "release"))
     raise web.HTTPSeeOther(f"/apps/{name}/deployments/{found.job.release}")
+
+
+async def _promoting(request: web.Request) -> web.Response:
+    """Show the canary that would be promoted."""
+    name = app_of(request)
+    permit(request, "deploy", request.match_info["team"])
+    found = await running.read(request.app[CONSOLE].store, name)
+    if found is None or found.canary is None:
+        raise ConsoleError(f"there is no canary of {name}", status=Exit.INVALID, http=404)
+    return await standing.form(request, "promote.html", found=found)
+
+
+async def _promote(request: web.Request) -> web.StreamResponse:
+    """Promote the release that the person has seen, and lead to its progress."""
+    name = app_of(request)
+    found = await deployments.advance(request, name, _number(await form_fields(request), "release"))
+    raise web.HTTPSeeOther(f"/apps/{name}/deployments/{found.job.release}")
+
+
+def _number(given: Mapping[str, str], key: str) -> int | None:
+    text = given.get(key, "").strip()
+    if text and (not text.isdecimal() or len(text) > 6):
+        raise ConsoleError(f"{key}: expected a number, found {text}", status=Exit.USAGE, http=400)
+    return int(text) if text else None
 
 
 def _wanted(do: str, given: Mapping[str, str]) -> Request:
     """Return the request. `base`: the version that the confirmed plan is based on. Raise ConsoleError."""
     fields: dict[str, Any] = {}
-    if (key := kind_of(do).number) and (text := given.get(key, "").strip()):
-        if not text.isdecimal() or len(text) > 6:
-            raise ConsoleError(f"{key}: expected a number, found {text}", status=Exit.USAGE, http=400)
-        fields[key] = int(text)
+    if key := kind_of(do).number:
+        fields[key] = _number(given, key)
     return Request(do=do, base=given.get("base"), why=given.get("why", "").strip(), **fields)
 
 
@@ -99,4 +123,6 @@ ROUTES = (
     web.post(_ACTION, start),
     web.get(f"{APP}/stop", stopping),
     web.post(f"{APP}/stop", stop),
+    web.get(f"{APP}/promote", _promoting),
+    web.post(f"{APP}/promote", _promote),
 )

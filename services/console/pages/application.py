@@ -17,7 +17,7 @@ from services.console.explain.situation import StartingError
 from services.console.explain.trends import HOUR, PERIODS, Period
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
-from services.console.pages import buttons, charts
+from services.console.pages import buttons, charts, standing
 from services.console.pages.paging import cut
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
@@ -47,11 +47,10 @@ async def _application(request: web.Request) -> web.Response:
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
     all_releases = request.query.get("releases") == "all"
     period = _period(request)
-    app, use, graphs, why, releases, lines, obstacles = await asyncio.gather(
-        sections.get(("app", name), lambda: reports.state(console, name)),
+    top, use, graphs, releases, lines, obstacles = await asyncio.gather(
+        standing.of_existing(request),
         sections.get(("use", name), lambda: reports.use(console, name)),
         sections.get(("graphs", name, period), lambda: _graphs(console, name, period), every=period.every),
-        sections.get(("why", name), lambda: reports.explanation(console, name)),
         sections.get(("releases", name, all_releases), lambda: _releases(console, name, every=all_releases)),
         sections.get(("lines", name), lambda: _last_lines(console, name)),
         sections.get(
@@ -66,19 +65,20 @@ async def _application(request: web.Request) -> web.Response:
         refresh=5,
         name=name,
         team=request.match_info["team"],
-        app=app,
+        top=top,
+        app=top.app,
         use=use,
         graphs=graphs,
         measured=console.metrics is not None,
         period=period,
         periods=PERIODS.values(),
-        why=why,
+        why=top.why,
         button_for=buttons.of_step,
         releases=releases,
         more_releases=not all_releases and len(releases.data or ()) == recent.NUMBER,
         lines=lines if private_logs.readable(request) else None,
         obstacles=obstacles.data or {},
-        instances=cut(request, (app.data or {}).get("instances_list", [])),
+        instances=cut(request, (top.app.data or {}).get("instances_list", [])),
     )
 
 

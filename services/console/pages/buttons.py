@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from typing import NamedTuple
-from urllib.parse import urlencode
+from urllib.parse import quote, urlencode
+
+from utopia.names import is_label
 
 
 class Button(NamedTuple):
@@ -18,16 +20,28 @@ class Button(NamedTuple):
 def of_step(step: str, app: str) -> Button | None:
     """Return the button for a next step of TEAM/NAME: a command, four spaces, and its purpose."""
     command, _, purpose = step.partition("    ")
+    purpose = purpose.strip()
     label = purpose[:1].upper() + purpose[1:]
+    found = None
     match command.split():
         case ["utopia", "rollback"]:
-            return Button(label or "Roll back", f"/apps/{app}/rollback", command, "rollback")
+            found = Button(label or "Roll back", f"/apps/{app}/rollback", command, "rollback")
         case ["utopia", "scale", number] if number.isdecimal():
-            return Button(label or "Scale", f"/apps/{app}/scale?instances={number}", command, "scale")
+            found = Button(label or "Scale", f"/apps/{app}/scale?instances={number}", command, "scale")
         case ["utopia", "restart"]:
-            return Button("Restart the instances", f"/apps/{app}/restart", step, "restart")
+            found = Button("Restart the instances", f"/apps/{app}/restart", step, "restart")
         case ["utopia", "logs"]:
-            return Button(label or "Show the log", f"/logs?{urlencode({'app': app})}", command)
+            found = Button(label or "Show the log", f"/logs?{urlencode({'app': app})}", command)
         case ["utopia", "logs", "--instance", instance]:
-            return Button(label or "Show the log", f"/logs?{urlencode({'app': app, 'instance': instance})}", command)
-    return None
+            found = Button(label or "Show the log", f"/logs?{urlencode({'app': app, 'instance': instance})}", command)
+        case ["utopia", "job", "logs", run] if "-" in run:  # an id, and not the word `release`
+            found = Button(label or "Show the output", f"/apps/{app}/runs/{quote(run, safe='')}", command)
+        case ["utopia", "job", "run", job] if is_label(job):
+            found = Button(label or "Run the job", f"/apps/{app}/jobs/run?job={job}", command, "job")
+        case ["utopia", "secret", "set", name]:
+            found = Button(
+                label or "Set the secret", f"/apps/{app}/secrets/set?secret={quote(name)}", command, "secret"
+            )
+        case ["utopia", "promote"]:
+            found = Button(label or "Promote", f"/apps/{app}/promote", command, "deploy")
+    return found

@@ -11,6 +11,7 @@ from services.console.api.config import sees_values
 from services.console.api.requests import CONSOLE, app_of
 from services.console.config import reports, secret_reports
 from services.console.errors import AwayError, ConsoleError
+from services.console.pages import standing
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS
 from services.console.platform.context import Console
@@ -20,7 +21,8 @@ from services.console.records.documents import Json
 async def config(request: web.Request) -> web.Response:
     """Return the page. All viewers share the sections, so values are hidden afterwards."""
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
-    variables, history, secrets = await asyncio.gather(
+    top, variables, history, secrets = await asyncio.gather(
+        standing.read(request),
         sections.get(("variables", name), lambda: reports.variables(console, name)),
         sections.get(("config history", name), lambda: reports.history(console, name)),
         sections.get(("secrets", name), lambda: _secrets(console, name)),
@@ -28,7 +30,17 @@ async def config(request: web.Request) -> web.Response:
     if not sees_values(request):
         variables = replace(variables, data=variables.data and reports.variables_without_values(variables.data))
         history = replace(history, data=history.data and reports.history_without_values(history.data))
-    return page(request, "config.html", refresh=15, name=name, variables=variables, history=history, secrets=secrets)
+    return page(
+        request,
+        "config.html",
+        refresh=15,
+        name=name,
+        top=top,
+        just_set=request.query.get("set", ""),
+        variables=variables,
+        history=history,
+        secrets=secrets,
+    )
 
 
 async def _secrets(console: Console, name: str) -> Json:

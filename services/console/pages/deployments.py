@@ -12,6 +12,7 @@ from services.console.api.requests import CONSOLE, app_of
 from services.console.explain import reports
 from services.console.logs import audit_trail
 from services.console.logs.audit_trail import ENDED, PAGE, Wanted
+from services.console.pages import standing
 from services.console.pages.application import APP, visible
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS
@@ -36,7 +37,8 @@ async def deployment(request: web.Request) -> web.Response:
     """Return the page of a release's deployment."""
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
     number = int(request.match_info["release"])
-    events, record, job, changes = await asyncio.gather(
+    top, events, record, job, changes = await asyncio.gather(
+        standing.read(request),
         sections.get(("events", name, number), lambda: stream.known(console, name, number)),
         sections.get(("release", name, number), lambda: history.read(console.store, name, number)),
         sections.get(("job", name), lambda: running.job_of(console.store, name)),
@@ -53,6 +55,7 @@ async def deployment(request: web.Request) -> web.Response:
         "deployment.html",
         refresh=5 if over else 2,  # `scale` and `restart` continue the page of their release
         name=name,
+        top=top,
         team=request.match_info["team"],
         number=number,
         events=events,

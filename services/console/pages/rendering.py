@@ -76,6 +76,7 @@ def page(request: web.Request, template: str, *, refresh: int = 0, status: int =
         path=request.path,
         address=request.path_qs,
         proof=session.proof(request) if person else "",
+        notes=session.notes(request) if person else [],
         refresh=refresh,
     )
     # The address of an invitation is a secret. Browsers would send it with each request for a file of the page.

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import hmac
-from urllib.parse import quote, urlsplit
+from collections.abc import Sequence
+from urllib.parse import quote, urlencode, urlsplit
 
 from aiohttp import hdrs, web
 
@@ -16,6 +17,7 @@ from services.console.errors import ConsoleError, unchanged
 COOKIE = "__Host-utopia"  # browsers accept this prefix only over TLS, for one host and all its paths
 HOURS = 12
 FIELD = "session"  # of each form: proves that it comes from a page of this session
+_MOST_NOTES = 1500  # characters; servers limit the length of an address
 
 
 def begin(response: web.StreamResponse, login: Login) -> None:
@@ -36,6 +38,23 @@ def token(request: web.Request) -> str:
 def proof(request: web.Request) -> str:
     """Return what the forms of this session contain. The token cannot be found from it."""
     return hashlib.sha256(f"form {token(request)}".encode()).hexdigest()
+
+
+def with_notes(request: web.Request, path: str, texts: Sequence[str]) -> str:
+    """Return an address whose page shows the warnings about a change, to this session alone."""
+    text = "\n".join(texts)
+    text = text if len(text) <= _MOST_NOTES else f"{text[:_MOST_NOTES]}..."
+    return f"{path}?{urlencode({'notes': text, 'seal': _seal(request, text)})}" if text else path
+
+
+def notes(request: web.Request) -> list[str]:
+    """Return the warnings in the address. Without the seal, a link could put any text on a page."""
+    text, seal = request.query.get("notes", ""), request.query.get("seal", "")
+    return text.split("\n") if text and seal.isascii() and hmac.compare_digest(seal, _seal(request, text)) else []
+
+
+def _seal(request: web.Request, text: str) -> str:
+    return hmac.digest(token(request).encode(), f"notes {text!a}".encode(), "sha256")[:16].hex()
 
 
 async def person(request: web.Request) -> Person | None:

@@ -56,11 +56,11 @@ async def last_lines(console: Console, attempt: Attempt, shown: Shown) -> list[s
     return found
 
 
-def lines_of(data: bytes) -> list[str]:
+def lines_of(data: bytes, longest: int = LONGEST) -> list[str]:
     """Return output as lines of plain text. Of a line that redraws itself, only the last state stays."""
     rows = data.decode(errors="replace").removesuffix("\n").split("\n") if data else []
     texts = (harmless.plain(row.rstrip("\r").rpartition("\r")[2]) for row in rows)
-    return [text if len(text) <= LONGEST else f"{text[: LONGEST - 3]}..." for text in texts]
+    return [text if len(text) <= longest else f"{text[: longest - 3]}..." for text in texts]
 
 
 def _take(lines: list[str], shown: Shown) -> tuple[list[str], Shown]:

@@ -56,10 +56,14 @@ async def read(
     return piece(stream, data, offset, size, final=final, lines=lines)
 
 
+async def size_of(console: Console, sandbox: Sandbox, stream: str) -> int:
+    """Return the bytes in stdout or stderr. Raise GoneError and AwayError."""
+    return (await _read(console, sandbox, stream, 0, 1))[1]
+
+
 async def tail(console: Console, sandbox: Sandbox, stream: str, offset: int, most: int) -> bytes:
     """Return the last whole lines after an offset, at most `most` bytes. Raise GoneError and AwayError."""
-    _, size = await _read(console, sandbox, stream, 0, 1)
-    start = max(offset, size - most)
+    start = max(offset, await size_of(console, sandbox, stream) - most)
     data = (await read(console, sandbox, stream, start, final=True)).data
     return data if start == offset else data.partition(b"\n")[2]
 

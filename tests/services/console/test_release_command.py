@@ -8,53 +8,17 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from aiohttp import web
-from aiohttp.test_utils import TestServer
-from console_lab import HEALTHY, SECONDS, ConsoleLab, utopia_yaml
+from console_lab import SECONDS, ConsoleLab, utopia_yaml
+from lab_runs import Runs, with_output
 from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedAgent, SimulatedTask
-from simulated_runs import Sandboxes
+from simulated_agent import SimulatedTask
 from waiting import eventually
 
 
-class Migrations:
-    """Runs stay running until a test ends them. `launched` has their tasks."""
-
-    def __init__(self, lab: ConsoleLab, sandboxes: Sandboxes) -> None:
-        self._lab, self.sandboxes = lab, sandboxes
-        self.launched: list[SimulatedTask] = []
-        lab.mesos.behaviour = self._behave
-
-    def _behave(self, mesos: MesosSimulator, task: SimulatedTask) -> None:
-        if ".run-" not in task.id:
-            HEALTHY(mesos, task)
-            return
-        self.launched.append(task)
-        self.sandboxes.write(task.id, b"begun\n")
-        mesos.update(task, "TASK_RUNNING")
-
-    def end(self, status: int = 0) -> None:
-        task, state = self.launched[-1], "TASK_FAILED" if status else "TASK_FINISHED"
-        self.sandboxes.write(task.id, b"ended\n")
-        self._lab.do(lambda: self._lab.mesos.update(task, state, message=f"Container exited with status {status}"))
-
-
 @pytest.fixture
-def migrations(lab: ConsoleLab, monkeypatch: pytest.MonkeyPatch) -> Iterator[Migrations]:
-    """Give all agents an API that serves the sandboxes."""
-    sandboxes, application, document = Sandboxes(), web.Application(), SimulatedAgent.state_document
-
-    async def read(request: web.Request) -> web.Response:
-        answer = sandboxes.read_file(await request.json())
-        return web.json_response(answer.document, status=answer.status)
-
-    application.router.add_post("/api/v1", read)
-    server = TestServer(application)
-    lab.call(server.start_server())
-    pid = f"slave(1)@{server.host}:{server.port}"
-    monkeypatch.setattr(SimulatedAgent, "state_document", lambda agent: {**document(agent), "pid": pid})
-    yield Migrations(lab, sandboxes)
-    lab.call(server.close())
+def migrations(lab: ConsoleLab) -> Iterator[Runs]:
+    with with_output(lab) as runs:
+        yield runs
 
 
 def begin(lab: ConsoleLab, app: str, version: int) -> None:
@@ -73,7 +37,7 @@ def image(lab: ConsoleLab, app: str) -> Any:
     return lab.marathon(f"/v2/apps/{app}")["app"]["container"]["docker"]["image"]
 
 
-def test_instances_start_only_after_a_success(lab: ConsoleLab, app: str, migrations: Migrations) -> None:
+def test_instances_start_only_after_a_success(lab: ConsoleLab, app: str, migrations: Runs) -> None:
     begin(lab, app, 1)
     assert f"/{app}" not in [each["id"] for each in lab.marathon("/v2/apps")["apps"]]
     migrations.end()
@@ -90,7 +54,7 @@ def test_instances_start_only_after_a_success(lab: ConsoleLab, app: str, migrati
 
 
 @pytest.mark.nightly
-def test_rollback_stops_it(lab: ConsoleLab, app: str, migrations: Migrations) -> None:
+def test_rollback_stops_it(lab: ConsoleLab, app: str, migrations: Runs) -> None:
     begin(lab, app, 1)
     lab.client().act(app, "rollback")
     assert lab.client().follow(app, 1)[1]["result"] == "stopped"
@@ -99,7 +63,7 @@ def test_rollback_stops_it(lab: ConsoleLab, app: str, migrations: Migrations) ->
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("host", ["stays", "is gone"])
-def test_leaders_are_killed(lab: ConsoleLab, app: str, migrations: Migrations, host: str) -> None:
+def test_leaders_are_killed(lab: ConsoleLab, app: str, migrations: Runs, host: str) -> None:
     """The migration ends while no scheduler leads, and its console is dead."""
     begin(lab, app, 1)
     leader = lab.leader()
@@ -124,7 +88,7 @@ def test_leaders_are_killed(lab: ConsoleLab, app: str, migrations: Migrations, h
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("killed", ["console", "scheduler"])
-def test_a_leader_is_killed_at_the_launch(lab: ConsoleLab, app: str, migrations: Migrations, killed: str) -> None:
+def test_a_leader_is_killed_at_the_launch(lab: ConsoleLab, app: str, migrations: Runs, killed: str) -> None:
     program, behave = lab.leader() if killed == "console" else lab.scheduler, lab.mesos.behaviour
 
     def kill_first(mesos: MesosSimulator, task: SimulatedTask) -> None:

@@ -6,13 +6,14 @@ let answered = Date.now();
 
 // The newest line of a log that is followed stays in view, unless the person has scrolled up.
 function showNewest() {
-  const log = document.querySelector(".log[data-newest]");
-  if (log && atEnd) log.scrollTop = log.scrollHeight;
+  for (const log of document.querySelectorAll(".log[data-newest]")) {
+    if (atEnd.get(log.id) ?? true) log.scrollTop = log.scrollHeight;
+  }
 }
-let atEnd = true;
+const atEnd = new Map();
 document.addEventListener("scroll", (event) => {
   const log = event.target;
-  if (log.matches?.(".log")) atEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 30;
+  if (log.matches?.(".log")) atEnd.set(log.id, log.scrollHeight - log.scrollTop - log.clientHeight < 30);
 }, true);
 
 document.addEventListener("htmx:after:swap", (event) => {
@@ -24,9 +25,10 @@ showNewest();
 
 setInterval(() => {
   const main = document.querySelector("main[data-refresh]");
-  const late = main !== null && Date.now() - answered > LATE * 1000;
+  const limit = Math.max(LATE, Number(main?.dataset.refresh) + LATE / 2); // some pages ask less often
+  const late = main !== null && Date.now() - answered > limit * 1000;
   document.body.classList.toggle("out-of-date", late);
-  const text = late ? `No answer for more than ${LATE} seconds. This page is out of date.` : "";
+  const text = late ? `No answer for more than ${limit} seconds. This page is out of date.` : "";
   const notice = document.getElementById("out-of-date");
   if (notice.textContent !== text) notice.textContent = text;
 }, 1000);

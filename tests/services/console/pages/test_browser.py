@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 import dashboard_pages
 import pytest
 from console_lab import HEALTHY, PASSWORD, ConsoleLab, never_healthy, utopia_yaml
+from lab_runs import with_output
 from real_browser import accessibility_problems, chromium, scripts
 from served_service import served
 from shop_console import DAY, PROMETHEUS, Answers
@@ -96,7 +97,7 @@ def visit(site: Site) -> Iterator[Callable[..., Page]]:
 
 def is_error(message: Any) -> bool:
     """Return whether the browser's console shows an error that no test has caused."""
-    return message.type == "error" and not re.search("status of (404|503)", message.text)
+    return message.type == "error" and not re.search("status of (404|422|503)", message.text)
 
 
 def test_log_in_and_out_with_the_keyboard(visit: Callable[..., Page]) -> None:
@@ -189,6 +190,73 @@ def test_roll_back_after_a_confirmation(site: Site, visit: Callable[..., Page]) 
     page.get_by_role("status").get_by_text("is live after").wait_for()
 
 
+@pytest.mark.nightly
+def test_the_daily_work(site: Site, visit: Callable[..., Page]) -> None:
+    client, name = site.lab.client(), "shop/daily"
+    client.ask("PATCH", f"/v1/apps/{name}/secrets", {"set": {"KEY": "b2xk"}})
+    jobs = "{report: {command: report, schedule: '0 0 1 1 *'}}"
+    client.deploy(name, utopia_yaml(name, instances=1, secrets="[KEY]", jobs=jobs))
+    client.follow(name, 1)
+    page = visit(f"/apps/{name}/config", viewport={"width": 320, "height": 640})
+    page.get_by_role("link", name="Edit the config").click()
+    page.get_by_label("Variables").fill("\nA='two\nlines")
+    press(site, page, "Review the change")
+    page.get_by_role("alert").get_by_text("line 2: the quote").wait_for()
+    page.get_by_label("Variables").fill(page.get_by_label("Variables").input_value() + "'")
+    for button in ("Review the change", "Edit again", "Review the change", "Deploy"):
+        press(site, page, button)
+    page.get_by_role("status").get_by_text("Release 2 is live").wait_for()
+    assert site.lab.marathon(f"/v2/apps/{name}")["app"]["env"]["A"] == "two\nlines"
+
+    page.get_by_role("link", name="Config and secrets").click()
+    page.get_by_role("link", name="Change KEY").click()
+    page.get_by_label("Value").fill("hunter2")
+    press(site, page, "Set it on local")
+    page.go_back()
+    assert page.get_by_label("Value").input_value() == ""
+    page.go_forward()
+    page.get_by_role("link", name="Restart to use it").click()
+    press(site, page, "Restart")
+    page.get_by_role("status").get_by_text("Release 3 is live").wait_for()
+
+    with with_output(site.lab) as runs:
+        page.get_by_role("link", name="Jobs").click()
+        page.get_by_role("link", name="Run now: report").click()
+        press(site, page, "Run it on local")
+        page.get_by_text("begun").wait_for()
+        runs.end(3)
+        page.get_by_role("status").get_by_text("The job report exited with status 3").wait_for()
+        assert page.locator("#stdout").text_content() == "begun\nended"
+        assert accessibility_problems(page, site.axe) == []
+
+
+@pytest.mark.nightly
+def test_a_canary_is_stopped_and_the_next_one_promoted(site: Site, visit: Callable[..., Page]) -> None:
+    client, name, update = site.lab.client(), "shop/tried", "{watch: 0, canary: 0}"
+    client.deploy(name, utopia_yaml(name, instances=1))
+    client.follow(name, 1)
+    for version, link, button, result in (
+        (2, "Stop the canary", "Stop and roll back", "stopped by dev1"),
+        (3, "Promote", "Promote", "Release 3 is live"),
+    ):
+        client.deploy(name, utopia_yaml(name, version, instances=1, update=update))
+        page = visit(f"/apps/{name}", viewport={"width": 320, "height": 640})
+        page.get_by_role("link", name=link).click()
+        press(site, page, button)
+        page.get_by_role("status").get_by_text(result).wait_for()
+        page.close()
+
+
+def press(site: Site, page: Page, button: str) -> None:
+    """Check a page that only a form leads to, and send its form."""
+    page.get_by_role("button", name=button).wait_for()
+    page.wait_for_load_state()
+    assert accessibility_problems(page, site.axe) == []
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    with page.expect_navigation():
+        page.get_by_role("button", name=button).click()
+
+
 def test_a_period_stays_chosen_while_the_page_refreshes(visit: Callable[..., Page]) -> None:
     page = visit(f"/apps/{APP}")
     page.get_by_role("link", name="7 days").press("Enter")
@@ -222,6 +290,14 @@ def test_a_refresh_keeps_text_and_focus_and_an_old_page_says_so(site: Site, visi
     page.clock.fast_forward(12_000)
     page.get_by_text("This page is out of date").wait_for()
     assert page.get_by_label("Name").input_value() == "cart"
+
+
+def test_a_page_is_not_old_before_its_next_refresh(visit: Callable[..., Page]) -> None:
+    page = visit("/install")
+    page.clock.install()
+    page.goto(page.url.replace("/install", f"/apps/{APP}/config"))
+    page.clock.fast_forward(12_000)
+    assert page.locator("#out-of-date").text_content() == ""
 
 
 def test_all_pages_are_accessible_and_fit_on_small_screens(site: Site, visit: Callable[..., Page]) -> None:

@@ -6,10 +6,13 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from browser import ask, login, proof
+from browser import ask, fields, login, proof
+from planning_console import Planning
 from shop_console import console
 
 from services.console.platform.context import Console
+from services.console.records import journals, running
+from services.console.records.documents import Job, Journal
 
 PATHS = [f"/apps/shop/cart/{action}" for action in ("restart", "scale?instances=3", "rollback", "remove")]
 
@@ -55,3 +58,54 @@ def test_wrong_numbers(shop: Console, query: str) -> None:
 def test_nothing_to_stop(shop: Console) -> None:
     page = ask(shop, "/apps/shop/cart/stop", token=login(shop))
     assert (page.status, "No deployment of shop/cart is in progress" in page.text) == (404, True)
+
+
+@pytest.mark.parametrize(
+    "path",
+    ["/people/invite", *(f"/apps/shop/cart/{each}" for each in ("config/edit", "secrets/set", "jobs/run", "promote"))],
+)
+def test_a_form_needs_the_right_and_its_session(shop: Console, path: str) -> None:
+    other, form = login(shop, "dev3", "pay"), {"id": "manual-0123abcd", "command": "env"}
+    refused = ask(shop, path, token=other)
+    for page in (refused, ask(shop, path, form | proof(refused), token=other)):
+        assert (page.status, "dev3 is not a" in page.text) == (403, True)
+    assert "belongs to another login" in ask(shop, path, form, token=login(shop, operator=True)).text
+
+
+@pytest.mark.parametrize("page", ["", "/config", "/config/edit", "/secrets/set", "/jobs", "/jobs/run", "/restart"])
+def test_a_page_begins_with_what_serves_and_what_is_wrong(shop: Console, page: str) -> None:
+    html = ask(shop, f"/apps/shop/cart{page}", token=login(shop)).html
+    top = html[html.index("</h1>") : html.index('class="tabs"')]
+    assert [text for text in ("1 of 2 healthy", "Release 2 serves", "See why") if text not in top] == []
+
+
+async def with_canary(verdict: str) -> Console:
+    made = Planning()
+    await made.deploy()
+    await made.deploy("", image="example/cart:2")
+    job: Job = replace(made.job, canary={"share": 10, "promote": "manual", "compare": 60, "url": "http://testers"})
+    numbers = {"old": {"requests": 1800, "failed": 0, "median_ms": 4.2}, "new": {"requests": 200, "failed": 1}}
+    await running.start(made.console.store, job)
+    state = {"stage": "waiting", "verdict": verdict, **numbers}
+    await journals.begin(made.console.store, job, Journal(id=job.id, step="canary", canary=state))
+    return made.console
+
+
+@pytest.mark.parametrize(("do", "field"), [("promote", "promoted_by"), ("stop", "stopped_by")])
+def test_a_decision_is_about_the_canary_that_was_shown(do: str, field: str) -> None:
+    made, path = asyncio.run(with_canary("too few requests")), f"/apps/shop/cart/{do}"
+    token = login(made)
+    assert path in ask(made, "/apps/shop/cart", token=token).html
+    page = ask(made, path, token=token)
+    assert "Requests 1,800 200 Failed 0 1 (0.5 %) Median time 4 ms unknown" in page.text
+    assert ("has not passed" in page.text) == (do == "promote")
+    assert ask(made, path, fields(page) | {"release": "1"}, token=token).status == 409
+    assert ask(made, path, fields(page), token=token).status == 303
+    assert getattr(asyncio.run(running.job_of(made.store, "shop/cart")), field) == "dev1"
+    assert "/promote" not in ask(made, "/apps/shop/cart", token=token).html
+
+
+def test_a_failed_canary_can_only_be_stopped() -> None:
+    made = asyncio.run(with_canary("failed"))
+    html = ask(made, "/apps/shop/cart", token=login(made)).html
+    assert ("Stop the canary" in html, "/promote" in html) == (True, False)

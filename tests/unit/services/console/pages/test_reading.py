@@ -107,7 +107,7 @@ def test_an_application(shop: Console) -> None:
     page = ask(shop, "/apps/shop/cart", token=login(shop))
     assert page.status == 200
     for text in (
-        "1 of 2 healthy http://cart.localhost:10080",
+        "1 of 2 healthy Release 2 serves http://cart.localhost:10080",
         "b2f0 runs, but its health check fails: GET /health returned 500",
         "release 2 changed image; release 1 worked",
         "requests 3, 1 failed",

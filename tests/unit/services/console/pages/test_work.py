@@ -72,7 +72,8 @@ def test_a_page_of_a_large_platform(path: str) -> None:
     assert text.count("<tr") < MOST_ROWS
 
 
-@pytest.mark.parametrize("path", [path for path in PAGES if "/scale" not in path])  # a plan must be new
+# A plan and the values to edit must be new.
+@pytest.mark.parametrize("path", [path for path in PAGES if "/scale" not in path and "/edit" not in path])
 def test_many_viewers_cause_as_many_requests_as_one(path: str) -> None:
     async def requests(viewers: int) -> dict[str, Counter[str]]:
         tree = Tree()
