@@ -3,9 +3,15 @@
 import sys
 
 from services.console.__main__ import main
+from services.console.data import preview_end
 from services.console.releases import conductor, stream
 
-PAUSES = ((conductor, "LIST_SECONDS", 0.2), (conductor, "LOOK_SECONDS", 0.3), (stream, "SECONDS", 0.15))
+PAUSES = (
+    (conductor, "LIST_SECONDS", 0.2),
+    (conductor, "LOOK_SECONDS", 0.3),
+    (stream, "SECONDS", 0.15),
+    (preview_end, "LOOK_SECONDS", 0.5),
+)
 
 if __name__ == "__main__":
     for module, name, seconds in PAUSES:

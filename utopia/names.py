@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 
 PATTERN = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
+PREVIEW_IMAGES = "utopia-previews"  # TEAM/utopia-previews/APP: no branch can move a tag that an application uses
 
 
 def is_label(text: str) -> bool:
@@ -16,6 +17,12 @@ def is_label(text: str) -> bool:
 def data_folder(app: str) -> str:
     """Return the folder on a host that keeps the data of TEAM/NAME."""
     return f"/var/lib/utopia-data/{app}"
+
+
+def has_preview_images(repository: str) -> bool:
+    """Return whether a repository of the platform's registry is for previews."""
+    parts = repository.split("/")
+    return len(parts) > 2 and parts[1] == PREVIEW_IMAGES
 
 
 def some(names: Iterable[str], limit: int = 5) -> str:

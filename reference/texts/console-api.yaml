@@ -16,6 +16,7 @@ heading calls: Calls between applications
 heading robots: Logins and people
 heading rules: House rules
 heading runs: Runs and shells
+heading previews: Deployments
 heading secrets: Config and secrets
 heading waivers: House rules
 heading webhooks: Webhooks
@@ -26,6 +27,7 @@ path code: The last part of an invitation's link.
 path former: The name of a folder that a restore has set aside.
 path host: The name of an agent, or the first host name of a certificate.
 path name: The name of the application, account or token.
+path preview: The name of a preview, with at most 30 of a-z, 0-9 and single hyphens.
 path release: The number of a release. For events, `current` is the one in progress.
 path rule: The name of a house rule.
 path run: The id of a run.
@@ -44,6 +46,7 @@ query of: Only calls from or to these teams and applications, such as `shop,pay/
 query only: "`request` declines the request instead."
 query process: Only lines of this process.
 query release: Only lines of this release.
+query preview: Only the preview with this name.
 query reveal: "`true` shows values that look like secrets, to the team and to operators."
 query since: All lines of so many seconds, instead of the newest 100.
 query team: Only applications of this team.
@@ -88,6 +91,8 @@ body runs.term: "`TERM`, for a command with `input` that gets a terminal."
 body runs.job: A job of `utopia.yaml`, instead of `command`.
 body runs.timeout: "Seconds for `command`. Default: one hour"
 body deployments.expected_apps: "For `deploy` and `remove`: the other applications that you deploy or remove."
+body deployments.preview: "For `deploy`: the preview that the file joins. The path then has `NAME-preview--PREVIEW`."
+body previews.seconds: From now until the platform deletes the preview; at most 30 days.
 body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one."
 body deployments.expected_secrets: "For the plan of `deploy`: secrets that you will set before the start."
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
@@ -156,6 +161,11 @@ GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
 GET /v1/apps/{team}/{name}/logs: A stream of log lines, marks and notes.
 GET /v1/calls: >-
   The environment's `mode`, the `silent` hosts, the `calls` in `uses`, and the `refused` ones, each with `text` and `next`.
+GET /v1/previews: >-
+  `{"previews": [{"team", "name", "by", "at", "until", "state", "problem", "apps": [{"app", "url", "state"}]}]}`.
+PUT /v1/previews/{team}/{preview}: "`{}`. Status 409 if the team is at its limit, or the preview is being deleted."
+DELETE /v1/previews/{team}/{preview}: >-
+  `{"existed"}`.
 GET /v1/databases: >-
   `{"databases": [{"app", "engine", "version", "state", "host", "users"}], "backups"}`.
 GET /v1/data: >-
@@ -183,6 +193,8 @@ GET /v1/apps/{team}/{name}/secrets: >-
   `secrets`, each with `name`, `revision`, `by`, `at`, `used`, `file` and `older`; `missing`. `live` is the revision for new
   instances, and `kept` has all stored ones. `state` is that of the newest, and `release` has tried it. `followers` are
   applications that get the newest without a release.
+GET /v1/apps/{team}/{name}/secrets/previews: "`secrets`, each with `name`, `revision`, `by`, `at` and `followers`."
+PATCH /v1/apps/{team}/{name}/secrets/previews: The answer of `GET`, after the change.
 POST /v1/apps/{team}/{name}/secrets/forget: The list of secrets, after the deletion of former values.
 POST /v1/apps/{team}/{name}/secrets/revert: The list of secrets, after the deletion of values that are newer than the live ones.
 PATCH /v1/apps/{team}/{name}/secrets: The answer of `GET`, after the change.

@@ -43,7 +43,7 @@ labels: >-
   Your own labels, such as `{cost-centre: "4711"}`.
 environments: >-
   The differences of each environment, such as `{prod: {instances: 3}}`. Mappings are merged, and an empty value removes a
-  setting. `name` and `team` cannot differ.
+  setting. `name` and `team` cannot differ. Previews use only the entry `preview`.
 
 secrets: "The names of secrets, never their values: `[PASSWORD, {TLS_KEY: {file: /run/secrets/key.pem}}]`. See docs/develop/config.md."
 secrets.NAME.file: The path in the container, for a secret that is a file instead of a variable.

@@ -20,6 +20,7 @@ from services.scheduler.definitions import stored
 from services.scheduler.definitions.command import RELEASE_LABEL
 from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.store import Entry
+from utopia.definition import labels
 from utopia.image_name import ImageName
 from utopia.names import data_folder
 
@@ -109,6 +110,8 @@ def _entries(document: live.Json) -> dict[str, Entry]:
 
 def _data(app: str, definition: live.Json, records: Mapping[int, live.Json]) -> Iterator[Missing]:
     """Yield the folder of an application that has run with it. A folder that its team has deleted is no gap."""
+    if labels.PREVIEW in (definition.get("labels") or {}):
+        return
     volumes = (definition.get("container") or {}).get("volumes") or ()
     if not any(f"{each.get('host_path')}/".startswith(f"{data_folder(app)}/") for each in volumes):
         return

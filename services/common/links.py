@@ -30,11 +30,13 @@ class Task:
 
     `uses` never changes, not even its order: the position gives the address in the container's hosts file.
     `denied`: those of `uses` that belong to another team, and do not name this application under `callers`.
+    `confined`: it belongs to a preview, so the environment is closed for it.
     """
 
     app: str
     uses: tuple[str, ...] = ()
     denied: tuple[str, ...] = ()
+    confined: bool = False
 
     def addresses(self) -> dict[str, str]:
         """Return address -> used application."""
@@ -108,7 +110,7 @@ def parse_feed(document: Any) -> Feed:
     """Return the feed in a body. Raise ValueError."""
     try:
         tasks = {
-            name: Task(_a(str, each["app"]), _texts(each["uses"]), _texts(each["denied"]))
+            name: Task(_a(str, each["app"]), _texts(each["uses"]), _texts(each["denied"]), bool(each.get("confined")))
             for name, each in document["tasks"].items()
         }
         targets = {name: _target(each) for name, each in document["targets"].items()}
@@ -139,7 +141,8 @@ def parameter(task_id: str, task: Task, names: Mapping[str, str]) -> tuple[str, 
     """
     addresses = {used: address for address, used in task.addresses().items()}
     hosts = {name: addresses[used] for name, used in names.items() if used in addresses}
-    return "label", f"{LABEL}={orjson.dumps({'mac': mac_of(task_id), 'hosts': hosts}).decode()}"
+    link = {"mac": mac_of(task_id), "hosts": hosts, **({"confined": True} if task.confined else {})}
+    return "label", f"{LABEL}={orjson.dumps(link).decode()}"
 
 
 def authorization(agent: str, keys: Iterable[bytes]) -> str:

@@ -16,6 +16,7 @@ from services.console.api import certificates as certificates_api
 from services.console.api import config as config_api
 from services.console.api import databases as databases_api
 from services.console.api import exec as exec_api
+from services.console.api import previews as previews_api
 from services.console.api import rules as rules_api
 from services.console.api import runs as runs_api
 from services.console.api import secrets as secrets_api
@@ -88,7 +89,7 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
-    for module in (*MODULES, calls_api, certificates_api, databases_api, webhooks_api, *PAGES):
+    for module in (*MODULES, calls_api, certificates_api, databases_api, previews_api, webhooks_api, *PAGES):
         app.add_routes(module.ROUTES)
     return app
 

@@ -68,7 +68,7 @@ class Refusals:
             way = "edge"
         else:
             way = "container"
-        return Refusal(task.app, target, way, address, call.port, call.protocol, settings.closed, 0, 0)
+        return Refusal(task.app, target, way, address, call.port, call.protocol, settings.closed or task.confined, 0, 0)
 
 
 def _within(port: int, ranges: Iterable[str]) -> bool:

@@ -37,6 +37,7 @@ def whole(settings: Settings, ways: Ways) -> str:
         "denied": ("ether_addr . ipv4_addr", ()),
         "passes": ("ether_addr . ipv4_addr . inet_service", ()),
         "unlinked": ("ether_addr", ()),
+        "confined": ("ether_addr", ()),
         "published": ("inet_service", ()),
         RECORDS[0]: (f"ether_addr . {_RECORD}", ()),
         RECORDS[1]: (_RECORD, ()),
@@ -62,7 +63,7 @@ def change(old: Ways, new: Ways) -> str:
     lines += _elements("delete", "names", (_key(key) for key, _ in old.names.items() - new.names.items()))
     added = new.names.items() - old.names.items()
     lines += _elements("add", "names", (f"{_key(key)} : jump {_chain(app)}" for key, app in added))
-    for name in ("denied", "passes", "unlinked", "published"):
+    for name in ("denied", "passes", "unlinked", "confined", "published"):
         before, after = getattr(old, name), getattr(new, name)
         lines += _elements("delete", name, map(_key, before - after))
         lines += _elements("add", name, map(_key, after - before))
@@ -74,16 +75,19 @@ def change(old: Ways, new: Ways) -> str:
 def _fixed_chains(settings: Settings) -> dict[str, list[str]]:
     """Return the rules that depend only on the settings. Each chain comes after those that it names."""
     bridge, own = f'"{settings.bridge}"', settings.address
+    only = "" if settings.closed else "ether saddr @confined "
     enforce = ["goto closed"] if settings.closed else []
     return {
         "closed": ["meta l4proto tcp reject with tcp reset", "reject"],
-        "refuse": [f"{_PORTS} update @{RECORDS[0]} {{ ether saddr . {_CALL} counter }}", *enforce],
+        "refuse": [f"{_PORTS} update @{RECORDS[0]} {{ ether saddr . {_CALL} counter }}", f"{only}goto closed"],
         "refuse-command": [f"{_PORTS} update @{RECORDS[1]} {{ {_CALL} counter }}", *enforce],
         "named": ["ether saddr . ip daddr @denied jump refuse", "ether saddr . ip daddr vmap @names", "goto closed"],
         "containers": [
             f"ip daddr {NETWORK} goto named",
             f"{_PORTS} ether saddr . ip daddr . th dport @passes accept",
             *(_only_closed(settings) if settings.closed else ()),
+            f"{only}iifname {bridge} meta l4proto udp fib daddr type {{ broadcast, multicast }} drop",
+            f"{only}iifname {bridge} {_PORTS} ip6 daddr fe80::/10 goto closed",
             f"iifname {bridge} fib daddr type unicast fib daddr oifname {bridge} goto refuse",
             *_to_nodes(settings, "task-ports", "refuse"),
         ],
@@ -109,8 +113,6 @@ def _fixed_chains(settings: Settings) -> dict[str, list[str]]:
 def _only_closed(settings: Settings) -> Iterator[str]:
     to_edge = f"ip daddr @edges tcp dport {settings.http_port}"
     yield f"ether saddr @unlinked {to_edge} dnat ip to ip daddr : {settings.internal_port}"
-    yield f'iifname "{settings.bridge}" meta l4proto udp fib daddr type {{ broadcast, multicast }} drop'
-    yield f'iifname "{settings.bridge}" {_PORTS} ip6 daddr fe80::/10 goto closed'
 
 
 def _to_nodes(settings: Settings, own_ports: str, refuse: str) -> Iterator[str]:

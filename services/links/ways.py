@@ -24,6 +24,7 @@ class Ways:
     unlinked: set[str] = field(default_factory=set)  # callers whose hosts file still names the edges
     published: set[int] = field(default_factory=set)
     targets: dict[str, Ports] = field(default_factory=dict)
+    confined: set[str] = field(default_factory=set)  # callers for which the environment is always closed
 
 
 def derive(
@@ -38,6 +39,8 @@ def derive(
     for name, task in feed.tasks.items():
         caller = running[name].mac if name in running else mac_of(name)
         ways.callers[caller] = name
+        if task.confined:
+            ways.confined.add(caller)
         for address, used in task.addresses().items():
             target = feed.targets.get(used, Target())
             if used in task.denied:
@@ -46,7 +49,7 @@ def derive(
                 ways.passes.update((caller, edge, port) for edge in edges for port in target.edge_ports)
                 if caller != mac_of(name):
                     ways.unlinked.add(caller)
-            if used not in task.denied or not settings.closed:
+            if used not in task.denied or not (settings.closed or task.confined):
                 ways.names[caller, address] = used
     # A bridge returns no packet to its sender. Docker's proxy at the host port does.
     own_callers = {task.app for task in feed.tasks.values() if task.app in task.uses}

@@ -2,6 +2,7 @@
 
 In a repository that `utopia` deploys from, the images of all recorded releases stay, and those that were pushed or
 deployed recently. All other repositories stay as they are: their images may be deployed in other ways.
+Those of previews are always cleaned, because their releases are deleted.
 """
 
 from __future__ import annotations
@@ -9,6 +10,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
+
+from utopia.names import has_preview_images
 
 _HOST = re.compile(r"^(localhost|[^/]*[.:][^/]*)/")  # Docker takes such a first part as the registry's address
 
@@ -42,9 +45,9 @@ def superfluous(
 
 
 def _is_kept(image: Image, in_use: Mapping[str, set[str]], before: float) -> bool:
-    if image.repository not in in_use or image.pushed >= before:
+    if not (image.repository in in_use or has_preview_images(image.repository)) or image.pushed >= before:
         return True
-    return bool(in_use[image.repository] & {image.digest, *image.tags})
+    return bool(in_use.get(image.repository, set()) & {image.digest, *image.tags})
 
 
 def split(name: str) -> tuple[str, str]:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 
-from services.common.accounts.people import Person, may
+from services.common.accounts.people import PREVIEW, Person, may
 from services.registry.errors import RegistryError, denied
+from utopia.names import has_preview_images
 
 READING = ("GET", "HEAD")
 # All paths of the API have this form. So docker-registry cannot understand a path in another way than this module.
@@ -19,7 +20,7 @@ def check(person: Person, method: str, path: str) -> None:
     if method in READING:
         return
     team, _, name = wanted.partition("/")
-    if may(person, "push", team):
+    if may(person, "push", team) or (has_preview_images(wanted) and may(person, PREVIEW, team)):
         return
     if not name:
         raise denied(f"{wanted}: images need a team; push to TEAM/{wanted}")

@@ -80,3 +80,5 @@ def test_the_pipeline_of_developers_has_real_commands() -> None:
     found = calls(EXAMPLES / "developers.yml", "utopia")
     modules = [utopia.cli.parser_of(name).parse_args(words).run.__module__ for name, *words in found]
     assert modules == ["utopia.cli.validate", "utopia.cli.deploy"]
+    found = calls(EXAMPLES / "previews.yml", "utopia")
+    assert [utopia.cli.parser_of(name).parse_args(words).end for name, *words in found] == [False, True]

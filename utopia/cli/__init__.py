@@ -24,7 +24,7 @@ from utopia.suggestions import suggest
 _ORDER = (  # in the help: from the first day to the rare cases
     *("login", "init", "validate", "run", "plan", "deploy", "status", "why", "logs", "calls"),
     *("releases", "promote", "rollback", "scale", "restart", "config", "secret", "job", "exec", "forward"),
-    *("remove", "certificate", "webhook", "database", "data", "rules", "admin"),
+    *("preview", "remove", "certificate", "webhook", "database", "data", "rules", "admin"),
 )
 
 

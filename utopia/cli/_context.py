@@ -11,7 +11,7 @@ from utopia.cli import _files, _set
 from utopia.console import environments
 from utopia.console.client import Console
 from utopia.console.environments import Environment
-from utopia.definition import Application, DefinitionError, Finding
+from utopia.definition import Application, DefinitionError, Finding, previews
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.names import is_label
 from utopia.screen.output import Screen
@@ -109,7 +109,7 @@ def warn(screen: Screen, text: str, path: str, names: Sequence[str]) -> list[Fin
 
 def explain_environment(screen: Screen, path: str, names: Sequence[str], environment: str) -> None:
     """Say so if no part of `environments` applies: a name may be misspelled."""
-    if names and environment not in names:
+    if set(names) - {previews.ENVIRONMENT} and environment not in names:
         reason = f"this is {environment}" if environment else "choose an environment with -e"
         screen.remark(f"The settings for {', '.join(names)} in {path} do not apply: {reason}.")
 

@@ -8,6 +8,7 @@ from typing import Any, Protocol
 from utopia.cli._busy import ASK_SECONDS, OUTDATED, waited
 from utopia.console.client import Console
 from utopia.errors import Exit, UtopiaError
+from utopia.names import PREVIEW_IMAGES
 from utopia.screen.output import Screen
 
 Json = dict[str, Any]
@@ -38,7 +39,8 @@ def provide(own: _Deployment, due: Json, user: str, wait: float) -> int:
         time.sleep(ASK_SECONDS)  # its lock outlasts its last event
         return Exit.OK
     if build := due["build"]:
-        image = _database_image.pushed(own.screen, own.console, app.split("/")[0], build["engine"], build["tag"])
+        folder = app.split("/")[0] + (f"/{PREVIEW_IMAGES}" if "preview" in request else "")
+        image = _database_image.pushed(own.screen, own.console, folder, build["engine"], build["tag"])
         request = {**request, "image": image}
     own.screen.line(f"Deploying the database {app}.")
     try:

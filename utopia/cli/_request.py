@@ -11,8 +11,9 @@ from utopia import variables
 from utopia.cli import _context, _from_environment, _image
 from utopia.console.client import Console, app_path
 from utopia.console.environments import Environment
-from utopia.definition import Application
+from utopia.definition import Application, previews
 from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.names import PREVIEW_IMAGES
 from utopia.screen.output import Screen
 
 if TYPE_CHECKING:
@@ -46,7 +47,8 @@ def completed(
     if origin := getattr(args, "from_env", ""):
         request["image"] = _from_environment.image(screen, origin, console, about, app.id)
     elif _must_build(args, screen, console, app, request):
-        check_secrets(console, app, about["environment"], start.get("expected_secrets", ()))
+        if "preview" not in request:
+            check_secrets(console, app, about["environment"], start.get("expected_secrets", ()))
         request["image"] = _pushed(args, screen, console, about, app)
     return request
 
@@ -70,7 +72,8 @@ def _must_build(
     if app.image or "@" in args.tag or not is_built_here(app, folder):
         return False
     try:  # the console looks for the tag: a script that only deploys needs neither Docker nor a way to the registry
-        console.post(app_path(app.id, "plan"), request)
+        own = previews.member(app.id, request["preview"]) if "preview" in request else app.id
+        console.post(app_path(own, "plan"), request)
     except UtopiaError as error:
         if not str(error.more.get("missing_image")).endswith(f"/{app.id}:{args.tag}"):
             raise
@@ -103,10 +106,11 @@ def _pushed(args: argparse.Namespace, screen: Screen, console: Console, about: d
     login = registry_of(console.environment, registry["push"])
     image = _image.built(screen, app, _image.folder_of(args), login)
     _image.check_volumes(screen, app, image)
-    is_preview = "out" in args and not args.out  # of `plan`; with the tag, a later `deploy` would not build again
+    path = f"{app.team}/{PREVIEW_IMAGES}/{app.name}" if "preview" in args else app.id
+    is_plan = "out" in args and not args.out  # of `plan`; with the tag, a later `deploy` would not build again
     with screen.progress("Pushing the image...") as show:
-        digest = images.push(image, login, app.id, "" if is_preview else args.tag, show)
-    return f"{registry['pull']}/{images.tagged(app.id, args.tag)}@{digest}"
+        digest = images.push(image, login, path, "" if is_plan else args.tag, show)
+    return f"{registry['pull']}/{images.tagged(path, args.tag)}@{digest}"
 
 
 def registry_of(environment: Environment, address: str) -> Registry:

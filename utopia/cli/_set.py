@@ -11,7 +11,7 @@ from typing import Any
 
 from utopia.definition import Application, sets
 from utopia.errors import Exit, UsageError, UtopiaError
-from utopia.screen import layout
+from utopia.screen import layout, naming
 from utopia.screen.output import Screen
 
 _DEPTH = 2  # as in apps/web/utopia.yaml
@@ -59,8 +59,8 @@ def changed(args: argparse.Namespace, **values: Any) -> argparse.Namespace:
 class Errors:
     """Shows the error of each file at once, and lets the command go on to the next file."""
 
-    def __init__(self, screen: Screen) -> None:
-        self._screen = screen
+    def __init__(self, screen: Screen, *, alone: bool = False) -> None:
+        self._screen, self._alone = screen, alone
         self._found: dict[str, UtopiaError] = {}
 
     @contextmanager
@@ -70,7 +70,9 @@ class Errors:
             try:
                 yield
             except UtopiaError as error:
-                if error.status == Exit.UNREACHABLE:
+                if self._alone:
+                    error.next_steps = tuple(naming.named(each, path, app) for each in error.next_steps)
+                if self._alone or error.status == Exit.UNREACHABLE:
                     raise
                 self._screen.error(error)
                 self._found[path] = error

@@ -12,14 +12,14 @@ from utopia.cli import _context, _image, _request, _set, _set_secrets, _set_step
 from utopia.cli._deployment import Deployment, check_capacity
 from utopia.cli._set import Member
 from utopia.cli._set_steps import Json, Step
-from utopia.definition import sets
+from utopia.definition import previews, sets
 from utopia.errors import Exit
 from utopia.screen.output import Screen
 
 
 def plan(args: argparse.Namespace, screen: Screen) -> int:
     """Show all plans. Raise UtopiaError if one does not pass."""
-    found = _Set(args, screen)
+    found = Checked(args, screen)
     steps = found.planned(found.deployments())
     changing = [step.deployment.app for step in steps if step.plan["changed"]]
     screen.gap()
@@ -29,44 +29,38 @@ def plan(args: argparse.Namespace, screen: Screen) -> int:
 
 def deploy(args: argparse.Namespace, screen: Screen) -> int:
     """Deploy the members in their order. Raise UtopiaError at the first failure."""
-    found = _Set(args, screen)
-    deployments = [
-        replace(each, timeout=args.timeout, wait=args.wait, verdict=args.verdict) for each in found.deployments()
-    ]
-    with ExitStack() as places:
-        for each in deployments:  # before the builds: a faster build must not overtake
-            places.enter_context(each.queued("deploy"))
-        steps = found.planned(deployments, {"why": args.why, "rollback": not args.no_rollback})
-        screen.gap()
-        _set_secrets.copy(screen, found.console, found.secrets)
-        return _set_steps.run(screen, steps)
+    return Checked(args, screen).deploy()
 
 
-class _Set:
+class Checked:
     """The members, after all checks that need no build. `secrets`: those that come from this machine."""
 
     def __init__(self, args: argparse.Namespace, screen: Screen) -> None:
-        files = _set.files(args)
-        self._args, self._screen, self._errors = args, screen, _set.Errors(screen)
+        self._preview = getattr(args, "preview", "")
+        files = _set.files(args) if args.all else [args]
+        self._args, self._screen, self._errors = args, screen, _set.Errors(screen, alone=not args.all)
         self.console = _context.console(args)
         self._about = self.console.get("/v1/about")
-        self._members = self._read(files)
-        self.secrets = self._secrets()
+        self.members = self._read(files)
+        self.secrets = {} if self._preview else self._secrets()
 
     def _read(self, files: Sequence[argparse.Namespace]) -> list[Member]:
-        members = []
+        members, environment = [], previews.ENVIRONMENT if self._preview else self._about["environment"]
         for own in files:
             with self._errors.of(own.file):
                 text = _context.text(own)
-                app = _context.checked(own, self._screen, text, self._about["environment"])
+                app = _context.checked(own, self._screen, text, environment)
                 members.append(Member(own.file, text, app))
         self._errors.check()
         _set.check_conflicts({each.path: each.app for each in members}, domain=self._about["domain"])
-        return _set.ordered(self._screen, members)
+        return _set.ordered(self._screen, members) if self._args.all else members
+
+    def _id(self, app: str) -> str:
+        return previews.member(app, self._preview) if self._preview else app
 
     def _secrets(self) -> dict[str, list[str]]:
         found, environment = {}, self._about["environment"]
-        for each in self._members:
+        for each in self.members:
             with self._errors.of(each.path, each.app.id):
                 if names := _set_secrets.offered(self.console, each.app):
                     found[each.app.id] = names
@@ -76,18 +70,34 @@ class _Set:
             _set_secrets.agree(self._args, self._screen, found, environment)
         return found
 
+    def deploy(self) -> int:
+        """Build, plan and deploy the members."""
+        args, screen = self._args, self._screen
+        deployments = [
+            replace(each, timeout=args.timeout, wait=args.wait, verdict=args.verdict) for each in self.deployments()
+        ]
+        with ExitStack() as places:
+            for each in deployments:  # before the builds: a faster build must not overtake
+                places.enter_context(each.queued("deploy"))
+            steps = self.planned(deployments, {"why": args.why, "rollback": not args.no_rollback})
+            screen.gap()
+            _set_secrets.copy(screen, self.console, self.secrets)
+            return _set_steps.run(screen, steps)
+
     def deployments(self) -> list[Deployment]:
         """Return one for each member, in their order."""
-        return [Deployment(screen=self._screen, console=self.console, app=each.app.id) for each in self._members]
+        return [
+            Deployment(screen=self._screen, console=self.console, app=self._id(each.app.id)) for each in self.members
+        ]
 
     def planned(self, deployments: Sequence[Deployment], more: Mapping[str, object] | None = None) -> list[Step]:
         """Build and plan all members, and raise UtopiaError if one fails. `more`: for the requests of `deploy`."""
         steps, requests = [], self._requests()
         left: Json = {}  # on the hosts, after the members before
-        for member, deployment, request in zip(self._members, deployments, requests, strict=True):
+        for member, deployment, request in zip(self.members, deployments, requests, strict=True):
             self._screen.gap()
             request.update(more or {})
-            with self._errors.of(member.path, member.app.id):
+            with self._errors.of(member.path, deployment.app):
                 made = deployment.plan(request | {"left": left})
                 if more:
                     _set_steps.check_free(deployment, made)
@@ -102,21 +112,24 @@ class _Set:
         return steps
 
     def _requests(self) -> list[Json]:
-        requests, names = [], {each.app.id for each in self._members}
-        for each in self._members:
+        requests, names = [], {each.app.id for each in self.members}
+        if self._preview:
+            names |= {f"{each.app.team}/{own.name}" for each in self.members for own in each.app.databases.values()}
+        for each in self.members:
             own = _set.changed(self._args, file=each.path)
             if _image.is_built_here(each.app, Path(each.path).parent):
                 self._screen.gap()
                 self._screen.line(f"The image of {each.app.id}:")
-            elif each.app.image:  # the tag of a commit means nothing to postgres:17
+            elif each.app.image and self._args.all:  # the tag of a commit means nothing to postgres:17
                 own = _set.changed(own, tag="", build=False)
                 if self._args.tag:
                     self._screen.remark(f"--tag does not apply to {each.app.id}, which has `image: {each.app.image}`.")
             expected = {
-                "expected_apps": sorted(sets.used(each.app) & names),
+                "expected_apps": sorted(map(self._id, sets.used(each.app) & names)),
+                "preview": self._preview,
                 "expected_secrets": self.secrets.get(each.app.id),
             }
-            with self._errors.of(each.path, each.app.id):
+            with self._errors.of(each.path, self._id(each.app.id)):
                 start = {"file": each.text, **{key: value for key, value in expected.items() if value}}
                 requests.append(
                     _request.completed(own, self._screen, self.console, each.app, about=self._about, start=start)

@@ -51,7 +51,8 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
             _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
             again = "the same command continues there; it skips what is done"
             first = [f"utopia promote -a {app}"] if step.deployment.paused and status == Exit.CONTINUES else []
-            raise UtopiaError(f"`{do} --all` has stopped at {app}", status, next_steps=[*first, again])
+            command = "preview" if step.request.get("preview") else f"{do} --all"
+            raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
         results[app] = _DONE[do] if step.plan["changed"] else "unchanged"
     if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
         what = f"the set is deployed, but there is a problem with {', '.join(sick)}"

@@ -9,11 +9,13 @@ from typing import Any
 from utopia.errors import UsageError
 
 _OF_LOGIN = ("user", "password_stdin", "token_stdin", "ca")
+_OF_PREVIEW = ("life", "tag", "build", "why", "wait", "no_rollback")
 _NEVER = {"login": ("app", "file"), "admin": ("app", "file"), "completion": ("env", "app", "file")}
-_READ_THE_FILE = ("init", "validate", "run", "plan", "deploy")  # the others need only the name in it
+_READ_THE_FILE = ("init", "validate", "run", "plan", "deploy", "preview")  # the others need only the name in it
 _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> those that it overrules
     "deploy": {"plan": ("tag", "build", "overwrite", "file"), "detach": ("timeout", "verdict")},
     "login": {"list": ("url", "env", *_OF_LOGIN), "url": ("env",), "token_stdin": ("user", "password_stdin")},
+    "preview": {"list": (*_OF_PREVIEW, "timeout"), "end": _OF_PREVIEW},
     "run": {"build": ("tag",)},
     "init": {"source": ("context", "team", "no_pull"), "app": ("team",), "no_compose": ("no_pull",)},
     "config": {"later": ("wait", "verdict")},
@@ -24,11 +26,12 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "calls": {"all": ("app", "file")},
     "status": {"app": ("all",), "all": ("file",)},
 }
-_SPELLINGS = {"url": "a URL", "source": "--from", "from_env": "--from"}
+_SPELLINGS = {"url": "a URL", "life": "--for", "source": "--from", "from_env": "--from"}
 # An unset variable of a script gives an empty value. Here, the default would replace or delete something else.
 _NEVER_EMPTY = {
     "deploy": ("plan", "from_env"),
     "plan": ("out", "from_env"),
+    "preview": ("app", "team"),
     "remove": ("app",),
     "data remove": ("app", "former"),
     "data restore": ("app",),

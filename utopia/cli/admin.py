@@ -38,6 +38,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     add.add_argument("--days", type=int, default=365, help="until it expires (%(default)s)")
     also = "also allow `config`, `secret`, `job`, `exec`, `backup` or `certificate`; can be repeated"
     add.add_argument("--also", action="append", default=[], metavar="ACTION", help=also)
+    add.add_argument("--only-previews", action="store_true", help="for pull requests: it changes no application")
     remove = _action(tokens, "remove", _remove_token, "make a token invalid")
     remove.add_argument("name", metavar="NAME")
     remove.add_argument("--team", required=True)
@@ -127,8 +128,10 @@ def _list_tokens(console: Any, _args: argparse.Namespace) -> tuple[Any, list[str
 
 def _add_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
     more = {"also": args.also} if args.also else {}  # earlier consoles do not know this key
+    only_previews = getattr(args, "only_previews", False)
+    more |= {"actions": ["preview"]} if only_previews else {}
     answer = console.post("/v1/tokens", {"name": args.name, "team": args.team, "days": args.days, **more})
-    usage = f"UTOPIA_TOKEN=... utopia deploy -e {console.environment.url}"
+    usage = f"UTOPIA_TOKEN=... utopia {'preview NAME' if only_previews else 'deploy'} -e {console.environment.url}"
     return answer, [answer["token"], "", f"This token is shown once. Use it in CI: {usage}"]
 
 

@@ -56,6 +56,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for each, action in ((listing, _list), (setting, _set), (unsetting, _unset), (importing, _import)):
         common(each, below=True)
         each.add_argument("--local", action="store_true", help="on this machine, for `utopia run`")
+        each.add_argument("--previews", action="store_true", help="the separate values that previews get")
         each.set_defaults(action=action)
     reverting = actions.add_parser("revert", help="delete a new value that is not live; the live one stays")
     forgetting = actions.add_parser("forget", help="delete former values, so that no rollback brings them back")
@@ -71,11 +72,13 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     """Do one action."""
     if args.local and args.env:
         raise UsageError("--local cannot be combined with -e; nothing was changed", "use one of them")
+    if args.local and getattr(args, "previews", False):
+        raise UsageError("--local cannot be combined with --previews; nothing was changed", "use one of them")
     return int(args.action(args, screen))
 
 
 def _list(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia.cli import _context
+    from utopia.cli import _context, _preview_secrets
     from utopia.console.client import app_path
     from utopia.machine import secrets
     from utopia.screen import layout, settings
@@ -87,6 +90,8 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
         screen.json({"app": app, "secrets": [{"name": name} for name in names]})
         screen.lines(names or [f"{app} has no secrets on this machine."])
         return Exit.OK
+    if getattr(args, "previews", False):
+        return _preview_secrets.show(screen, _context.console(args), app)
     document = _context.console(args).get(app_path(app, "secrets"))
     screen.json(document)
     screen.lines(settings.secrets(document))
@@ -162,12 +167,14 @@ def _change(
     """Set what `read` returns, or remove the names if it returns nothing. No one types a value in vain."""
     import base64
 
-    from utopia.cli import _context
+    from utopia.cli import _context, _preview_secrets
     from utopia.console.client import app_path
 
     app, listed = _context.app(args), ", ".join(names)
     if args.local:
         return _change_here(screen, app, names, read())
+    if getattr(args, "previews", False):
+        return _preview_secrets.change(screen, _context.console(args), app, names, read)
     console, path = _context.console(args), app_path(app, "secrets")
     before = console.get(path)
     question = f"{'Delete' if args.action is _unset else 'Set'} {listed} for {app} on {before['environment']}?"

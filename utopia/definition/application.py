@@ -197,6 +197,15 @@ class Database:
 
 
 @dataclass(frozen=True, slots=True)
+class Preview:
+    """Set by the console, never by a file. `of`: the parent's name; a database has none. `tcp`: the parent's."""
+
+    name: str
+    of: str = ""
+    tcp: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class Application:
     """An application in one environment.
 
@@ -254,6 +263,7 @@ class Application:
     route_options: Mapping[str, RouteOptions] = field(default_factory=dict)  # of the routes that have any
     databases: Mapping[str, Database] = field(default_factory=dict)
     autoscale: Autoscale | None = None
+    preview: Preview | None = None
 
     @property
     def id(self) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from utopia.definition import labels
+from utopia.definition import labels, previews
 from utopia.definition.application import Application
 
 HOST_NAME = r"(?![0-9.]+$)[A-Za-z0-9_][A-Za-z0-9_-]{0,62}(\.[A-Za-z0-9_-]{1,63}){0,9}"
@@ -36,6 +36,8 @@ def hosts(app: Application) -> dict[str, str]:
 def admits(app: str, callers: Collection[str], caller: str) -> bool:
     """Return whether an application with these `callers` accepts one that uses it."""
     team = caller.partition("/")[0]
+    if previews.name_in(caller) and previews.as_callers(team) in callers:
+        return True
     return team == app.partition("/")[0] or team in callers or caller in callers
 
 

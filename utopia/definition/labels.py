@@ -15,6 +15,8 @@ USES = "UTOPIA_USES"  # HOST=TEAM/NAME, separated by blanks: these host names le
 CALLERS = "UTOPIA_CALLERS"  # TEAM or TEAM/NAME, separated by blanks
 CANARY = "UTOPIA_CANARY"  # the percentage of the requests to TEAM/NAME that TEAM/NAME.canary gets
 CANARY_HOST = "UTOPIA_CANARY_HOST"  # host names, separated by blanks, that lead only to the canary
+PREVIEW = "UTOPIA_PREVIEW"  # its name. Such containers are confined, also in an open environment
+PREVIEW_PORT = "UTOPIA_PREVIEW_PORT"  # the parent's `tcp` port, which callers still dial
 SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
 AUTOSCALE = "UTOPIA_AUTOSCALE"  # only for the console, which finds the processes with `autoscale` by it
 

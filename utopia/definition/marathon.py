@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import calls, command, container_setup, databases, labels, route_options, routes
+from utopia.definition import calls, command, container_setup, databases, labels, previews, route_options, routes
 from utopia.definition.application import Application, Health, ReleaseCommand, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -141,6 +141,9 @@ def _labels(app: Application, domains: Sequence[str]) -> dict[str, str]:
         found[labels.HEALTH_HOST] = health_host(app, domains)
     if process := app.name.partition(".")[2]:
         found[labels.PROCESS] = process
+    if app.preview:
+        found[labels.PREVIEW] = app.preview.name
+        found |= {labels.PREVIEW_PORT: str(app.preview.tcp)} if app.preview.tcp else {}
     if app.jobs:
         found[labels.JOBS] = json.dumps({name: _job(app, job) for name, job in app.jobs.items()}, sort_keys=True)
     return found | ({"UTOPIA_OWNER": app.owner} if app.owner else {})
@@ -163,6 +166,8 @@ def _backup(app: Application) -> dict[str, str]:
 def _secrets(app: Application) -> Json:
     """Return where the scheduler finds each value. A definition never has the values."""
     owner = app.id.partition(".")[0]  # a worker has those of its application
+    if parent := previews.parent(app):
+        owner = previews.secret_owner(parent)
     sources = {name: f"/{owner}/{name}" for name in app.secrets} | databases.sources(app)
     return {name: {"source": source} for name, source in sources.items()}
 

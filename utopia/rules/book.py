@@ -45,3 +45,7 @@ class Book:
     def limits(self, team: str) -> dict[str, float]:
         """Return the quota of a team. It is empty if there is none."""
         return {} if self.level(QUOTA) == OFF else quota.limits(self.options.get(QUOTA, {}), team)
+
+    def previews(self, team: str) -> int:
+        """Return how many previews a team may have, whatever the level of the quota."""
+        return quota.previews(self.options.get(QUOTA, {}), team)

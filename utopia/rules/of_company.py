@@ -24,7 +24,7 @@ def name_fits(subject: Subject, options: Options) -> Iterator[Breach]:
     if not names.is_label(app.name):
         yield Breach("name", app.name, "a-z, 0-9 and '-', at most 63 characters", "deploy it under another name")
         return
-    given = {"name": app.name}
+    given = {"name": app.preview.of if app.preview else app.name}
     given |= {f"processes.{name}": name for name in app.processes} | {f"jobs.{name}": name for name in app.jobs}
     for key, name in given.items():
         if len(name) > most:
@@ -41,8 +41,9 @@ def own_route(subject: Subject, options: Options) -> Iterator[Breach]:
     for team, domains in teams.items():
         for domain in domains:
             users.setdefault(domain, []).append(team)
+    chosen = () if app.preview else app.routes
     defaults = {f"{app.name}.{domain}" for domain in subject.domains}
-    for route in dict.fromkeys((*app.routes, *_labelled(subject))):
+    for route in dict.fromkeys((*chosen, *_labelled(subject))):
         host = routes.host(route)
         parts = host.split(".")[-_MOST_PARTS:]
         around = (".".join(parts[start:]) for start in range(len(parts)))

@@ -49,7 +49,7 @@ def health_by_agent(subject: Subject, options: Options) -> Iterator[Breach]:
 def two_in_production(subject: Subject, options: Options) -> Iterator[Breach]:
     """Reject a single instance. `data` allows no second one, and a stopped application has no users."""
     app, workers = subject.app, options.get("workers")
-    if not subject.production or app.data:
+    if not subject.production or app.data or app.preview:
         return
     for name, part in processes.every(app).items():
         if not workers and (part is not app or app.port is None):

@@ -10,6 +10,8 @@ from typing import Any
 from utopia.definition import Application, labels
 
 KINDS = ("cpu", "memory", "instances")
+MOST_PREVIEWS = 100  # that an operator can allow a team
+_PREVIEWS = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,8 +57,17 @@ def of_definition(definition: Mapping[str, Any]) -> Use:
 
 def limits(options: Mapping[str, Any], team: str) -> dict[str, float]:
     """Return the limit of each kind that has one. `options`: those of the rule team-quota."""
-    given = {**options.get("default", {}), **options.get("teams", {}).get(team, {})}
+    given = _given(options, team)
     return {kind: given[kind] for kind in KINDS if given.get(kind) is not None}
+
+
+def previews(options: Mapping[str, Any], team: str) -> int:
+    """Return how many previews a team may have."""
+    return int(_given(options, team).get("previews", _PREVIEWS))
+
+
+def _given(options: Mapping[str, Any], team: str) -> dict[str, Any]:
+    return {**options.get("default", {}), **options.get("teams", {}).get(team, {})}
 
 
 def amount(kind: str, value: float) -> str:

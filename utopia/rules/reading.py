@@ -16,7 +16,7 @@ from utopia.definition.values import WrongError
 from utopia.rules import schemas
 from utopia.rules.book import LEVELS, Book, OwnRule
 from utopia.rules.catalogue import FREEZE, QUOTA, RULES
-from utopia.rules.quota import KINDS
+from utopia.rules.quota import KINDS, MOST_PREVIEWS
 
 MOST_OWN = 50
 _DEEPEST = 30  # levels: a schema needs two for each one of utopia.yaml
@@ -117,6 +117,7 @@ def _options(rule: str, section: Section) -> dict[str, Any]:
 def _quota(section: Section) -> dict[str, float | None]:
     readers = dict(zip(KINDS, (_all_cores, values.whole(0, 999_999_999, "MiB"), values.whole(0, 10**7)), strict=True))
     given = {kind: section.take(kind, _or_unlimited(read), None) for kind, read in readers.items()}
+    given["previews"] = section.take("previews", values.whole(0, MOST_PREVIEWS), 0)
     section.close()
     return {kind: value for kind, value in given.items() if section.has(kind)}
 

@@ -6,7 +6,7 @@ import re
 import shlex
 from collections.abc import Iterable, Iterator
 
-_READ_A_FILE = ("deploy", "plan", "run", "validate")
+_READ_A_FILE = ("deploy", "plan", "preview", "run", "validate")
 _OF_AN_APPLICATION = ("config", "data", "exec", "job", "logs", "releases", "remove", "restart", "rollback", "rules")
 _NAMES = "|".join((*_READ_A_FILE, *_OF_AN_APPLICATION, "calls", "promote", "scale", "secret", "status", "why"))
 _COMMAND = re.compile(rf"(?:^ *|: +|`)utopia ({_NAMES})\b.*?(?=  | < | -- |[`,;]|$)")
@@ -20,7 +20,15 @@ def named(step: str, file: str, app: str) -> str:
             return found[0]
         return f"{found[0]} -f {shlex.quote(file)}" if found[1] in _READ_A_FILE or not app else f"{found[0]} -a {app}"
 
-    return _COMMAND.sub(with_option, re.sub(r"(?<![\w./])utopia\.yaml", lambda _: file, step))
+    step = _COMMAND.sub(with_option, re.sub(r"(?<![\w./])utopia\.yaml", lambda _: file, step))
+    return _for_preview(step, app)
+
+
+def _for_preview(step: str, app: str) -> str:
+    """Replace `utopia deploy`, which would make the branch live."""
+    from utopia.definition.previews import name_in  # its package would slow down every start
+
+    return step.replace("utopia deploy", f"utopia preview {name_in(app)}") if name_in(app) else step
 
 
 def as_chosen(lines: Iterable[str], app: str, env: str) -> Iterator[str]:
@@ -37,4 +45,4 @@ def as_chosen(lines: Iterable[str], app: str, env: str) -> Iterator[str]:
     is_step = False
     for line in lines:
         is_step = line.startswith(("next: ", "undo: ")) or (is_step and line.startswith(" "))
-        yield _COMMAND.sub(with_options, line) if is_step else line
+        yield _for_preview(_COMMAND.sub(with_options, line), app) if is_step else line

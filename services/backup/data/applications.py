@@ -41,11 +41,12 @@ class Application:
 
 
 def every(settings: Settings) -> list[Application]:
-    """Return all applications with `data`. Raise PartError."""
+    """Return all applications with `data`, except previews. Raise PartError."""
     found = _get(settings, "/v2/apps?embed=apps.tasks")
     if found is None:
         raise PartError("the scheduler has no list of applications")
-    return sorted(filter(None, map(_parse, found["apps"])), key=lambda each: each.id)
+    lasting = (each for each in found["apps"] if labels.PREVIEW not in (each.get("labels") or {}))
+    return sorted(filter(None, map(_parse, lasting)), key=lambda each: each.id)
 
 
 def one(settings: Settings, app: str) -> Application | None:

@@ -10,6 +10,7 @@ CHANGES = ("deploy", "rollback", "scale", "restart")  # of applications
 ACTIONS = (*CHANGES, "push")  # what a CI token can be limited to. `push`: images to the platform's registry
 # A CI token has these only if its creator names them.
 ON_REQUEST = ("config", "secret", "job", "exec", "backup", "certificate")
+PREVIEW = "preview"  # deploy and end previews, and push their images. `deploy` includes it
 OPERATOR = "operator"  # the first operator of each environment; the password comes from the platform's secrets
 SHARED_IMAGES = "base"  # its images are for all teams
 
@@ -30,6 +31,8 @@ class Person:
 def may(person: Person, action: str, team: str) -> bool:
     """Return whether a person may do something to what belongs to a team. Everyone may read."""
     if action == "read" or person.operator:
+        return True
+    if action == PREVIEW and may(person, "deploy", team):
         return True
     return team in person.teams and (person.actions is None or action in person.actions)
 

@@ -8,7 +8,7 @@ from functools import partial
 
 from aiohttp import web
 
-from services.common.accounts.people import belongs
+from services.common.accounts.people import PREVIEW, belongs
 from services.common.numbers import whole
 from services.console import audit
 from services.console.api import private_logs, streams
@@ -17,11 +17,13 @@ from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
 from services.console.errors import ConsoleError, Exit
 from services.console.records import turns
+from services.console.records.actions import kind_of
 from services.console.records.documents import Json
 from services.console.records.running import Running
 from services.console.releases import plan as planning
 from services.console.releases import promotion, requests, stream
 from services.console.releases.request import ACTIONS, Request
+from utopia.definition.previews import name_in
 
 _APP = "/v1/apps/{team}/{name}"
 _PLANS = {"move": move_plan.make, "restore": restore_plan.make}
@@ -61,7 +63,7 @@ async def start(request: web.Request) -> web.Response:
 async def begin(request: web.Request, app: str, wanted: Request) -> requests.Started:
     """Start what a person wants, and record it. Raise ConsoleError."""
     wanted.check()
-    person = permit(request, wanted.do, app.partition("/")[0])
+    person = permit(request, PREVIEW if wanted.preview else wanted.do, app.partition("/")[0])
     record = partial(audit.record, person.name, wanted.do, source=source(request), app=app)
     try:
         launch = _STARTS.get(wanted.do, requests.start)
@@ -95,7 +97,10 @@ class _Turn:
 async def turn(request: web.Request) -> web.Response:
     """Take, renew or leave a place among the clients that wait to deploy. Return who is ahead."""
     wanted = await body(request, _Turn)
-    person = permit(request, wanted.do if wanted.do in ACTIONS else "deploy", request.match_info["team"])
+    action = wanted.do if wanted.do in ACTIONS else "deploy"
+    if kind_of(action).reads_file and name_in(app_of(request)):
+        action = PREVIEW
+    person = permit(request, action, request.match_info["team"])
     place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name, time.time())
     if wanted.leave:
         await turns.leave(*place)

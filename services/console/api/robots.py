@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
-from services.common.accounts.people import ACTIONS, ON_REQUEST, is_name
+from services.common.accounts.people import ACTIONS, ON_REQUEST, PREVIEW, is_name
 from services.common.accounts.robots import DAY, Owner, Robots
 from services.console import audit
 from services.console.api.people import ACCOUNTS
@@ -43,7 +43,7 @@ async def create(request: web.Request) -> web.Response:
     """Return a new token. It is shown only once."""
     wanted = await body(request, Wanted)
     person = permit(request, "tokens", wanted.team)
-    known, actions = (*ACTIONS, *ON_REQUEST), tuple(dict.fromkeys((*wanted.actions, *wanted.also)))
+    known, actions = (*ACTIONS, *ON_REQUEST, PREVIEW), tuple(dict.fromkeys((*wanted.actions, *wanted.also)))
     problems = [f"action {each!r}: use {', '.join(known)}" for each in actions if each not in known]
     if not is_label(wanted.team):
         problems.append(f"team {wanted.team!r}: use a-z, 0-9 and '-'")

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 import orjson
 from aiohttp import web
 
+from services.console.api import previews
 from services.console.api.requests import CONSOLE, app_of, audited, body, permit, with_environment
 from services.console.config import secret_checks, secret_reports
 from services.console.config.editing import audit_names
@@ -18,6 +19,7 @@ from services.console.records import secret_state
 from services.console.records.documents import Json
 from services.console.records.facts import gather
 from services.console.releases.from_processes import refuse_worker
+from utopia.definition.previews import secret_owner
 
 ACTION = "secret"
 _SECRETS = "/v1/apps/{team}/{name}/secrets"
@@ -52,6 +54,17 @@ async def changed(request: web.Request, values: Mapping[str, bytes], unset: Sequ
         keep = secret_state.wanted(facts.releases, {*values, *(each.name for each in before)})
         found = await secrets.change(console, app, values, unset, person.name, more={"keep": keep})
     return secret_reports.document(facts, found)
+
+
+async def listed_for_previews(request: web.Request) -> web.Response:
+    """Return names and revisions of the secrets that the application's previews get."""
+    found = await secrets.listed(request.app[CONSOLE], secret_owner(app_of(request)))
+    return with_environment(request, secret_reports.for_previews(app_of(request), found))
+
+
+async def change_for_previews(request: web.Request) -> web.Response:
+    """Set and remove the secrets for previews. The application's own values stay."""
+    return with_environment(request, await previews.secrets_changed(request, *_wanted(await request.read())))
 
 
 async def forget(request: web.Request) -> web.Response:
@@ -99,6 +112,8 @@ def _wanted(data: bytes) -> tuple[Mapping[str, bytes], Sequence[str]]:
 ROUTES = (
     web.get(_SECRETS, listed),
     web.patch(_SECRETS, change),
+    web.get(f"{_SECRETS}/previews", listed_for_previews),
+    web.patch(f"{_SECRETS}/previews", change_for_previews),
     web.post(f"{_SECRETS}/forget", forget),
     web.post(f"{_SECRETS}/revert", revert),
 )

@@ -16,6 +16,7 @@ from services.console.records.facts import Facts
 from services.console.records.spec import Spec, load
 from services.console.rules.finding import Finding
 from utopia import variables
+from utopia.definition import previews
 from utopia.definition.reading_secrets import MOST_SECRETS
 from utopia.suggestions import nearest
 
@@ -30,7 +31,9 @@ async def findings(console: Console, spec: Spec, do: str, expected: Collection[s
         return []
     if not secrets.are_supported(console):
         return [Finding("secrets", secrets.NEEDS_OUR_SCHEDULER, secrets.REASON, ("remove `secrets` from utopia.yaml",))]
-    known = {each.name for each in await secrets.listed(console, application.id)}
+    parent = previews.parent(application)
+    owner = previews.secret_owner(parent) if parent else application.id
+    known = {each.name for each in await secrets.listed(console, owner)}
     missing = sorted(application.secrets.keys() - known - set(expected))
     if not missing:
         return []
@@ -63,6 +66,8 @@ def check_form(values: Mapping[str, bytes], unset: Sequence[str]) -> None:
 
 def check_use(facts: Facts, known: Collection[str], values: Mapping[str, bytes], unset: Sequence[str]) -> None:
     """Raise ConsoleError if instances could not start after the change, or if a name to remove is unknown."""
+    if facts.spec and (parent := previews.parent(facts.spec.application)):
+        _refuse([f"{facts.app} is a preview"], f"utopia secret set NAME --previews -a {parent}")
     used = _users(facts)
     _check_known(known, unset)
     problems = [f"{used[name][0]} uses {name}" for name in unset if name in used]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.platform.secrets import Secret
@@ -10,6 +12,7 @@ from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.newer_secrets import launches
 from services.console.records.secret_state import Standing
+from utopia.definition import previews
 
 _UNUSED: Json = {"older": 0, "live": None, "state": "", "release": None}
 
@@ -17,7 +20,17 @@ _UNUSED: Json = {"older": 0, "live": None, "state": "", "release": None}
 async def listed(console: Console, app: str) -> Json:
     """Return the secrets of TEAM/NAME. Raise ConsoleError and AwayError."""
     found = await secrets.listed(console, app)
-    return document(await gather(console, app), found)
+    facts = await gather(console, app)
+    if facts.spec and (parent := previews.parent(facts.spec.application)):
+        found = await secrets.listed(console, previews.secret_owner(parent))
+        facts = replace(facts, releases=())  # they name no revisions: new instances get the newest
+    return document(facts, found)
+
+
+def for_previews(app: str, found: list[Secret]) -> Json:
+    """Return the secrets that the previews of TEAM/NAME get. `followers` are the previews that use one."""
+    keys = ("name", "revision", "by", "at", "followers")
+    return {"app": app, "secrets": [{key: getattr(each, key) for key in keys} for each in found]}
 
 
 def document(facts: Facts, found: list[Secret]) -> Json:

@@ -41,6 +41,12 @@ async def verdicts(router: Service, app: str) -> dict[str, Json]:
     return answer.document if answer.status == 200 and isinstance(answer.document, dict) else {}
 
 
+async def forget(router: Service, app: str, hosts: list[str]) -> bool:
+    """Delete what ACME has for former host names of TEAM/NAME. Return False if it is too early. Raise AwayError."""
+    answer = await router.request("DELETE", "/api/tls", query=[("app", f"/{app}"), *(("host", each) for each in hosts)])
+    return answer.status in (404, 405) or bool(_document(router, answer)["forgotten"])  # Bamboo orders nothing
+
+
 def _document(router: Service, answer: Answer) -> Json:
     if answer.status in (404, 405):
         cause = "they run Bamboo, or a router of an earlier release"

@@ -23,8 +23,9 @@ from utopia import definition
 from utopia.databases import server
 from utopia.databases.server import Server
 from utopia.definition import Application
-from utopia.definition.application import Database
+from utopia.definition.application import Database, Preview
 from utopia.definition.databases import PASSWORD
+from utopia.names import PREVIEW_IMAGES
 from utopia.rules.book import ERROR
 
 _KEY = "databases"
@@ -50,7 +51,7 @@ async def plan(console: Console, app: Application, before: Spec | None) -> Plann
         return found
     for name, database in wanted.items():
         await _add(found, console, app, database, await gather(console, f"{app.team}/{name}"))
-    if wanted and not settings.has_backups:
+    if wanted and not (settings.has_backups or app.preview):
         what = f"{settings.environment} has no destination for backups, so a database is lost with its host"
         found.findings.append(Finding(_KEY, what, refuses=False))
     return found
@@ -91,7 +92,8 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
         return
     # House rules may ask for more than when it was created.
     new = replace(new, owner=new.owner or app.owner, labels={**app.labels, **new.labels})
-    image, is_missing = (last.image, False) if last else await _image(console.settings, new)
+    folder = f"{app.team}/{PREVIEW_IMAGES}" if app.preview else app.team
+    image, is_missing = (last.image, False) if last else await _image(console.settings, new, folder)
     base = facts.base + (await config_state.read(console.store, facts)).mark("deploy")
     request = {
         "do": "deploy",
@@ -100,12 +102,13 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
         "base": base,
         "overwrite": True,
         "why": f"for {app.name}",
+        **({"preview": app.preview.name} if app.preview else {}),
     }
     build = {"engine": new.engine, "tag": new.version} if is_missing else None
     found.due.append({"app": new.id, "request": request, "build": build, "running": bool(facts.running)})
     found.lines.append(Change("database", f"{new.name} ({new.title}, {new.memory} MiB) {reason}"))
     if not facts.running:
-        found.findings.extend(await _obstacles(console, facts, new, image))
+        found.findings.extend(await _obstacles(console, facts, new, image, app.preview))
 
 
 def _mismatch(app: str, wanted: Database, old: Server | None) -> Finding | None:
@@ -134,19 +137,19 @@ def _reason(facts: Facts, old: Server | None, new: Server) -> str:
     return "restarts with other limits" if new != old else ""
 
 
-async def _image(settings: Settings, new: Server) -> tuple[str, bool]:
-    """Return the operators' image or else the team's, and whether the client must build it."""
+async def _image(settings: Settings, new: Server, folder: str) -> tuple[str, bool]:
+    """Return the operators' image, the team's or that in `folder`, and whether the client must build it."""
     registry = settings.registry.pull if settings.registry else ""
-    shared, own = (
-        f"{registry}/{server.repository(team, new.engine)}:{new.version}" for team in (server.SHARED, new.team)
-    )
-    known = await registries.look_up(settings, (shared, own))
-    return (shared, False) if known[shared].digest else (own, not known[own].digest)
+    folders = dict.fromkeys((server.SHARED, new.team, folder))
+    images = [f"{registry}/{server.repository(each, new.engine)}:{new.version}" for each in folders]
+    known = await registries.look_up(settings, images)
+    return next(((image, False) for image in images if known[image].digest), (images[-1], True))
 
 
-async def _obstacles(console: Console, facts: Facts, new: Server, image: str) -> list[Finding]:
+async def _obstacles(console: Console, facts: Facts, new: Server, image: str, preview: Preview | None) -> list[Finding]:
     """Return why the database's own plan would be refused, so that no one builds its image in vain."""
-    spec = facts.placed(Spec(application=definition.read(new.file(), new.id, "")).with_image(image))
+    app = replace(definition.read(new.file(), new.id, ""), preview=preview and Preview(preview.name))
+    spec = facts.placed(Spec(application=app).with_image(image))
     ruling = await house.rule_on(console, facts, "deploy", spec, changed=True)
     found = [
         Finding(

@@ -14,12 +14,12 @@ from services.console.records.changes import Change
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
-from services.console.releases import from_processes
+from services.console.releases import as_preview, from_processes
 from services.console.releases.draft import Draft, counted, day, of_release
 from services.console.releases.request import Request
 from services.console.settings import Settings
 from utopia import definition as utopia
-from utopia.definition import Application, DefinitionError, files, labels, references
+from utopia.definition import Application, DefinitionError, files, labels, previews, references
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
@@ -33,7 +33,7 @@ def deploy(request: Request, facts: Facts, settings: Settings, host: str = "") -
 
 def wanted(request: Request, facts: Facts, settings: Settings) -> Spec:
     """Return the value that the file describes, with the requested image. Raise ConsoleError."""
-    application = _application(request, facts, settings.environment)
+    application = _application(request, facts, settings)
     routes = utopia.host_names(application, settings.app_domains)
     edges = settings.edges if application.uses else ()
     spec = Spec(application=application, routes=routes, domains=settings.app_domains, edges=edges)
@@ -106,13 +106,16 @@ def _changed_outside(facts: Facts, live: Json, new: Spec) -> list[compare.Path]:
     ]
 
 
-def _application(request: Request, facts: Facts, environment: str) -> Application:
+def _application(request: Request, facts: Facts, settings: Settings) -> Application:
+    environment = previews.ENVIRONMENT if request.preview else settings.environment
     try:
         application = utopia.read(request.file, request.path, environment)
         application = files.attached(application, request.path, partial(_content, request))
     except DefinitionError as error:
         findings = [finding.document() for finding in error.findings]
         raise unchanged(str(error), 422, findings=findings) from error
+    if request.preview:
+        application = as_preview.application(application, request.preview, request.expected_apps, settings)
     if application.id != facts.app:
         raise unchanged(f"{request.path} describes {application.id}, not {facts.app}", 422)
     return application
@@ -132,8 +135,8 @@ def _image(request: Request, application: Application, facts: Facts, settings: S
     given, named, live = (ImageName.of(pull_name(settings, name)) for name in names)
     if given.repository:
         return given._replace(tag=given.tag or request.tag)
-    own = f"{settings.registry.pull}/{facts.app}" if settings.registry else ""
-    repository = named.repository or (own if application.build else "") or live.repository or own
+    own = f"{settings.registry.pull}/{previews.parent(application) or facts.app}" if settings.registry else ""
+    repository = named.repository or (own if application.build or application.preview else "") or live.repository or own
     if request.tag and repository:
         return ImageName(repository, request.tag)
     if named.version:

@@ -31,6 +31,7 @@ from services.console.releases import (
     from_processes,
     from_release,
     from_secrets,
+    previews,
     release_command,
     verdicts,
 )
@@ -180,8 +181,10 @@ async def _draft(
         return draft.scale(request, facts), {}
     if request.kind.restarts:
         return draft.restart(facts), {}
+    lines: list[Change] = []
     if request.kind.reads_file:
-        spec = from_config.for_file(request, from_file.wanted(request, facts, settings), config)
+        spec, lines = await previews.wanted(console, request, facts)
+        spec = from_config.for_file(request, spec, config)
         drafting = partial(from_file.drafted, request, facts)
     else:
         release = from_release.target(request, facts)
@@ -193,7 +196,8 @@ async def _draft(
         digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
         _first_host(console, facts, spec, request.left),
     )
-    return drafting(spec.with_image(image), host), {image: lookup}
+    drafted = drafting(spec.with_image(image), host)
+    return replace(drafted, changes=[*drafted.changes, *lines]), {image: lookup}
 
 
 async def _secrets(console: Console, drafted: Draft) -> list[secrets.Secret]:

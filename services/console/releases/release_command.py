@@ -116,12 +116,13 @@ async def _request(console: Console, job: Job) -> Json:
     if application is None or (wanted := application.release) is None:
         raise LookupError(f"{job.app}: the record of release {job.release} has no release command")
     begin = run_of(application, wanted)
+    first = {"UTOPIA_PREVIEW_NEW": "true"} if application.preview and not job.base else {}
     return {
         "kind": RELEASE,
         "by": job.by,
         "app": job.definition,
         **begin,
-        "env": {**begin["env"], **wanted.config},
+        "env": {**begin["env"], **wanted.config, **first},
         "timeout": wanted.timeout,
         **({"mem": wanted.memory} if wanted.memory else {}),
     }

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from services.console.errors import unchanged
 from services.console.records.actions import KINDS, HasKind
+from utopia.definition.previews import name_of
 from utopia.definition.processes import MAIN
 from utopia.definition.values import MOST_INSTANCES, is_image
 from utopia.names import is_label
@@ -52,6 +53,8 @@ class Request(HasKind):
     expected_secrets: tuple[str, ...] = ()
     # deploy: `capacity.left` of the plan before it in a set, or empty for the first. Only a plan believes this
     left: dict[str, dict[str, float]] | None = field(default=None, repr=False)
+    # deploy: the file becomes a part of this preview
+    preview: str = ""
 
     @property
     def worker(self) -> str:
@@ -73,6 +76,8 @@ class Request(HasKind):
             problem = "backup: expected a name from `utopia data backups`, such as 20261226-084015, for restore"
         elif self.kind.reads_file and not self.file:
             problem = "file: is missing"
+        elif self.preview and (not self.kind.reads_file or self.preview != name_of(self.preview)):
+            problem = "preview: expected the name of a preview, for deploy"
         elif len(self.why) > 200 or _CONTROL.search(self.why):  # others see it in their terminals
             problem = "why: expected one line of at most 200 characters"
         elif (self.image and not is_image(self.image)) or (self.tag and not is_image(f"image:{self.tag}")):

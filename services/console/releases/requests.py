@@ -18,7 +18,7 @@ from services.console.records.documents import LIVE, Job, Journal, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import canary_plan, databases, draft, release_command
+from services.console.releases import canary_plan, databases, draft, previews, release_command
 from services.console.releases import plan as planning
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
@@ -42,13 +42,14 @@ async def start(console: Console, app: str, request: Request, by: str, *, may_st
     """
     request = replace(request, expected_secrets=(), left=None)
     plan = await planning.make(console, app, request, automatic=by == PLATFORM)
-    is_database = request.kind.reads_file and databases.generated(plan.draft.spec)
-    if is_database and await databases.give_password(console, app, by):
-        plan = await planning.make(console, app, request)  # it names the new revision
-    if plan.stops and may_stop:
-        await stop(console, app, by)
-        return Started(planning.document(console, plan), True)
-    return await launch(console, plan, request, by)
+    async with previews.joined(console, plan.draft.spec):
+        is_database = request.kind.reads_file and databases.generated(plan.draft.spec)
+        if is_database and await databases.give_password(console, app, by):
+            plan = await planning.make(console, app, request)  # it names the new revision
+        if plan.stops and may_stop:
+            await stop(console, app, by)
+            return Started(planning.document(console, plan), True)
+        return await launch(console, plan, request, by)
 
 
 async def launch(console: Console, plan: Plan, request: Request, by: str, first: Journal | None = None) -> Started:

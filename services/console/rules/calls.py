@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from services.console.rules.finding import Finding, Proposal
 from services.console.rules.neighbours import still_used
 from services.console.runs.scheduler import OURS, SWITCH
-from utopia.definition import calls
+from utopia.definition import calls, previews
 from utopia.names import some
 
 
@@ -53,9 +53,10 @@ def keeps_callers(proposal: Proposal) -> Iterator[Finding]:
 def callers_exist(proposal: Proposal) -> Iterator[Finding]:
     """Warn of a new entry of `callers` that matches nothing. A single word is a team here, unlike in `uses`."""
     known, app, before = proposal.around.calls, proposal.spec.application, proposal.before
-    if known is None:
+    if known is None or app.preview:
         return
     existing = {each for name in (*known.apps, app.id) for each in (name, name.partition("/")[0])}
+    existing |= set(map(previews.as_callers, existing))
     for entry in app.callers:
         if entry not in existing and not (before and entry in before.application.callers):
             meant = [name for name in known.apps if name.endswith(f"/{entry}")]

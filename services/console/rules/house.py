@@ -22,7 +22,7 @@ from services.console.rules import claims, finding, published, waivers
 from services.console.rules.claims import Account
 from services.console.rules.published import Published
 from services.console.settings import Settings
-from utopia.definition import processes
+from utopia.definition import previews, processes
 from utopia.rules import quota
 from utopia.rules.book import ERROR, WARN, Book
 from utopia.rules.catalogue import FREEZE, QUOTA
@@ -128,6 +128,8 @@ async def rule_on(
     action = replace(action, tried=_tried(facts, spec) if action.kind.scales else None)
     app, settings = spec.application, console.settings
     rules, own = await asyncio.gather(published.read(console.store, newest=True), waivers.of_app(console.store, app.id))
+    if parent := previews.parent(app):  # an exception from the quota has no amount
+        own = [*own, *(each for each in await waivers.of_app(console.store, parent) if each.rule != QUOTA)]
     account = await claims.account(console, app.team) if rules.book.limits(app.team) else None
     failed = any(each.release == copy_of and each.result in (FAILED, ROLLED_BACK) for each in facts.releases)
     verdict = verdict_on(settings, rules.book, own, action, account)

@@ -49,6 +49,14 @@ async def verdicts(request: web.Request) -> web.Response:
     return web.json_response(request.app[ROUTER].certificates.verdicts(request.query.get("app", "")))
 
 
+async def forget(request: web.Request) -> web.Response:
+    """Delete the certificates and orders of ACME for each `host` of the removed `app`."""
+    auth.login(request).require(["/"])  # a name without a route has no team
+    keeper, app = request.app[ROUTER].certificates, request.query.get("app", "")
+    is_done = not keeper.hosts(app) and await keeper.renewal.forget(request.query.getall("host", []))
+    return web.json_response({"forgotten": is_done})
+
+
 def _team(request: web.Request) -> str:
     """Return the team of the path. Raise Denied unless the login may change all its applications."""
     team = request.match_info["team"]
@@ -63,4 +71,5 @@ ROUTES = (
     web.post("/api/certificates/{team}", add),
     web.delete("/api/certificates/{team}/{name}", remove),
     web.get("/api/tls", verdicts),
+    web.delete("/api/tls", forget),
 )

@@ -76,6 +76,7 @@ class Renewal:
         self._acme, self._store, self._served, self._first = acme, store, served, first
         self._since = time.monotonic()  # when HAProxy last lacked the account
         self._problem = ""
+        self._ordering = ""
 
     def failure(self, host: str) -> dict[str, Any] | None:
         """Return why the last order failed, while the name still needs one."""
@@ -104,6 +105,21 @@ class Renewal:
                 if str(error) != self._problem:
                     log.warning("ACME waits: %s", error)
                 self._problem = str(error)
+
+    async def forget(self, hosts: Collection[str]) -> bool:
+        """Remove the documents of names without a route. Return False while an edge orders one. Raise StoreError."""
+        for host in hosts:
+            key = f"acme/{host}"
+            if host in self._served.teams or not (self._acme or key in self._store.documents):
+                continue
+            if host == self._ordering:  # the lock only keeps other edges out
+                return False
+            async with self._store.alone(host) as is_ours:
+                if not is_ours:
+                    return False
+                if key in self._store.documents:
+                    await self._store.put(key, {})
+        return True
 
     async def _has_account(self) -> bool:
         if "account" not in self._store.documents:
@@ -147,7 +163,11 @@ class Renewal:
         for host in self._due(acme):
             async with self._store.alone(host) as is_ours:
                 if is_ours and host in self._due(acme):  # another edge may just have finished
-                    await self._order(acme, host)
+                    self._ordering = host
+                    try:
+                        await self._order(acme, host)
+                    finally:
+                        self._ordering = ""
                     return
 
     async def _order(self, acme: Acme, host: str) -> None:

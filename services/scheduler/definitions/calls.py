@@ -12,7 +12,7 @@ from services.common.numbers import whole
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.command import RELEASE_LABEL
 from utopia import names
-from utopia.definition import calls, labels
+from utopia.definition import calls, labels, previews
 
 _USED = re.compile(f"{names.PATTERN}/{names.PATTERN}")
 
@@ -53,6 +53,18 @@ def owner(app_id: str) -> str:
 def admits(target: App, caller_id: str) -> bool:
     """Return whether the target accepts an application that uses it."""
     return calls.admits(target.id[1:], target.labels.get(labels.CALLERS, "").split(), owner(caller_id)[1:])
+
+
+def is_preview(app_id: str, app: App | None) -> bool:
+    """Return whether a task belongs to a preview. Without its definition, the id decides."""
+    return labels.PREVIEW in app.labels if app else bool(previews.name_in(app_id))
+
+
+def admits_preview(target: App, caller_id: str) -> bool:
+    """Return whether the target accepts a preview: it is a part of the same one, or has opened itself to previews."""
+    if target.labels.get(labels.PREVIEW) == previews.name_in(caller_id):
+        return admits(target, caller_id)
+    return previews.as_callers(caller_id.split("/")[1]) in target.labels.get(labels.CALLERS, "").split()
 
 
 def own_ports(app: App) -> tuple[int, ...]:

@@ -61,7 +61,8 @@ class Directory:
             self._remove(*before)
         if now and run.definition:
             self._attempts[run] = now
-            self._add(*now, links.Task(run.app, calls.uses(calls.hosts(run.definition))))
+            uses = calls.uses(calls.hosts(run.definition))
+            self._add(*now, links.Task(run.app, uses, confined=calls.is_preview(run.app, run.definition)))
 
     def apps_changed(self) -> None:
         """Follow a change of definitions, for example of `callers`."""
@@ -77,7 +78,7 @@ class Directory:
         tasks = {
             task_id: replace(
                 task,
-                denied=tuple(used for used in task.uses if used in apps and not calls.admits(apps[used], task.app)),
+                denied=tuple(used for used in task.uses if used in apps and not _admits(apps[used], task)),
             )
             for task_id, task in sorted(self._tasks.get(agent, {}).items())
         }
@@ -115,10 +116,12 @@ class Directory:
     def _instance_changed(self, instance: Instance, change: Change) -> None:
         if change is Change.ADDED:
             app_id, uses = instance.app_id.removesuffix(RUNS), instance.uses
+            app = self.apps().get(app_id)
             if uses is None:
-                app = self.apps().get(app_id)
                 uses = calls.uses(calls.hosts(app)) if app else ()
-            self._add(instance.hostname, instance.task_id, links.Task(app_id, uses))
+            self._add(
+                instance.hostname, instance.task_id, links.Task(app_id, uses, confined=calls.is_preview(app_id, app))
+            )
         elif change is Change.FORGOTTEN:
             self._remove(instance.hostname, instance.task_id)
         self._target_changed(instance.app_id)
@@ -150,3 +153,7 @@ class Directory:
                 del self._calling[used], self._defined[used]
                 self._targets.pop(used, None)
         self._changed(agent)
+
+
+def _admits(target: App, task: links.Task) -> bool:
+    return (calls.admits_preview if task.confined else calls.admits)(target, task.app)

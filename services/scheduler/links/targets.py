@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from services.common import links, no_contact
+from services.common.numbers import whole
 from services.scheduler.definitions import calls
 from services.scheduler.definitions.app import App
 from services.scheduler.instances.instance import Condition, Instance
@@ -31,6 +32,9 @@ def target(app: App, instances: Collection[Instance], addresses: Mapping[str, st
     by_edges = [*former] if labels.HTTP2 in app.labels or labels.ALLOW in app.labels else []
     if declared and _HTTPS not in declared and app.labels.get(labels.SERVED) != "false":
         by_edges.append(_HTTPS)
+    if labels.PREVIEW in app.labels:
+        by_edges = []  # callers send the parent's host name, which an edge would lead to the parent
+        former |= {port: 0} if (port := whole(app.labels.get(labels.PREVIEW_PORT, ""), 1, 65535)) else {}
     found = tuple(
         links.Instance(each.task_id, addresses[each.hostname], _ports(each, each.own_ports or declared, former))
         for each in instances

@@ -22,7 +22,8 @@ def linked(docker: dict[str, Any], app: App, task_id: str, existing: Container[s
     if mappings := docker.get("port_mappings"):  # a server that listens on its host name must find its own address
         own_names = {each["value"] for each in parameters if each["key"] == "hostname"}
         hosts = {host: used for host, used in hosts.items() if host not in own_names}
-    key, value = links.parameter(task_id, links.Task(app.id, calls.uses(calls.hosts(app))), hosts)
+    task = links.Task(app.id, calls.uses(calls.hosts(app)), confined=calls.is_preview(app.id, app))
+    key, value = links.parameter(task_id, task, hosts)
     parameters.append({"key": key, "value": value})
     if mappings and labels.OWN_VARIABLES in app.labels:
         both = {(each["host_port"], kind): each | {"protocol": kind} for each in mappings for kind in ("tcp", "udp")}

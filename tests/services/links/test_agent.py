@@ -184,9 +184,18 @@ def test_a_restart_needs_no_scheduler_and_dead_instances_are_left_out(lab):
 
 
 def test_an_open_environment_only_records(lab):
-    """The last test: it leaves the agent open."""
+    """It leaves the agent open."""
     lab.start(closed=False)
     allowed = [("web", DB, 5432), ("web", DB, 443), ("old", EDGE, 80), ("old", EDGE, 15432)]
     assert [lab.call(*call) for call in allowed] == ["one", "edge 443", "edge 80", "edge 15432"]
     assert [lab.call(*call) for call, _, _ in FORBIDDEN] == [answer for _, answer, _ in FORBIDDEN]
     assert not await_report(lab, enforced=False)
+
+
+def test_an_open_environment_is_closed_for_a_preview(lab):
+    lab.start(closed=False)
+    confined = {name: replace(FEED.tasks[name], confined=True) for name in ("web", "other")}
+    lab.publish(replace(FEED, tasks={**FEED.tasks, **confined}))
+    assert [call for call, _, _ in FORBIDDEN if lab.call(*call) != "refused"] == []
+    allowed = [("web", DB, 5432), ("other", EDGE, 80), (NEAR, FAR, 31101)]
+    assert [lab.call(*call) for call in allowed] == ["one", "edge 80", "one"]

@@ -110,6 +110,23 @@ def test_a_failed_challenge_backs_off_and_is_explained(pebble, edges, marathon, 
     assert (why(one), one.problems()) == ({"problems": [], "risks": []}, [])
 
 
+def test_all_edges_forget_the_names_of_a_removed_application(pebble, edges, marathon, tasks):
+    http = free_port()
+    server = pebble(http, 3600)
+    one, two = edges("1", server.setting, http), edges("2", server.setting)
+    marathon.put(vhost("/shop/cart", CART, [task("t", tasks.start("t"))]))
+    another(two, OWN.sha256)
+
+    def forget(app):
+        return one.ask(f"/api/tls?app={app}&host={CART}", method="DELETE").json()["forgotten"]
+
+    assert (forget("/shop/cart"), forget("/shop/other")) == (False, True)
+    assert CART in one.ask("/api/certificates").text
+    marathon.remove("/shop/cart")
+    until(lambda: not two.ask("/api/tls?app=/shop/cart").json() and forget("/shop/cart"), "it is not forgotten")
+    until(lambda: all(CART not in edge.ask("/api/certificates").text for edge in (one, two)), "an edge keeps it")
+
+
 def test_a_server_that_binds_accounts(pebble, edges, marathon, tasks, tmp_path):
     http, hmac = free_port(), tmp_path / "hmac"
     server = pebble(http, 3600, binds=True)

@@ -45,3 +45,11 @@ def test_no_container_of_a_closed_agent_can_forge_packets(linked):
 def test_no_container_starts_before_its_rules(linked, closed, known, options):
     with pytest.raises(TaskError, match="no packet rules"):
         linked({"closed": closed}, known, options)
+
+
+def test_a_preview_starts_only_when_it_is_confined(linked):
+    options = ["--" + "=".join(links.parameter("web", links.Task("/shop/web", confined=True), {}))]
+    assert linked({"closed": False}, [MAC], options)[-1] == "--cap-drop=NET_RAW"
+    for settings, cause in (({"closed": False}, "no packet rules"), (None, "without utopia-links")):
+        with pytest.raises(TaskError, match=cause):
+            linked(settings, [], options)

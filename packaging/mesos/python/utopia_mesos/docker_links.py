@@ -24,11 +24,16 @@ _POLL_SECONDS = 0.02
 def linked(options: Sequence[str], network: str, stopped: threading.Event) -> list[str]:
     """Return the options of `docker run` when the rules for this container are in force. Raise TaskError."""
     settings = _read(_SETTINGS)
-    if settings is None or network in ("host", "none"):
+    if network in ("host", "none"):
         return list(options)
-    mac, hosts = _link(options)
-    if hosts or settings["closed"]:
-        _await_rules(mac if hosts else "", stopped)
+    mac, hosts, confined = _link(options)
+    if settings is None:
+        if confined:
+            raise TaskError("A preview cannot run on an agent without utopia-links. Choose other hosts with `place`")
+        return list(options)
+    closed = settings["closed"] or confined
+    if hosts or closed:
+        _await_rules(mac if hosts or confined else "", stopped)
     replaced = tuple(f"{_HOST}{name}:" for name in hosts)  # they lead to the edges
     # An operator can allow parameters that choose another address, or a network that takes none.
     is_own = any(each.startswith(("--mac-address=", "--net=", "--network=")) for each in options) or ":" in network
@@ -36,18 +41,18 @@ def linked(options: Sequence[str], network: str, stopped: threading.Event) -> li
         *(each for each in options if not each.startswith(replaced)),
         *(f"{_HOST}{name}:{address}" for name, address in hosts.items()),
         *([f"--mac-address={mac}"] if mac and not is_own else []),
-        *(["--cap-drop=NET_RAW"] if settings["closed"] else []),  # with it, a container can send as another one
+        *(["--cap-drop=NET_RAW"] if closed else []),  # with it, a container can send as another one
     ]
 
 
-def _link(options: Sequence[str]) -> tuple[str, dict[str, str]]:
-    """Return the hardware address and the names. The scheduler's label follows those of the application."""
+def _link(options: Sequence[str]) -> tuple[str, dict[str, str], bool]:
+    """Return the hardware address, the names, and whether it is a preview. The scheduler's label is the last."""
     labels = [each.removeprefix(_LABEL) for each in options if each.startswith(_LABEL)]
     if not labels:
-        return "", {}
+        return "", {}, False
     try:
         link = json.loads(labels[-1])
-        return str(link["mac"]), dict(link["hosts"])
+        return str(link["mac"]), dict(link["hosts"]), bool(link.get("confined"))
     except (ValueError, KeyError, TypeError) as error:
         raise TaskError("The Docker label utopia.links is reserved for the scheduler") from error
 

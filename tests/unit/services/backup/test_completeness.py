@@ -72,6 +72,15 @@ def test_what_no_live_release_needs_is_no_gap(tmp_path):
     assert gaps(saved) == set()
 
 
+def test_the_folder_of_a_preview_is_no_gap(tmp_path):
+    saved, path = whole(tmp_path), f"{APP}/{VERSION}"
+    saved.folders.clear()
+    definition = json.loads(saved.nodes[path].data)
+    definition["labels"]["UTOPIA_PREVIEW"] = "pr-1"
+    saved.nodes[path] = node(definition)
+    assert gaps(saved) == set()
+
+
 def test_a_gap_that_its_part_has_reported_is_not_repeated(tmp_path):
     saved = whole(tmp_path)
     saved.images, saved.folders = set(), set()

@@ -14,6 +14,8 @@ CART = Image("shop/cart", "sha256:1", pushed=10)
         (CART, ["registry.example.com/shop/cart@sha256:2"], True),
         (CART._replace(pushed=100), ["registry.example.com/shop/cart@sha256:2"], False),  # perhaps deployed tomorrow
         (CART, [], False),  # perhaps deployed without `utopia`
+        (CART._replace(repository="shop/utopia-previews/cart"), [], True),
+        (CART._replace(repository="shop/utopia-previews/cart"), ["host:1/shop/utopia-previews/cart@sha256:1"], False),
         (CART, ["localhost:5000/shop/web@sha256:2"], False),
         (CART._replace(tags=frozenset({"1.0"})), ["host:5000/shop/cart:1.0"], False),
         (CART._replace(tags=frozenset({"1.0"})), ["host:5000/shop/cart:1.1"], True),

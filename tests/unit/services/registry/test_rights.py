@@ -9,6 +9,7 @@ from services.registry.errors import RegistryError
 ANN = Person("ann", ("shop",))
 ROBOT = Person("ci", ("shop",), actions=("push",))
 DEPLOYER = Person("ci", ("shop",), actions=("deploy",))
+PULLS = Person("ci", ("shop",), actions=("preview",))
 OPERATOR = Person("operator", operator=True)
 
 
@@ -27,6 +28,7 @@ def test_a_deletion_is_no_push_so_a_full_disk_does_not_prevent_it():
         (ANN, "PUT", "/v2/shop/cart/manifests/1.0"),
         (ANN, "PUT", "/v2/shop/cart/part/manifests/1.0"),
         (ROBOT, "PATCH", "/v2/shop/cart/blobs/uploads/0b1f-22"),
+        (PULLS, "PUT", "/v2/shop/utopia-previews/cart/manifests/1"),
         (OPERATOR, "PUT", "/v2/base/debian/manifests/latest"),
     ],
 )
@@ -38,6 +40,8 @@ def test_allowed(person, method, path):
     ("person", "method", "path", "status", "expected"),
     [
         (ANN, "PUT", "/v2/mail/smtp/manifests/1", 403, "mail/smtp: it belongs to team mail (your teams: shop)"),
+        (PULLS, "PUT", "/v2/shop/cart/manifests/1", 403, "ci may not push"),
+        (PULLS, "PUT", "/v2/mail/utopia-previews/smtp/manifests/1", 403, "ci may not push"),
         (DEPLOYER, "POST", "/v2/shop/cart/blobs/uploads/", 403, "ci may not push"),
         (Person("new"), "DELETE", "/v2/shop/cart/manifests/sha256:00", 403, "(your teams: none)"),
         (ANN, "POST", "/v2/cart/blobs/uploads/", 403, "cart: images need a team; push to TEAM/cart"),

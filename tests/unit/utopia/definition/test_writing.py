@@ -50,4 +50,8 @@ def test_random_applications_are_read_as_they_were_written():
         apps.append(definition.read("\n".join(["name: cart", "team: shop", *lines]), "u", ""))
         assert definition.read(definition.file_text(definition.settings_of(apps[-1])), "u", "") == apps[-1]
     names = [field.name for field in dataclasses.fields(definition.Application)]
-    assert [name for name in names if len({repr(getattr(app, name)) for app in apps}) == 1] == ["name", "team"]
+    assert [name for name in names if len({repr(getattr(app, name)) for app in apps}) == 1] == [
+        "name",
+        "team",
+        "preview",
+    ]

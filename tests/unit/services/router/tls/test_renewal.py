@@ -65,6 +65,9 @@ class Edge:
     def alone(self, _name):
         return contextlib.nullcontext(True)
 
+    async def put(self, key, _empty):
+        del self.documents[key]
+
     async def put_anyway(self, key, document):
         self.documents[key] = document
 
@@ -108,3 +111,19 @@ def test_a_limit_is_reported_for_all_that_wait_and_spares_renewals_and_other_dom
 )
 def test_odd_limits(error, again):
     assert after_failure(ACME, {}, error, 0)["again"] == again
+
+
+def test_a_name_is_forgotten_only_after_its_route_and_its_order(monkeypatch):
+    edge, host = Edge(monkeypatch), PLATFORM[0]
+    edge.documents[f"acme/{PLATFORM[1]}"] = {"pem": "in use"}
+
+    async def order(*_):
+        del edge.teams[host]
+        assert not await edge.renewal.forget([host])
+        raise account.AcmeError("no")
+
+    monkeypatch.setattr(lego, "order", order)
+    asyncio.run(edge.renewal._order_next(ACME))
+    assert f"acme/{host}" in edge.documents
+    assert asyncio.run(edge.renewal.forget(PLATFORM))
+    assert list(edge.documents) == ["account", f"acme/{PLATFORM[1]}"]

@@ -80,6 +80,26 @@ def test_a_roll_waits_for_the_calling_agent_twice():
     scenario(play, agents=1)
 
 
+def test_a_preview_calls_only_its_own_parts_and_those_that_admit_previews():
+    own, uses = {"UTOPIA_PREVIEW": "x"}, {"UTOPIA_USES": "db=shop/db-preview--x live=shop/db mail=shop/mail"}
+
+    async def play(cluster):
+        async with cluster.leading():
+            await cluster.deploy(
+                container("/shop/db", instances=0),
+                container("/shop/mail", {"UTOPIA_CALLERS": "shop/previews"}, instances=0),
+                container("/shop/db-preview--x", own | {"UTOPIA_PREVIEW_PORT": "15432"}),
+                container("/shop/web-preview--x", own | uses),
+            )
+            feed = links.parse_feed(json.loads(links.encode((await Agent(cluster).follow()).feed)))
+            assert {(each.confined, each.denied) for each in feed.tasks.values()} == {(True, ()), (True, ("/shop/db",))}
+            db = feed.targets["/shop/db-preview--x"]
+            assert (db.edge_ports, db.through_edges, 15432 in dict(db.instances[0].ports)) == ((), (), True)
+            assert launched(cluster, "shop_web")[1]["confined"]
+
+    scenario(play, agents=1)
+
+
 def test_a_first_release_waits_for_its_callers_but_not_for_a_dead_agent(monkeypatch):
     monkeypatch.setattr("services.scheduler.deployments.executor.LOOK_AGAIN", 0.05)
 

@@ -232,8 +232,8 @@ groups:
       summary: "{{ $labels.app }} was restarted {{ printf \"%.3g\" $value }} times in ten minutes"
       runbook: "GET /v2/apps/<id>?embed=lastTaskFailure has the reason; its log is in Elasticsearch"
     expr: >-
-      round(sum by (app) (increase(utopia_app_crashes_total[10m]))) > 5
-      or (round(sum by (app) (increase(utopia_app_started_total{app!~".*:runs"}[10m]))) > 5
+      round(sum by (app) (increase(utopia_app_crashes_total{app!~".*-preview--.*"}[10m]))) > 5
+      or (round(sum by (app) (increase(utopia_app_started_total{app!~".*:runs|.*-preview--.*"}[10m]))) > 5
       unless on () (changes(marathon_deployments_counter[15m]) > 0 or max_over_time(marathon_deployments_active_gauge[15m]) > 0))
   - alert: ApplicationMemory
     for: 5m
@@ -242,7 +242,7 @@ groups:
       summary: "{{ $labels.app }} uses {{ printf \"%.3g\" $value }} of its memory"
       runbook: "raise mem of the application before the kernel kills it"
     expr: >-
-      max by (app) (utopia_app_memory_share) > 0.95
+      max by (app) (utopia_app_memory_share{app!~".*-preview--.*"}) > 0.95
   - alert: ApplicationThrottled
     for: 15m
     labels: {severity: warning}
@@ -250,7 +250,7 @@ groups:
       summary: "{{ $labels.app }} is throttled for {{ printf \"%.3g\" $value }} of its time"
       runbook: "raise cpus of the application, or its instances"
     expr: >-
-      sum by (app) (rate(utopia_app_cpu_throttled_periods_total{app!~".*:runs"}[5m])) / sum by (app) (rate(utopia_app_cpu_periods_total[5m])) > 0.5
+      sum by (app) (rate(utopia_app_cpu_throttled_periods_total{app!~".*:runs|.*-preview--.*"}[5m])) / sum by (app) (rate(utopia_app_cpu_periods_total[5m])) > 0.5
   - alert: JobFailed
     for: 0s
     labels: {severity: warning}
