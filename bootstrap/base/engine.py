@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from pathlib import Path
 
-from bootstrap.base import file_lock, paths, temporary
+from bootstrap.base import apt_steps, file_lock, paths, temporary
 from bootstrap.base.errors import EngineError
 from bootstrap.base.process import Progress, Result, not_stopped_early, run, stream
 
@@ -113,9 +113,9 @@ def _install(packages: Sequence[str], progress: Progress, why: str) -> None:
         )
     progress("", f"installing {', '.join(packages)}")
     with not_stopped_early():  # a half installed package would block the next run
-        _apt([*root, *_apt_get("update")])
+        _apt([*root, *_apt_get("update")], progress)
         # The package would start the engine in a way that depends on PID 1. We start it ourselves.
-        _apt([*root, *_apt_get("install", "--yes", "--no-install-recommends", *packages)])
+        _apt([*root, *_apt_get("install", "--yes", "--no-install-recommends", *packages)], progress)
 
 
 def missing_packages(programs: Mapping[str, str]) -> list[str]:
@@ -238,12 +238,13 @@ def _apt_get(*words: str) -> list[str]:
     return ["env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "--quiet", "-o", wait, *words]
 
 
-def _apt(argv: Sequence[str]) -> None:
+def _apt(argv: Sequence[str], progress: Progress) -> None:
+    on_line = apt_steps.reader(lambda text: progress("", text))
     deadline = time.monotonic() + _APT_LOCK_SECONDS
-    done = stream(argv, lambda _line: None, timeout=_APT_SECONDS)
+    done = stream(argv, on_line, timeout=_APT_SECONDS)
     while not done.ok and _LISTS_LOCKED in done.out and time.monotonic() < deadline:
         time.sleep(1)
-        done = stream(argv, lambda _line: None, timeout=_APT_SECONDS)
+        done = stream(argv, on_line, timeout=_APT_SECONDS)
     if not done.ok:
         raise EngineError(
             "apt-get failed",

@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
+from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.mesos_framework import MesosFramework
 
 LAUNCH_SECONDS = 60.0  # for the offers of all agents
@@ -54,13 +55,15 @@ def run(masters: str, secret: str, closed: Mapping[str, Sequence[str]], image: s
         for key in ((node, kind) for kind in launch for node in closed):
             try:
                 assert time.monotonic() < launched_by, "not tried: the agents before it took all the time"
-                launched[key] = launch[key[1]](key[0])
+                with DELAYS.awaiting(key[0]):
+                    launched[key] = launch[key[1]](key[0])
             except AssertionError as error:
                 ends[key] = _first_line(error)
         ended_by = time.monotonic() + END_SECONDS
         for key, task in launched.items():
             try:
-                framework.wait(task, "TASK_FINISHED", max(1.0, ended_by - time.monotonic()))
+                with DELAYS.awaiting(key[0]):
+                    framework.wait(task, "TASK_FINISHED", max(1.0, ended_by - time.monotonic()))
                 ends[key] = ""
             except AssertionError as error:
                 ends[key] = f"{_first_line(error)}; see its sandbox under /var/lib/mesos/agent/slaves"

@@ -11,14 +11,16 @@ from __future__ import annotations
 import json
 import os
 import re
+import threading
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Generator, Mapping
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.verdict import Check
 from bootstrap.topology import config as topology
 from bootstrap.topology.model import Node, Role
@@ -101,10 +103,11 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 class Results:
-    """Writes the number of checks per role, then a line per check with the fields of `Check`."""
+    """Writes the number of checks per role, then a line per check with the fields of `Check`, or per delay."""
 
     def __init__(self, events: int) -> None:
         self._events = events
+        self._writing = threading.Lock()
         self._why = ""
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
@@ -112,6 +115,18 @@ class Results:
         for item in session.items:
             item.user_properties += list(asdict(check_of(item)).items())
         self._write(Counter(check_of(item).role for item in session.items))
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_runtestloop(self) -> Generator[None, object, object]:
+        """Report delays while checks run."""
+        with DELAYS.reporting(lambda text: self._write({"delay": text})):
+            return (yield)
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_runtest_protocol(self, item: pytest.Item) -> Generator[None, object, object]:
+        """Record which check runs."""
+        with DELAYS.checking(check_of(item)):
+            return (yield)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         """Write a check when its fixtures are torn down. The first reason to fail is the one that counts."""
@@ -121,7 +136,8 @@ class Results:
             self._why = ""
 
     def _write(self, line: Mapping[str, Any]) -> None:
-        os.write(self._events, json.dumps(line).encode() + b"\n")
+        with self._writing:
+            os.write(self._events, json.dumps(line).encode() + b"\n")
 
 
 def check_of(item: pytest.Item) -> Check:

@@ -12,6 +12,7 @@ from typing import Generic, ParamSpec, TypeVar
 
 import pytest
 
+from bootstrap.contracts.delays import DELAYS
 from bootstrap.health.net import UnansweredError
 
 SECONDS = 90.0
@@ -59,10 +60,11 @@ class Patience:
                 started = time.monotonic()
                 try:
                     return check(*args, **fixtures)
-                except _NOT_YET:
+                except _NOT_YET as error:
                     self._left -= time.monotonic() - started + PAUSE_SECONDS
                     if self._left < 0:
                         raise
+                    DELAYS.failing(str(error) or type(error).__name__)
                 time.sleep(PAUSE_SECONDS)
                 for fixture in fixtures.values():
                     if isinstance(fixture, Sample):

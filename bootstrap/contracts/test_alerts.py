@@ -10,6 +10,8 @@ from typing import Any
 import pytest
 
 from bootstrap.base import paths
+from bootstrap.base.events import brief
+from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.settling import settles
 from bootstrap.health.net import Login, get
@@ -54,7 +56,9 @@ def test_targets(ask: Callable[..., Any], cluster: Cluster, made: Plan) -> None:
     while missing and time.monotonic() < end:
         found = ask("prometheus", path).json()["data"]["result"]
         missing = wanted - {(row["metric"]["job"], row["metric"]["node"]) for row in found}
-        time.sleep(1 if missing else 0)
+        if missing:
+            DELAYS.failing(f"no metrics from {brief(sorted({node for _, node in missing}))}")
+            time.sleep(1)
     assert not missing, f"no metrics from: {', '.join(f'{job} of {node}' for job, node in sorted(missing))}"
 
 

@@ -7,6 +7,8 @@ import time
 import pytest
 
 from bootstrap.base import paths
+from bootstrap.base.events import brief
+from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.plugin import Selection
@@ -35,9 +37,12 @@ def seen(selection: Selection, index: LogIndex) -> dict[str, Seen]:
     while True:
         try:
             found = logs.ask(index, seconds=SECONDS)
-            if names <= {name for name, each in found.items() if each.age < logs.OLD_SECONDS}:
+            silent = names - {name for name, each in found.items() if each.age < logs.OLD_SECONDS}
+            if not silent:
                 return found
-        except UnansweredError:
+            DELAYS.failing(f"no recent line of {brief(sorted(silent))}")
+        except UnansweredError as error:
+            DELAYS.failing(f"the log index: {error}")
             found = {}
         if time.monotonic() > deadline:
             return found

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http
 import re
+import subprocess
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
@@ -17,6 +18,7 @@ from testinfra.host import Host
 
 from bootstrap.base import many, paths
 from bootstrap.contracts import mesos_smoke, node_facts
+from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.mesos_smoke import Smoke
 from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import Selection
@@ -98,7 +100,12 @@ def _after(other: Future[Any], work: Callable[..., Result], *arguments: Any) -> 
 
 def at_once(names: Collection[str], work: Callable[[str], Result]) -> PerNode[Result]:
     """Call `work(name)` for many nodes at a time. The check that needs the result of a node raises its exception."""
-    return many.each(names, work, Exception, at_once=AT_ONCE)
+
+    def awaited(name: str) -> Result:
+        with DELAYS.awaiting(name):
+            return work(name)
+
+    return many.each(names, awaited, Exception, at_once=AT_ONCE)
 
 
 def answered(found: Result | Exception) -> Result:
@@ -110,6 +117,8 @@ def answered(found: Result | Exception) -> Result:
 
 def _words(error: Exception) -> str:
     """Return the first line of an error. Testinfra raises the whole result of ssh: take what ssh reported."""
+    if isinstance(error, subprocess.TimeoutExpired):  # its message is the whole script
+        return f"timeout after {error.timeout:.0f} s"
     cause = error.args[0] if error.args else ""
     text = cause.stderr if isinstance(cause, CommandResult) else str(error)
     return (text.strip().splitlines() or [repr(error)])[0][:300]

@@ -31,6 +31,7 @@ from bootstrap.topology.model import Cluster
 
 TESTS = Path(__file__).parent
 SECONDS = 600  # a verify that takes longer hangs
+_LONGEST = 400  # characters of a line of progress
 _PASSED, _FAILED = 0, 1  # the only exit statuses with which pytest reports that it ran everything
 
 Progress = Callable[[str, str], None]
@@ -52,8 +53,8 @@ def verify(
     begun = time.monotonic()
     results = _Results()
     command = [*_command(cluster, roles, nodes, tests), *(f"--utopia-dead={node}" for node in dead)]
-    status, output = _run(cluster, command, results, progress)
     hide = _hider(cluster.env)
+    status, output = _run(cluster, command, results, lambda node, text: progress(node, hide(text)[:_LONGEST]))
     checks = tuple(replace(check, why=hide(check.why)) for check in results.checks)
     broken = results.doubts(status, expected_nodes(cluster, roles, nodes) - set(dead))
     if broken:
@@ -75,7 +76,11 @@ class _Results:
         with events:
             self.awaited.update(json.loads(events.readline() or "{}"))
             for line in events:
-                check = Check(**json.loads(line))
+                event = json.loads(line)
+                if "delay" in event:
+                    progress("", event["delay"])
+                    continue
+                check = Check(**event)
                 self.checks.append(check)
                 done[check.role] += 1
                 passed[check.role] += not check.why

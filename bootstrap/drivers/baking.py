@@ -239,7 +239,7 @@ def _apply(name: str, components: list[str], progress: Progress) -> None:
     out = f"{WORK}/result.json"
     targets = ",".join(f"{component}.install" for component in components)
     command = [*_CALL, "--log-level=info", "--out=json", f"--out-file={out}", "state.apply", targets]
-    status, tail = _execute(name, command, progress, "Running state [")
+    status, tail = _execute(name, command, lambda node, text: progress(node, _step(text)), "Executing state ")
     text = attempt("exec", name, "cat", out).out
     try:
         problems = failures(json.loads(text))
@@ -248,6 +248,12 @@ def _apply(name: str, components: list[str], progress: Progress) -> None:
     if problems or status:
         terminal = attempt("exec", name, "tail", "--lines=12", "/var/log/apt/term.log")
         raise _failed("an install step failed", name, [*(problems or tail), *(terminal.tail() if terminal.ok else ())])
+
+
+def _step(logged: str) -> str:
+    """Return the progress for Salt's `FUNCTION for [NAME`. The name of a command is its whole script."""
+    function, _, name = logged.partition(" for [")
+    return "running an install step" if function.startswith(("cmd.", "once.")) else name
 
 
 def _failed(what: str, name: str, lines: list[str]) -> MachinesError:

@@ -31,6 +31,9 @@ def apply(
         for step in result.steps:
             context.progress(phase.name, step, node=node, kind=Kind.DETAIL)
 
+    def on_wait(node: str, text: str) -> None:
+        context.progress(phase.name, text, node=node)
+
     # A service may reject its restart unless it is named here. ZooKeeper's leader does not wait for absent members.
     general = {"restart_anyway": list(context.restart_anyway), "absent": _absent_members(context, phase)}
     given = {key: value for key, value in (general | pillar).items() if value}
@@ -38,7 +41,13 @@ def apply(
     for start in range(0, len(nodes), NODES_PER_JOB):
         some = nodes[start : start + NODES_PER_JOB]
         returns |= context.salt.apply(
-            some, sls, timeout=APPLY_SECONDS, on_return=on_return, pillar=given, sums=context.state_sums
+            some,
+            sls,
+            timeout=APPLY_SECONDS,
+            on_return=on_return,
+            pillar=given,
+            sums=context.state_sums,
+            on_wait=on_wait,
         )
         failed = (state for node in some for state in returns[node].failed)
         if pillar.get("step") != "undo" and any(not (state.deferred or state.follows) for state in failed):

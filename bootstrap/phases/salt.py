@@ -15,6 +15,7 @@ from typing import Any
 
 from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError, all_or_raise
+from bootstrap.base.events import READY, brief
 from bootstrap.base.process import Result
 from bootstrap.phases import Context, PhaseResult, focus, key_record, salt_wanted, switch, upgrade, wireguard
 from bootstrap.phases.salt_wanted import Wanted
@@ -85,6 +86,7 @@ class _Bootstrap:
         if self.context.applies_roles and self.context.has_few_nodes:
             self.context.focus = focus.find(self.context, self.nodes)
         elif self.context.applies_roles and not any(self.changes.values()):
+            self.progress("", f"checking all states of {brief(self.nodes)}")
             self.context.settled = changes_nothing(self.nodes, self.context.salt, self.context.state_sums)
         return PhaseResult(changes=self.changes, warnings=tuple(self.warnings))
 
@@ -181,13 +183,17 @@ class _Bootstrap:
     def _await(self, nodes: Iterable[str], wanted: Wanted) -> dict[str, Any]:
         """Return the fingerprints of all `nodes` when they are right."""
         self._await_api(wanted.admin)
-        self.progress("", "waiting for the minions")
+        self.progress(wanted.admin, READY)
         missing, prints = list(nodes), dict[str, Any]()
         bound = _MINION_SECONDS * engines.slowness(self.context.cluster) + len(missing) / 20
         now = time.monotonic()
         deadline, revive = now + bound, now + bound / 2
         patience = _FIRST_ASK_SECONDS  # a minion that connects just after the request does not get it
+        reported: list[str] = []
         while missing:
+            if missing != reported:
+                self.progress("", f"waiting for the minions of {brief(missing)}")
+                reported = missing
             prints |= self._ask(missing, patience)
             patience = min(1.5 * patience, 2 * _PATIENT_SECONDS)
             missing = [node for node in missing if not _right(prints.get(node), wanted, node)]

@@ -36,11 +36,13 @@ _STREAM_SECONDS = 60.0  # then the event stream is opened again
 _QUIET_SECONDS = 5.0  # without returns for this long, ask the remaining nodes whether they still work
 _PATIENT_SECONDS = 20.0  # the same for nodes that do: each question costs them a process
 _APPLY, _CHECK, _SECOND_CHECK = "states.apply", "saltutil.find_job", "states.unfinished"
+_WAITS = "waits.of"  # like _CHECK, but returns what the job waits for
 _CHECK_SECONDS = 4.0  # time limit for that answer; doubled from the third time on, because the node may be slow
 _CHECKS = 2  # consecutive checks without a working node, then nodes without a connection to the master are silent
 _PATIENT_CHECKS = 6  # the same for connected nodes, 150 s in all: on a busy machine an answer took more than 16 s
 
 OnReturn = Callable[[str, NodeReturn], None]
+_OnWait = Callable[[str, str], None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,10 +95,12 @@ class SaltApi:
         on_return: OnReturn | None = None,
         pillar: Mapping[str, Any] | None = None,
         sums: Mapping[str, str] | None = None,
+        on_wait: _OnWait | None = None,
     ) -> dict[str, NodeReturn]:
         """Apply states on nodes at once. `on_return` gets each return as it arrives. `pillar`: for this job only.
 
         `sums`: checksums of all files of the master, so that nodes need not request them (`salt_files.state_sums`).
+        `on_wait` gets a quiet node and what it waits for, whenever the node is asked whether it still works.
 
         A node runs one job of states at a time, so `timeout` starts again when it finishes another.
         Failed states are in the returns. Raise MinionsSilentError if a node is missing at the end.
@@ -113,7 +117,7 @@ class SaltApi:
 
         mods, optional = [",".join(sls)], {"pillar": pillar, "sums": sums}
         more = {name: dict(values) for name, values in optional.items() if values}
-        silent = self._job(nodes, _APPLY, mods, more, timeout=timeout, hear=hear, thorough=True)
+        silent = self._job(nodes, _APPLY, mods, more, timeout=timeout, hear=hear, thorough=True, on_wait=on_wait)
         if silent:
             raise _silent(silent, f"states.apply {','.join(sls)}", returns, timeout, time.monotonic() - started)
         return returns
@@ -176,6 +180,7 @@ class SaltApi:
         timeout: float,
         hear: Callable[[str, Mapping[str, Any]], None],
         thorough: bool,
+        on_wait: _OnWait | None = None,
     ) -> list[str]:
         """Submit a job, process its returns, and return the nodes that are silent.
 
@@ -194,9 +199,11 @@ class SaltApi:
         jid, reached = self._submit(nodes, function, args, kwargs)
         if not jid:
             return sorted(nodes)
-        check = thorough and function not in (_CHECK, _SECOND_CHECK)  # a check is not checked itself
+        check = thorough and function not in (_WAITS, _CHECK, _SECOND_CHECK)  # a check is not checked itself
         try:
-            missing = self._collect(jid, reached & set(nodes), deadline, hear, thorough=thorough, check=check)
+            missing = self._collect(
+                jid, reached & set(nodes), deadline, hear, thorough=thorough, check=check, on_wait=on_wait
+            )
         finally:
             self._mailbox.forget(jid)
         return sorted(missing | (set(nodes) - reached))
@@ -220,6 +227,7 @@ class SaltApi:
         *,
         thorough: bool,
         check: bool,
+        on_wait: _OnWait | None,
     ) -> set[str]:
         heard: set[str] = set()
         checks, pause = 0, _QUIET_SECONDS
@@ -235,7 +243,7 @@ class SaltApi:
                     self._look_up(jid, heard, hear)
                 break
             if not news and check:
-                quiet = self._not_working(jid, awaited - heard, _CHECK_SECONDS * 2 ** max(0, checks - 1))
+                quiet = self._not_working(jid, awaited - heard, _CHECK_SECONDS * 2 ** max(0, checks - 1), on_wait)
                 if quiet:  # the others have no return yet, and a runner costs the master more than a job
                     self._look_up(jid, heard, hear)
                 if quiet >= awaited - heard:
@@ -252,8 +260,15 @@ class SaltApi:
             return checks >= _CHECKS
         return not self._connections.of(nodes, self.runner)
 
-    def _not_working(self, jid: str, nodes: set[str], seconds: float) -> set[str]:
+    def _not_working(self, jid: str, nodes: set[str], seconds: float, on_wait: _OnWait | None = None) -> set[str]:
         """Return the nodes that do not answer, or are not working on the job."""
+        if on_wait is not None:
+            waits = self.ask(sorted(nodes), _WAITS, jid, timeout=seconds)
+            steps = {node: str(text) for node, text in waits.values.items() if text}
+            for node, text in (steps | dict.fromkeys(waits.silent, "waiting for an answer of its Salt minion")).items():
+                on_wait(node, text)
+            # The others have no record of the job, or the modules of an older release.
+            return {*waits.silent, *self._not_working(jid, nodes - {*steps, *waits.silent}, seconds)}
         answers = self.ask(sorted(nodes), _CHECK, jid, timeout=seconds)
         unaware = sorted(node for node, job in answers.values.items() if not job)  # Salt may have lost its record
         working = {**answers.values, **self.ask(unaware, _SECOND_CHECK, timeout=seconds).values}

@@ -10,6 +10,7 @@ from pathlib import Path
 from bootstrap.artifacts import wheelhouse
 from bootstrap.artifacts.admin_store import AdminStore
 from bootstrap.base.errors import SaltError
+from bootstrap.base.events import READY
 from bootstrap.base.process import Progress
 from bootstrap.salt import units
 from bootstrap.ssh.hosts import Hosts
@@ -66,6 +67,7 @@ class Installer:
             archive.seek(0)
             result = self._hosts.run(node, f"wheels={own}\n{_INSTALL}", sudo=True, stdin=archive, timeout=_SECONDS)
         result.require(SaltError, f"Salt could not be installed on {node}", where=f"{node}:{VENV}")
+        self._progress(node, READY)
 
     def _wheels(self) -> Path:
         with self._lock:

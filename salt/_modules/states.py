@@ -12,6 +12,7 @@ LOCK = Path("/run/utopia-states.lock")
 _UNFINISHED = ".unfinished"  # next to LOCK; all runs share it, also while they wait
 _LOOK_SECONDS = 0.2
 _NOT_RENDERED, _FAILED = 1, 2  # exit statuses, as for `state.apply`
+_QUEUED = "waiting for another run of states on this node"
 _HELD = "utopia_states_lock"  # key of the open lock in the context of a run
 
 
@@ -23,11 +24,13 @@ def apply(mods, pillar=None, sums=None):
 
     CLI Example: salt '*' states.apply base,java
     """
-    with LOCK.with_suffix(_UNFINISHED).open("a") as mark, LOCK.open("a") as lock:
+    with LOCK.with_suffix(_UNFINISHED).open("a") as mark, LOCK.open("a") as lock, __salt__["waits.recorded"]():
         fcntl.flock(mark, fcntl.LOCK_SH)
+        __salt__["waits.note"](_QUEUED)
         fcntl.flock(lock, fcntl.LOCK_EX)
         while __salt__["state.running"]():  # a manually started run does not use the lock
             time.sleep(_LOOK_SECONDS)
+        __salt__["waits.note"]("reading the states")
         __context__[_HELD] = lock  # Salt loads this module several times per process, and all share the context
         try:
             if sums is None:
@@ -45,6 +48,7 @@ def _apply(components, pillar, sums):
         if errors:
             __context__["retcode"] = _NOT_RENDERED
             return [str(line) for line in errors]
+        __salt__["waits.follow"](highstate.state)
         found = highstate.state.call_high(high)
     if not isinstance(found, dict) or any(state["result"] is False for state in found.values()):
         __context__["retcode"] = _FAILED
@@ -60,6 +64,7 @@ def step_aside():
 def step_back():
     """Continue this run when the others have ended or wait."""
     if _HELD in __context__:
+        __salt__["waits.note"](_QUEUED)
         fcntl.flock(__context__[_HELD], fcntl.LOCK_EX)
 
 

@@ -57,6 +57,7 @@ def _wait(name, answer, timeout, unit):
             return _deferred(name, unit, answer)
         if waited + pause > timeout:
             return _failure(name, f"was not ready within {timeout} s", answer, unit)
+        __salt__["waits.note"](f"waiting for {unit}: {answer['detail']}")
         time.sleep(pause)
         pause = min(2 * pause, LONGEST_PAUSE)
         answer = __salt__["readiness.probe"](name)

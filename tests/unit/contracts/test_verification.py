@@ -36,6 +36,17 @@ def test_whole(cluster):
     """All of them agree"""
     assert len(cluster.nodes) > 1
 '''
+SETTLING = '''
+from bootstrap.contracts import settling
+
+settling.PAUSE_SECONDS = 0
+answers = [True, False]
+
+@settling.settles
+def test_follows(node):
+    """It follows"""
+    assert answers.pop(), "no leader takes SECRET"
+'''
 FAILING = '''
 import pytest
 
@@ -95,7 +106,8 @@ def test_all_pass(small: Cluster, contracts: Any) -> None:
         "control-1: Is as it should be (zookeeper)",
         "cluster: All of them agree (zookeeper)",
     ]
-    assert messages == [("", f"base: {nodes} of {nodes} checks passed"), ("", "zookeeper: 2 of 2 checks passed")]
+    results = [each for each in messages if not each[1].startswith(("waiting", "running"))]  # on a busy machine
+    assert results == [("", f"base: {nodes} of {nodes} checks passed"), ("", "zookeeper: 2 of 2 checks passed")]
     verdict.raise_if_failed()
 
 
@@ -182,6 +194,14 @@ def test_each_check_has_one_result_wherever_it_fails(small: Cluster, contracts: 
     ]
     assert value not in str(verdict.as_json())
     assert ("", "base: 1 of 4 checks passed") in messages
+
+
+def test_a_repeated_check_is_reported_with_its_node_and_reason(small: Cluster, contracts: Any) -> None:
+    Secrets("small").create(["mesos-operator"])
+    text = SETTLING.replace("SECRET", Secrets("small").value("mesos-operator"))
+    verdict, messages = run(small, contracts(zookeeper=text), roles=["zookeeper"])
+    assert verdict.ok, verdict
+    assert ("", "waiting for control-1: It follows (zookeeper): no leader takes (secret)") in messages
 
 
 def test_names_that_do_not_exist_are_suggested() -> None:

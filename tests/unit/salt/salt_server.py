@@ -21,6 +21,7 @@ class SaltServer:
         self.cached: dict[str, dict[str, Any]] = {}  # returns that are in the job cache only
         self.working: set[str] = set()  # minions that say they are busy
         self.unrecorded: set[str] = set()  # busy minions whose record of the job is lost
+        self.waits: dict[str, dict[str, Any]] = {}  # returns of `waits.of`
         self.connected: set[str] = set()  # addresses with a connection to the master
         self.stream = True
         self.token = "t1"
@@ -89,6 +90,9 @@ class SaltServer:
                 if data is not None or node in self.working | self.unrecorded:
                     found = {"jid": low["arg"][0]} if node in self.working else {}
                     self.report(jid, node, {"return": found, "retcode": 0, "success": True})
+            elif low["fun"] == "waits.of":
+                if node in self.waits:
+                    self.report(jid, node, self.waits[node])
             elif low["fun"] == "states.unfinished":
                 self.report(jid, node, {"return": node in self.unrecorded, "retcode": 0, "success": True})
             elif data is not None and node not in self.cached:

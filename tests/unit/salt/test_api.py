@@ -349,3 +349,33 @@ def test_several_threads_share_one_stream(server, api: SaltApi) -> None:
         thread.join(LONG)
     assert sorted(results) == sorted(server.minions)
     assert len(server.listeners) == 1
+
+
+def test_quiet_nodes_report_their_step_and_others_get_the_usual_check(server, api: SaltApi) -> None:
+    server.working, server.unrecorded = {"control-2"}, {"agent-1"}
+    server.waits = {
+        "control-1": {"return": "downloading a.deb"},
+        "control-2": {"return": "'waits.of' is not available.", "retcode": 254},
+        "agent-1": {"return": ""},
+    }
+    said = []
+
+    def on_wait(node, text):
+        said.append((node, text))
+        for each in ADDRESSES:
+            server.report(server.requests[1]["arg"][0], each, FINE)
+
+    assert api.apply(list(ADDRESSES), ["base"], timeout=LONG, on_wait=on_wait).keys() == ADDRESSES.keys()
+    assert set(said) == {("control-1", "downloading a.deb")}
+    assert [(low["fun"], low["tgt"]) for low in server.requests[2:4]] == [
+        ("saltutil.find_job", ["agent-1", "control-2"]),
+        ("states.unfinished", ["agent-1"]),
+    ]
+
+
+@pytest.mark.usefixtures("short_checks")
+def test_a_minion_that_reports_no_step_is_silent(api: SaltApi) -> None:
+    said = []
+    with pytest.raises(MinionsSilentError):
+        api.apply(["control-1"], ["base"], timeout=LONG, on_wait=lambda *wait: said.append(wait))
+    assert said == [("control-1", "waiting for an answer of its Salt minion")] * 2

@@ -34,7 +34,9 @@ class Turn:
 
     def __init__(self):
         self.log = []
+        self.notes = []
         self.salt = {
+            "waits.note": self.notes.append,
             "states.step_aside": lambda: self.log.append("aside"),
             "states.step_back": lambda: self.log.append("back"),
             "last_ready.keep": lambda _unit: None,
@@ -57,6 +59,7 @@ def test_it_asks_until_the_service_is_ready(load):
     result = state.wait("zookeeper", timeout=60)
     assert (result["result"], result["changes"]) == (True, {})
     assert turn.log == ["aside", "back"]  # others run their states meanwhile
+    assert turn.notes == ["waiting for zookeeper: is looking"] * 2
 
 
 def test_the_bound_ends_the_wait_with_the_journal(load):

@@ -13,6 +13,9 @@ import pytest
 def make(load, tmp_path):
     def module(apply=lambda _mods, **_kwargs: {}, running=lambda: []):
         functions = {"state.apply": apply, "state.running": running}
+        waits = load("_modules/waits")
+        waits.FOLDER = tmp_path / "waits"
+        functions |= {f"waits.{name}": getattr(waits, name) for name in ("recorded", "note", "follow")}
         loaded = load("_modules/states", salt=functions)
         loaded.LOCK = tmp_path / "lock"
         return loaded
@@ -99,7 +102,7 @@ class HighState:
     def __init__(self, found, errors=(), pillar=None):
         self.opts = {"pillar": pillar or {}}
         self.state = self
-        self.rendered = self.called = None
+        self.rendered = self.called = self.call = None
         self._found, self._errors = found, list(errors)
 
     def render_highstate(self, matches):
