@@ -18,6 +18,7 @@ from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import SELECTION, Selection
 from bootstrap.contracts.under_way import IN_LIMITS, UnderWay, answered
 from bootstrap.health import status
+from bootstrap.health.kept_connections import KEPT
 from bootstrap.health.net import Answer, Login
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state.secrets import Secrets
@@ -110,7 +111,8 @@ def begun(
     sudo_of: Callable[[str], str | None],
 ) -> Iterator[UnderWay]:
     """Start what takes long before the first check."""
-    with under_way.start(selection, made, artifacts["task-image"].image or "", hosts, sudo_of) as all_of_it:
+    image = artifacts["task-image"].image or ""
+    with KEPT.keeping(), under_way.start(selection, made, image, hosts, sudo_of) as all_of_it:
         yield all_of_it
 
 

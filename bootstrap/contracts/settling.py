@@ -13,6 +13,7 @@ from typing import Generic, ParamSpec, TypeVar
 import pytest
 
 from bootstrap.contracts.delays import DELAYS
+from bootstrap.health.kept_connections import KEPT
 from bootstrap.health.net import UnansweredError
 
 SECONDS = 90.0
@@ -69,6 +70,7 @@ class Patience:
                 for fixture in fixtures.values():
                     if isinstance(fixture, Sample):
                         fixture.forget()
+                KEPT.close()
 
         return repeated
 

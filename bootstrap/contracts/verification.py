@@ -6,6 +6,7 @@ counts as green unless every collected check has a result, every node has a chec
 
 from __future__ import annotations
 
+import bisect
 import contextlib
 import json
 import os
@@ -73,6 +74,7 @@ class _Results:
         """Read until pytest ends. Report each failed check at once, and each role when all its checks have run."""
         done: Counter[str] = Counter()
         passed: Counter[str] = Counter()
+        places: list[int] = []
         with events:
             self.awaited.update(json.loads(events.readline() or "{}"))
             for line in events:
@@ -80,8 +82,10 @@ class _Results:
                 if "delay" in event:
                     progress("", event["delay"])
                     continue
+                place = event.pop("place", len(places))
                 check = Check(**event)
-                self.checks.append(check)
+                self.checks.insert(bisect.bisect(places, place), check)
+                bisect.insort(places, place)
                 done[check.role] += 1
                 passed[check.role] += not check.why
                 if check.why:
@@ -133,6 +137,7 @@ def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests
     # It runs in the operator's folder, where relative paths start. -P: nothing is imported from there.
     command = [sys.executable, "-P", "-m", "pytest", str(tests), "-q", "--tb=short", "--show-capture=no", "--color=no"]
     command += ["-c", os.devnull, f"--rootdir={tests}", "--import-mode=importlib", "-p", "no:cacheprovider"]
+    command += ["-p", "no:unraisableexception"]  # it collects garbage five times, for warnings that are not shown
     command += [f"--confcutdir={tests}"]  # else it reads all folders above, and runs the conftest.py of other projects
     command += ["-p", "bootstrap.contracts.plugin", f"--utopia-env={cluster.path}"]
     command += [f"--utopia-role={role}" for role in roles]

@@ -2,18 +2,31 @@
 
 from __future__ import annotations
 
+import socket
+import ssl
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
+from kazoo.handlers.threading import SequentialThreadingHandler
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.topology.model import Cluster, Node
 
 ROLE = "zookeeper"
+
+
+class _Handler(SequentialThreadingHandler):  # type: ignore[misc]  # kazoo has no types
+    """Trusts only the given CA. Kazoo's own handler also reads all public CAs, for each connection."""
+
+    def create_connection(self, *, address: tuple[str, int], hostname: str, timeout: float, ca: str, **_: Any) -> Any:
+        with socket.create_connection(address, timeout) as plain:
+            plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            return ssl.create_default_context(cafile=ca).wrap_socket(plain, server_hostname=hostname)
 
 
 @contextmanager
@@ -29,7 +42,7 @@ def session(cluster: Cluster, login: str = "", *, member: Node | None = None) ->
         auth_data=[("digest", login)] if login else None,
         use_ssl=True,
         ca=str(paths.state_dir(cluster.env) / "ca" / "ca.crt"),
-        check_hostname=True,
+        handler=_Handler(),
     )
     try:
         client.start(timeout=SECONDS)

@@ -10,7 +10,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from bootstrap.base import paths
+from bootstrap.base import many, paths
 from bootstrap.base.errors import NotReadyError
 from bootstrap.health import log_index
 from bootstrap.health.log_index import LogIndex
@@ -20,7 +20,8 @@ from bootstrap.topology.model import Cluster
 from utopia import atomic
 
 FOUND_SECONDS = 60.0  # then the line counts as lost
-PAUSE_SECONDS = 0.1
+PAUSE_SECONDS = 0.25  # the index shows new lines only once a second
+_AT_ONCE = 16
 # The container stays for a moment, because logs of a removed container cannot be read.
 _COMMAND = (
     "docker run --detach --rm --network none --memory 16m --entrypoint /bin/sh {image}"
@@ -39,18 +40,19 @@ def show(run: Callable[[str, str], object], index: LogIndex, agents: Iterable[st
     Raise NotReadyError if a line is not found in time.
     """
     awaited = {agent: f"{agent}-{secrets.token_hex(8)}" for agent in agents}
-    for agent, name in awaited.items():
-        run(agent, _COMMAND.format(image=image, id=name))
+    commands = {agent: _COMMAND.format(image=image, id=name) for agent, name in awaited.items()}
+    for result in many.each(commands, lambda agent: run(agent, commands[agent]), Exception, at_once=_AT_ONCE).values():
+        if isinstance(result, Exception):
+            raise result
     deadline = time.monotonic() + FOUND_SECONDS
     found: dict[str, float] = {}
-    while set(found) != set(awaited):
-        for agent, name in awaited.items():
-            if agent not in found and (line := _find(index, name)):
-                written = datetime.fromisoformat(line["@timestamp"]).timestamp()
-                found[agent] = max(0.0, time.time() - written)
-        if time.monotonic() > deadline:
-            raise _lost([agent for agent in awaited if agent not in found])
-        time.sleep(PAUSE_SECONDS)
+    for agent, name in awaited.items():  # one search at a time: the other lines arrive meanwhile
+        while not (line := _find(index, name)) and time.monotonic() < deadline:
+            time.sleep(PAUSE_SECONDS)
+        if line:
+            found[agent] = max(0.0, time.time() - datetime.fromisoformat(line["@timestamp"]).timestamp())
+    if lost := [agent for agent in awaited if agent not in found]:
+        raise _lost(lost)
     return found
 
 

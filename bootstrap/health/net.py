@@ -14,10 +14,13 @@ import ssl
 import threading
 import time
 from collections.abc import Callable, Hashable, Iterable, Mapping
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any, TypeVar
+
+from bootstrap.health.kept_connections import KEPT
 
 SECONDS = 1.5  # for one connection attempt or one read
 _AT_ONCE = 5000  # concurrent connection attempts, if the limit of open files allows it
@@ -109,24 +112,35 @@ def send(
     seconds: float = SECONDS,
 ) -> Answer:
     """Send a request with a JSON body, or without one. Raise UnansweredError."""
-    headers = {"Accept": "application/json", "Connection": "close", **headers}
+    keeps = KEPT.is_on and ca is not None and method in ("GET", "HEAD")  # only these are safe to send again
+    headers = {"Accept": "application/json", "Connection": "keep-alive" if keeps else "close", **headers}
     if body is not None:
         headers["Content-Type"] = "application/json"
     if login:
         headers["Authorization"] = login.header
-    connection = http.client.HTTPConnection(address, port, timeout=seconds)
+
+    def exchange(connection: http.client.HTTPConnection) -> Answer:
+        with ExitStack() as cleanup:
+            cleanup.callback(connection.close)
+            connection.request(method, path, None if body is None else json.dumps(body), headers)
+            answer = connection.getresponse()
+            text = answer.read(_LARGEST)
+            if keeps and answer.isclosed():
+                cleanup.pop_all()
+                KEPT.put((address, port, ca), connection)
+        return Answer(answer.status, {name.lower(): value for name, value in answer.getheaders()}, text)
+
     try:
+        if keeps and (kept := KEPT.take((address, port, ca))):
+            with suppress(ConnectionError, ssl.SSLError, http.client.HTTPException):  # the service has closed it
+                kept.sock.settimeout(seconds)
+                return exchange(kept)
         if ca:
             context = ssl.create_default_context(cafile=str(ca))
-            connection = http.client.HTTPSConnection(address, port, timeout=seconds, context=context)
-        connection.request(method, path, None if body is None else json.dumps(body), headers)
-        answer = connection.getresponse()
-        text = answer.read(_LARGEST)
-        return Answer(answer.status, {name.lower(): value for name, value in answer.getheaders()}, text)
+            return exchange(http.client.HTTPSConnection(address, port, timeout=seconds, context=context))
+        return exchange(http.client.HTTPConnection(address, port, timeout=seconds))
     except (OSError, http.client.HTTPException) as error:
         raise UnansweredError(words(error)) from None
-    finally:
-        connection.close()
 
 
 def ask(address: str, port: int, question: bytes, *, seconds: float = SECONDS) -> str:

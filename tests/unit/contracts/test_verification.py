@@ -240,3 +240,9 @@ def test_one_reason_for_many_failures_is_reported_once() -> None:
     error = Verdict("small", (*silent, other), (), 0.1, "small").error()
     assert error is not None
     assert error.lines == ("agent-1: 14 checks: no answer", "agent-2: check 1 (base): no answer")
+
+
+def test_slow_roles_run_first_and_keep_their_place_in_the_verdict(small: Cluster, contracts: Any) -> None:
+    verdict, messages = run(small, contracts(base=GOOD, marathon=GOOD), nodes=["control-1"])
+    assert [text.partition(":")[0] for _, text in messages if "passed" in text] == ["marathon", "base"]
+    assert [check.role for check in verdict.checks] == ["base", "marathon"]

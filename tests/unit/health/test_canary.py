@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import threading
 import time
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -69,3 +70,14 @@ def test_what_is_kept_for_status(tmp_path, monkeypatch):
     at, seconds = canary.kept("lab")
     assert seconds == 1.5
     assert abs(at - time.time()) < 60
+
+
+def test_containers_start_together_and_a_failure_is_raised():
+    together = threading.Barrier(2)
+
+    def run(agent, _command):
+        together.wait(60)
+        assert agent == "agent-1", "no engine"
+
+    with pytest.raises(AssertionError, match="no engine"):
+        canary.show(run, Index(), ["agent-1", "agent-2"], "image")
