@@ -14,6 +14,7 @@ _PAGES = {
     "/apps/{team}/{name}/config/edit": "/apps/{app}/config/edit",
     "/apps/{team}/{name}/secrets/set": "/apps/{app}/secrets/set",
     "/apps/{team}/{name}/jobs/run": "/apps/{app}/jobs/run",
+    "/previews": "/previews",
     "/people": "/people",
     "/people/invite": "/people/invite",
     "/logs": "/logs?app={app}",
@@ -26,9 +27,17 @@ _PAGES = {
     "/audit": "/audit",
 }
 ROUTES = frozenset(_PAGES)
-# Files, pages without a login, and those that need a deployment in progress or a run
+# Files, pages without a login, and those that need a deployment in progress, a run or a preview
 OTHERS = frozenset(
-    {"/static/{file}", "/docs", "/docs/{page}", "/login", "/install", "/welcome/{code}"}
+    {
+        "/static/{file}",
+        "/docs",
+        "/docs/{page}",
+        "/login",
+        "/install",
+        "/welcome/{code}",
+        "/previews/{team}/{preview}/delete",
+    }
     | {"/apps/{team}/{name}/" + page for page in ("stop", "promote", "runs/{run}")}
 )
 

@@ -46,6 +46,7 @@ class Planning:
             "/v2/apps": {"apps": []},
             "/v2/apps/shop/db": {"app": {"id": "/shop/db", "version": "0"}},
             f"/v2/secrets/{APP}": {"secrets": [{"name": "S", "revision": 1, "by": "dev1", "at": 0}]},
+            f"/v2/secrets/{APP}/previews": {"secrets": []},
             "/api/services": {},
             "/api/problems": {"problems": []},
             "/master/slaves": {"slaves": [_agent(f"agent-{number}") for number in (1, 2, 3, 4)]},

@@ -43,6 +43,7 @@ from services.console.pages import jobs as jobs_page
 from services.console.pages import login as login_page
 from services.console.pages import people as people_page
 from services.console.pages import platform as platform_pages
+from services.console.pages import previews as previews_page
 from services.console.pages.sections import SECTIONS, Sections
 from services.console.platform.context import Console
 
@@ -66,6 +67,7 @@ PAGES = (
     secret_form,
     runs,
     people_page,
+    previews_page,
     manual,
 )
 MOST_BYTES = 1024 * 1024  # of a request's body

@@ -15,7 +15,9 @@ from services.console.pages import standing
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS
 from services.console.platform.context import Console
+from services.console.platform.secrets import listed as stored
 from services.console.records.documents import Json
+from utopia.definition.previews import secret_owner
 
 
 async def config(request: web.Request) -> web.Response:
@@ -36,7 +38,7 @@ async def config(request: web.Request) -> web.Response:
         refresh=15,
         name=name,
         top=top,
-        just_set=request.query.get("set", ""),
+        query=request.query,
         variables=variables,
         history=history,
         secrets=secrets,
@@ -46,11 +48,12 @@ async def config(request: web.Request) -> web.Response:
 async def _secrets(console: Console, name: str) -> Json:
     """Return the secrets, or why this environment has none."""
     try:
-        return {**await secret_reports.listed(console, name), "refusal": ""}
+        own, previews = await asyncio.gather(secret_reports.listed(console, name), stored(console, secret_owner(name)))
     except AwayError:
         raise
     except ConsoleError as error:
-        return {"secrets": [], "missing": [], "refusal": error.what.partition(";")[0]}
+        return {"secrets": [], "missing": [], "previews": [], "refusal": error.what.partition(";")[0]}
+    return {**own, "previews": previews, "refusal": ""}
 
 
 ROUTES = (web.get("/apps/{team}/{name}/config", config),)

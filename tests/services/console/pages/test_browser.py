@@ -210,10 +210,10 @@ def test_the_daily_work(site: Site, visit: Callable[..., Page]) -> None:
 
     page.get_by_role("link", name="Config and secrets").click()
     page.get_by_role("link", name="Change KEY").click()
-    page.get_by_label("Value").fill("hunter2")
+    page.get_by_label("Value", exact=True).fill("hunter2")
     press(site, page, "Set it on local")
     page.go_back()
-    assert page.get_by_label("Value").input_value() == ""
+    assert page.get_by_label("Value", exact=True).input_value() == ""
     page.go_forward()
     page.get_by_role("link", name="Restart to use it").click()
     press(site, page, "Restart")

@@ -62,7 +62,11 @@ def test_nothing_to_stop(shop: Console) -> None:
 
 @pytest.mark.parametrize(
     "path",
-    ["/people/invite", *(f"/apps/shop/cart/{each}" for each in ("config/edit", "secrets/set", "jobs/run", "promote"))],
+    [
+        "/people/invite",
+        "/previews/shop/pr-1/delete",
+        *(f"/apps/shop/cart/{each}" for each in ("config/edit", "secrets/set", "jobs/run", "promote")),
+    ],
 )
 def test_a_form_needs_the_right_and_its_session(shop: Console, path: str) -> None:
     other, form = login(shop, "dev3", "pay"), {"id": "manual-0123abcd", "command": "env"}

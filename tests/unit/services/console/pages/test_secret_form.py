@@ -36,3 +36,14 @@ def test_the_value_is_never_shown(key, typed, stored, caplog):
         assert "S is set (revision 1). To use it, list it" in ask(console, page.headers["Location"], token=token).text
     else:
         assert fields(page)["secret"] == ("S" if key == "S" else "")
+
+
+def test_a_value_for_previews_stays_apart_also_after_an_error():
+    platform, path = Planning(), f"/v2/secrets/{APP}/previews"
+    platform.answers[path] = platform.answers[f"/v2/secrets/{APP}"]
+    console, token = platform.console, login(platform.console)
+    refused = ask(console, SET, fields(ask(console, SET, token=token)) | {"secret": "S", "previews": "on"}, token=token)
+    with mock.patch.object(console.marathon, "request", wraps=console.marathon.request) as asked:
+        page = ask(console, SET, fields(refused) | {"value": "x"}, token=token)
+    assert [call.args[1] for call in asked.call_args_list if call.args[0] == "PATCH"] == [path]
+    assert "S is set for previews" in ask(console, page.headers["Location"], token=token).text
