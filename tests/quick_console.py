@@ -3,6 +3,7 @@
 import sys
 
 from services.console.__main__ import main
+from services.console.autoscaling import loop
 from services.console.data import preview_end
 from services.console.releases import conductor, stream
 
@@ -11,6 +12,7 @@ PAUSES = (
     (conductor, "LOOK_SECONDS", 0.3),
     (stream, "SECONDS", 0.15),
     (preview_end, "LOOK_SECONDS", 0.5),
+    (loop, "SECONDS", 1.0),
 )
 
 if __name__ == "__main__":

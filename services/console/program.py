@@ -14,6 +14,7 @@ from services.common.settings import address, secret
 from services.common.zookeeper.connection import Connection
 from services.common.zookeeper.election import Election
 from services.common.zookeeper.sessions import Sessions
+from services.console.autoscaling import loop as autoscaling
 from services.console.data import preview_end, restore
 from services.console.platform.context import Console
 from services.console.platform.service import Service
@@ -74,6 +75,7 @@ async def _conduct(console: Console, election: Election) -> None:
         async with asyncio.TaskGroup() as group:
             group.create_task(preview_end.run(console))
             group.create_task(courier.run(console))
+            group.create_task(autoscaling.run(console))
             await conductor.run(console, restore.begin)
     except Exception:
         log.exception("the conductor failed; another console leads")

@@ -48,7 +48,21 @@ def test_the_picture_shows_the_imports_of_today() -> None:
 # Packages and single modules, from the top to the bottom.
 CONSOLE_LAYERS = (
     *("__init__", "__main__", "program", "server", "failed_requests", "login"),
-    *("older", "pages", "api", "company", "exec", "data", "releases", "config", "explain", "rules", "webhooks", "runs"),
+    *(
+        "older",
+        "pages",
+        "api",
+        "company",
+        "exec",
+        "data",
+        "autoscaling",
+        "releases",
+        "config",
+        "explain",
+        "rules",
+        "webhooks",
+        "runs",
+    ),
     *("logs", "records", "platform", "state"),
     *("audit", "defects", "errors", "phrases", "settings", "webhook_addresses", "moved"),
 )

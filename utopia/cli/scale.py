@@ -13,7 +13,9 @@ HELP = "Set the number of instances. 0 stops the application"
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
-    parser.add_argument("instances", metavar="N", help="a number, or `file` for the one in utopia.yaml")
+    parser.add_argument(
+        "instances", metavar="N", help="a number, or `file` for the one in utopia.yaml. A number pauses `autoscale`"
+    )
     parser.add_argument("more", nargs="*", metavar="PROCESS=N", help="for processes, such as web=2 worker=3")
     wait_option(parser)
 

@@ -75,6 +75,10 @@ def one_app(environment: str, app: Json) -> list[str]:
     if processes := app.get("processes"):
         table = [(each["name"], healthy(each), f"{each['memory']} MiB", each["problem"]) for each in processes]
         lines += ["", *layout.table([("process", "healthy", "memory", ""), *table])]
+    for each in app.get("autoscaling", ()):
+        lines += ["", f"autoscaling of {each['process']}", layout.fact("now", each["text"], indent=2)]
+        lines += [layout.fact(f"{one['age']} ago", one["text"], indent=2) for one in each["decisions"][:3]]
+        lines += [f"warning: {each['warning']}", *layout.steps("next: ", each["next"])] if each["warning"] else []
     if metrics := app.get("metrics"):
         lines += ["", "last 5 minutes", *(layout.fact(key, text, indent=2) for key, text in metrics.items())]
     if instances := app.get("instances_list"):

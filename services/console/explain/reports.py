@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from services.console import moved
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import (
+    autoscaling,
     canary,
     certificates,
     changed_secrets,
@@ -105,8 +106,10 @@ async def _with_settings(console: Console, name: str) -> tuple[App, Application]
 
 async def state(console: Console, name: str) -> Json:
     """Return TEAM/NAME with its processes and instances. Raise ConsoleError."""
-    found, failed = await asyncio.gather(_with_workers(console, name, _state), jobs.failed(console, name))
-    return jobs.in_state(in_state(*found), failed)
+    found, failed, scalings = await asyncio.gather(
+        _with_workers(console, name, _state), jobs.failed(console, name), autoscaling.read(console, name)
+    )
+    return autoscaling.in_state(jobs.in_state(in_state(*found), failed), scalings)
 
 
 async def _with_workers(
@@ -159,10 +162,13 @@ async def _state(console: Console, name: str) -> Json:
 
 async def explanation(console: Console, name: str) -> Json:
     """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError."""
-    found, failed = await asyncio.gather(_with_workers(console, name, _explanation), jobs.failed(console, name))
+    found, failed, scalings = await asyncio.gather(
+        _with_workers(console, name, _explanation), jobs.failed(console, name), autoscaling.read(console, name)
+    )
     active = await running.read(console.store, name)
     document = in_explanation(*found, has_canary=bool(active and active.canary))
     document = jobs.in_explanation(canary.in_explanation(document, active), failed)
+    document = autoscaling.in_explanation(document, scalings)
     document = await refused_calls.in_explanation(console, name, document)
     document["risks"] = [*await changed_secrets.risks(console, name), *document["risks"]]
     if document["problems"]:

@@ -11,6 +11,7 @@ from services.console.explain.error_rates import Requests
 from services.console.phrases import age, short_duration
 from services.console.platform import marathon
 from services.console.platform.marathon import App, Instance, short_id
+from services.console.records import autoscaled
 from services.console.records.facts import RELEASE
 from services.console.records.progress import serves, still_starting
 
@@ -39,7 +40,7 @@ def rows(
             serving = document.get("tasksHealthy" if app.checked else "tasksRunning", 0)
             serving = max(0, serving - len((unreached or {}).get(app.id, ())))
             name = app.id.strip("/")
-            changing = name in active or (bool(app.deployments) and name not in failed)
+            changing = name in active or (_is_changing(app) and name not in failed)
             row = _row(app, serving, changing, now, (failing or {}).get(name))
             if name in failed and not changing:  # its healthy instances may all be of the release before
                 row["failure"] = f"release {row['release']} failed"
@@ -53,11 +54,15 @@ def one(
 ) -> Json:
     """Return the row of an application whose instances are known. `start`: the seconds of `health.start`."""
     serving = sum(serves(app, instance) for instance in app.instances)
-    row = _row(app, serving, deploying or (bool(app.deployments) and not failed), now, failing)
+    row = _row(app, serving, deploying or (_is_changing(app) and not failed), now, failing)
     young = sum(is_starting(each, now, start) for each in app.instances)
     if serving + young >= app.wanted and restarts.recent(app, now) is None:  # in a crash loop, all are young
         row["problem"] = row["problem"].replace("not healthy", "still starting")
     return row
+
+
+def _is_changing(app: App) -> bool:
+    return bool(app.deployments) and not autoscaled.is_scaling(app)
 
 
 def is_starting(instance: Instance, now: float, start: float) -> bool:
@@ -90,7 +95,7 @@ def _problem(app: App, serving: int, now: float, failures: str) -> str:
     if writers := risks.writers(app):
         return f"{writers} instances write to one data folder"
     wanted = app.wanted
-    if serving < wanted:
+    if serving < wanted and not (serving and autoscaled.is_scaling(app)):  # that lasts `update.patience` at most
         return f"{wanted - serving} of {wanted} not {'healthy' if app.checked else 'running'}"
     if failures:
         return failures

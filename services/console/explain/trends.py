@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.console import moved
-from services.console.explain import queries
+from services.console.explain import autoscaling, queries
 from services.console.explain.usage import cpu_limit
 from services.console.platform import metrics
 from services.console.platform.context import Console
@@ -86,18 +86,20 @@ class Past(NamedTuple):
     window: Window
     trends: list[Curve]
     releases: list[Release]
+    scalings: Sequence[autoscaling.Scaling] = ()
 
 
 async def of_app(console: Console, app: App, settings: Application, period: Period) -> Past:
     """Return all metrics of an application. Raise AwayError."""
     name, window = app.id.strip("/"), _until_now(period)
-    found, releases = await asyncio.gather(
+    found, releases, scalings = await asyncio.gather(
         read(console, METRICS, [name], window),
         _releases(console, name.partition(".")[0], window.start),  # a process has the releases of its application
+        autoscaling.read(console, name),
     )
     limits = {MEMORY: 100.0, CPU: cpu_limit(app, settings) if settings.cpu_capped else 0.0}
     trends = [Curve(each, its.get(name, ()), limits.get(each, 0.0)) for each, its in zip(METRICS, found, strict=True)]
-    return Past(window, trends, releases)
+    return Past(window, trends if console.metrics else [], releases, scalings)
 
 
 async def of_apps(console: Console, names: Sequence[str]) -> tuple[Window, dict[str, tuple[Curve, Sequence[Sample]]]]:

@@ -107,7 +107,7 @@ def _wanted(do: str, given: Mapping[str, str]) -> Request:
     """Return the request. `base`: the version that the confirmed plan is based on. Raise ConsoleError."""
     fields: dict[str, Any] = {}
     if key := kind_of(do).number:
-        fields[key] = _number(given, key)
+        fields[key] = None if kind_of(do).scales and given.get(key) == "file" else _number(given, key)
     return Request(do=do, base=given.get("base"), why=given.get("why", "").strip(), **fields)
 
 

@@ -26,7 +26,7 @@ def of_step(step: str, app: str) -> Button | None:
     match command.split():
         case ["utopia", "rollback"]:
             found = Button(label or "Roll back", f"/apps/{app}/rollback", command, "rollback")
-        case ["utopia", "scale", number] if number.isdecimal():
+        case ["utopia", "scale", number] if number.isdecimal() or number == "file":
             found = Button(label or "Scale", f"/apps/{app}/scale?instances={number}", command, "scale")
         case ["utopia", "restart"]:
             found = Button("Restart the instances", f"/apps/{app}/restart", step, "restart")

@@ -13,6 +13,7 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.console import moved
+from services.console.explain.autoscaling import Scaling
 from services.console.explain.queries import mean_seconds
 from services.console.explain.trends import FAILED, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Curve, Past, Window
 from services.console.phrases import duration
@@ -39,6 +40,14 @@ class Mark(NamedTuple):
     text: str
 
 
+class Dot(NamedTuple):
+    """A change of the number of instances."""
+
+    x: float
+    y: float
+    text: str
+
+
 class Shape(NamedTuple):
     """Two paths of SVG: a line, and the area below it."""
 
@@ -57,6 +66,7 @@ class Chart(NamedTuple):
     ticks: list[Tick]
     limit: float | None
     values: list[Tick]
+    dots: Sequence[Dot] = ()
 
 
 class Graphs(NamedTuple):
@@ -79,11 +89,13 @@ class Spark(NamedTuple):
 
 
 def graphs(past: Past) -> Graphs:
-    """Return a graph for each trend."""
+    """Return a graph for each trend, and for each process with `autoscale`."""
     window = past.window
     step = round(100 * window.period.step / window.period.seconds, 2)
     mean = duration(mean_seconds(window.period.step))
-    return Graphs([_chart(window, trend) for trend in past.trends], _times(window), _marks(past), step, mean)
+    charts = [_chart(window, trend) for trend in past.trends]
+    charts += [_instances(window, each) for each in past.scalings]
+    return Graphs(charts, _times(window), _marks(past), step, mean)
 
 
 def spark(window: Window, trend: Curve, failed: Sequence[Sample]) -> Spark:
@@ -126,6 +138,33 @@ def _chart(window: Window, trend: Curve) -> Chart:
         ticks=[Tick(100 - share, number(top * share / 100)) for share in (0, 50, 100)],
         limit=_y(trend.limit, top) if trend.limit else None,
         values=[Tick(_x(window, at - step), f"{_when(window, at)}: {_text(trend, value)}") for at, value in points],
+    )
+
+
+def _instances(window: Window, scaling: Scaling) -> Chart:
+    """Return the number of instances as stairs, with a dot for each change. Before the first one, it is unknown."""
+    process, inside = scaling.process, [each for each in scaling.steps if each.at >= window.start]
+    earlier = [each.after for each in scaling.steps if each.at < window.start][-1:]
+    top = 2 * math.ceil(max([process.rule.max, *earlier, *(each.after for each in inside)]) / 2)
+    dots = [
+        Dot(min(100.0, _x(window, each.at)), _y(each.after, top), f"{_when(window, each.at)}, {each.text}")
+        for each in inside
+    ]
+    corners = [*(Dot(0.0, _y(each, top), "") for each in earlier), *dots]
+    shape = Shape("", "")
+    if corners:
+        line = f"M{corners[0].x},{corners[0].y}" + "".join(f"H{x}V{y}" for x, y, _ in corners[1:]) + "H100"
+        shape = Shape(line, f"{line}V100H{corners[0].x}Z")
+    return Chart(
+        key=f"instances-{process.name}",
+        name=f"Instances of {process.name}",
+        latest=str(process.app.wanted),
+        summary=f"at {dots[-1].text}" if dots else "no change",
+        shape=shape,
+        ticks=[Tick(100 - share, number(top * share / 100)) for share in (0, 50, 100)],
+        limit=_y(process.rule.max, top),
+        values=[],
+        dots=dots,
     )
 
 

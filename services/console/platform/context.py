@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from dataclasses import dataclass, field
 
 from services.console.platform.service import Service
@@ -22,3 +23,4 @@ class Console:
     index: Service | None = None
     metrics: Service | None = None  # Prometheus
     shared: Shared = field(default_factory=Shared)  # answers for all viewers of the same moment
+    scaling: asyncio.Lock = field(default_factory=asyncio.Lock, compare=False)  # held while autoscaling sends a step

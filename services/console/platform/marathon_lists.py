@@ -18,6 +18,12 @@ async def apps(console: Console) -> list[Json]:
     return await _list(console, "/v2/apps", embeds, "apps")
 
 
+async def labelled(console: Console, label: str) -> list[App]:
+    """Return the applications that have a label, with their instances. Raise AwayError."""
+    query = [("label", label), ("embed", "apps.tasks"), ("embed", "apps.deployments")]
+    return [marathon.parse(each) for each in await _list(console, "/v2/apps", query, "apps", label)]
+
+
 async def queue(console: Console, app_id: str) -> Json | None:
     """Return an application's entry in the queue, or None if no instance waits. Raise AwayError."""
     entries = await _list(console, "/v2/queue", [], "queue")
@@ -42,8 +48,8 @@ async def framework(console: Console) -> str:
     return str(answer.document["frameworkId"])
 
 
-async def _list(console: Console, path: str, query: list[tuple[str, str]], name: str) -> list[Json]:
-    answer = await console.shared.get(path, lambda: console.marathon.request("GET", path, query=query))
+async def _list(console: Console, path: str, query: list[tuple[str, str]], name: str, part: str = "") -> list[Json]:
+    answer = await console.shared.get(path + part, lambda: console.marathon.request("GET", path, query=query))
     if answer.status != 200:
         raise AwayError(console.marathon.name, f"it answered with status {answer.status}")
     return list(answer.document[name])

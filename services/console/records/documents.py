@@ -50,6 +50,7 @@ class Release(HasKind):
     creates: bool = False  # no release was live before it
     removed: bool = False  # the application was removed after it
     canary: Json | None = None  # if it began as one: share, verdict, text, promoted_by, and its versions in Marathon
+    paused: Json = field(default_factory=dict)  # the processes whose `autoscale` a `scale` overrides: by, at
 
     def document(self) -> Json:
         """Return it for the API. All teams read this, so it lacks `spec`, which has the values of `config`."""
@@ -97,6 +98,8 @@ class Job(HasKind):
     canary: Json | None = None  # if it begins as one: share, promote, compare, url
     promoted_by: str = ""
     beside: Json | None = None  # a job that scales the old release while the canary runs
+    autoscaled: bool = False  # its numbers may be outdated, until releases/handover.py has checked them
+    pauses: bool | None = None  # `scale` of a process with `autoscale`: it pauses that, or resumes it
 
     @property
     def app_id(self) -> str:

@@ -10,12 +10,13 @@ from functools import cached_property
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import data_hosts, history, running, specs
+from services.console.records import autoscaled, data_hosts, history, running, specs
 from services.console.records.documents import LIVE, Json, Release
 from services.console.records.running import Running
 from services.console.records.spec import Spec
 from services.console.records.workers import counted, named, process_of, read
 from utopia.definition.labels import CANARY
+from utopia.definition.processes import MAIN
 
 RELEASE = specs.RELEASE
 
@@ -49,6 +50,12 @@ class Facts:
         return [each for app in (self.live, *self.workers.values()) if app for each in app.deployments]
 
     @property
+    def obstacles(self) -> list[str]:
+        """Return those of them that a new deployment must wait for. It replaces a step of autoscaling."""
+        apps = [app for app in (self.live, *self.workers.values()) if app and autoscaled.is_scaling(app)]
+        return [each for each in self.deployments if not any(each in app.deployments for app in apps)]
+
+    @property
     def data_host(self) -> str:
         """Return the host that keeps the application's data, in use or not, or an empty text."""
         spec, host = self.spec, ""
@@ -77,6 +84,14 @@ class Facts:
     def base(self) -> str:
         """Return Marathon's version of the live definition."""
         return self.live.version if self.live else ""
+
+    @property
+    def lasting_base(self) -> str:
+        """Return the version for a plan, which autoscaling must not make stale."""
+        is_paused = self.record is not None and MAIN in self.record.paused
+        return (
+            self.live.config_version if self.live and autoscaled.has_setting(self.live) and not is_paused else self.base
+        )
 
     @property
     def release(self) -> int | None:

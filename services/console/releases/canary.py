@@ -16,7 +16,7 @@ from services.console.explain.evidence import seen
 from services.console.platform import edge
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError
-from services.console.records import canaries, documents, history, progress, running
+from services.console.records import autoscaled, canaries, documents, history, progress, running
 from services.console.records.canaries import COMPARING, PROMOTING, STARTING, STOPPING, WAITING, State
 from services.console.records.documents import Job, Json, load
 from services.console.records.progress import Event, Failed
@@ -192,7 +192,8 @@ class Canary(Deployment):
 
     async def _roll_out(self, app: App) -> None:
         """Continue as an ordinary deployment. The canary serves until that is complete."""
-        if not (app.deployments or self.job.beside) and await self._close(
+        is_busy = app.deployments and not autoscaled.is_scaling(app)
+        if not (is_busy or self.job.beside) and await self._close(
             await promotion.rebased(self._console, self.job, app)
         ):
             await self._record.save(step=SENDING, progress={}, failure=None)

@@ -14,7 +14,7 @@ from services.console.platform.context import Console
 from services.console.records import running, watches
 from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
-from services.console.releases import interrupted, watching
+from services.console.releases import handover, interrupted, watching
 from services.console.releases.canary import Canary
 from services.console.releases.deployment import Deployment
 from services.console.releases.recorder import Recorder
@@ -71,6 +71,8 @@ async def _conduct(console: Console, app: str, begin: Begin) -> None:
             if (mark := await recovery.restored(console)) and found.job.at < mark.at:
                 await interrupted.end(console, found.job, mark)
                 return
+            if await handover.take(console, found):
+                continue
             if recorder is None or deployment is None or recorder.job.id != found.job.id:
                 recorder, deployment = await begin(console, found.job)
             recorder.job = found.job  # a person may have stopped it

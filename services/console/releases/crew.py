@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError
-from services.console.records import history, progress, workers
+from services.console.records import autoscaled, history, progress, workers
 from services.console.records.documents import Job, Json
 from services.console.records.facts import RELEASE
 from services.console.records.progress import DRAIN_SECONDS, Event, Failed
@@ -73,7 +73,7 @@ class Crew:
         job, service, app_id = self._job, self._console.marathon, f"/{self._job.app}.{name}"
         if app and app.version != job.workers[name] and (not job.makes_release or self._is_new(app)):
             return app.version
-        for deployment in app.deployments if app and job.clears else ():
+        for deployment in app.deployments if app and (job.clears or autoscaled.is_scaling(app)) else ():
             await marathon.abandon(service, deployment)
         if not job.makes_release:
             return (await marathon.restart(service, app_id)).version

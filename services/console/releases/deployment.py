@@ -20,7 +20,7 @@ from services.console.phrases import exact_duration
 from services.console.platform import certificates, edge, marathon, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
-from services.console.records import documents, history, newer_secrets, progress, specs, unreleased, workers
+from services.console.records import autoscaled, documents, history, newer_secrets, progress, specs, unreleased, workers
 from services.console.records.addresses import tcp_address
 from services.console.records.documents import Job
 from services.console.records.facts import RELEASE
@@ -62,6 +62,11 @@ class Deployment:
     def _stopped(self) -> bool:
         """Return whether a person has stopped it. `rollback` during the platform's rollback wants the same result."""
         return bool(self.job.stopped_by) and self.job.by != PLATFORM and not self._record.journal.final
+
+    @property
+    def _is_idle(self) -> bool:
+        """Return whether it only pauses or resumes autoscaling."""
+        return self.job.pauses is not None and self.job.instances == self.job.instances_before
 
     async def wait(self, error: AwayError) -> None:
         """Report a service that does not answer at the third check in a row. Raise AwayError and ReplacedError."""
@@ -106,6 +111,8 @@ class Deployment:
             await self._record.end(
                 documents.NOT_STARTED, ends.not_started(Exit.INVALID, what, "", ["run the command again"])
             )
+        elif self._is_idle:
+            await self._record.end(documents.LIVE, ends.live(job, time.time() - job.at))
         elif app and self._scales_blindly(app):
             what = f"{job.app} cannot be scaled while instances from before an unfinished deployment run"
             cause = "the original Marathon would not replace them, and may stop the healthy ones"
@@ -138,6 +145,8 @@ class Deployment:
             try:
                 if job.clears:
                     await marathon.abandon(self._console.marathon, job.clears)
+                for scaling in app.deployments if app and autoscaled.is_scaling(app) else ():
+                    await marathon.abandon(self._console.marathon, scaling)
                 if job.makes_release and job.routes is not None:  # both: the old instances serve until the new ones do
                     await self._route([*job.routes_before, *job.routes])
                 sent = await self._request()

@@ -9,7 +9,7 @@ from typing import Any
 
 from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.platform.marathon import App
-from services.console.records import migration, specs, unreleased, workers
+from services.console.records import autoscaled, migration, specs, unreleased, workers
 from services.console.records.changes import Change, change
 from services.console.records.documents import FAILED, Job, Json
 from services.console.records.facts import Facts
@@ -38,11 +38,13 @@ class Draft:
     release: Json = field(default_factory=dict)
     spec: Spec | None = None
     remark: str = ""  # the part of the title after the numbers
+    pauses: bool | None = None  # as in its job
 
 
 def of_release(facts: Facts, spec: Spec, lines: Sequence[Change], remark: str = "", **record: Any) -> Draft:
     """Draft a new release with this value. `record`: more fields of its record."""
     application = spec.application
+    paused = facts.record.paused if facts.record else {}
     has_failed = facts.record is not None and facts.record.result == FAILED  # the same settings get another attempt
     return Draft(
         title=title(facts) + (remark and f", {remark}"),
@@ -61,6 +63,7 @@ def of_release(facts: Facts, spec: Spec, lines: Sequence[Change], remark: str = 
             "overruled": facts.overrules(spec),
             "spec": spec.document(),
             "file_processes": facts.record.file_processes if facts.record else {},
+            "paused": {name: each for name, each in paused.items() if name in autoscaled.rules(spec)},
             **record,
         },
         spec=spec,

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from services.console.errors import Exit
 from services.console.phrases import joined
 from services.console.records import failures
+from services.console.records.autoscaled import scale_command
 from services.console.records.documents import Job, Json
 
 JOBS_GO_ON = "Scheduled jobs keep running. To stop them, remove `jobs` from utopia.yaml."
@@ -18,6 +19,9 @@ def live(job: Job, seconds: float, requests: str = "", address: str = "", *, job
     `address`: NAME.TEAM:PORT of an application with `tcp`. `jobs`: it has scheduled jobs.
     """
     after = f"after {seconds:.0f} s"
+    if job.pauses is not None and job.instances:
+        paused = f"Autoscaling is paused, and deployments keep this number. `{scale_command(job.process)}` resumes it."
+        return document(Exit.OK, paused if job.pauses else "The load sets the number of instances again.")
     if job.kind.scales and job.process:
         text = f"Deployments keep this number until you change `instances` of {job.process} in utopia.yaml."
         return document(

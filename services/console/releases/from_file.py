@@ -14,12 +14,13 @@ from services.console.records.changes import Change
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
-from services.console.releases import as_preview, from_processes
-from services.console.releases.draft import Draft, counted, day, of_release
+from services.console.releases import as_preview, from_autoscale, from_processes
+from services.console.releases.draft import Draft, counted, day, existing, of_release
 from services.console.releases.request import Request
 from services.console.settings import Settings
 from utopia import definition as utopia
 from utopia.definition import Application, DefinitionError, files, labels, previews, references
+from utopia.definition.processes import MAIN
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
@@ -44,7 +45,11 @@ def wanted(request: Request, facts: Facts, settings: Settings) -> Spec:
 def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft:
     """Draft a release from the file's value. What was scaled or changed outside `utopia` stays."""
     count, note, scaled = _instances(file.application, facts)
-    spec, of_workers = from_processes.with_live_numbers(facts, file.scaled(count))
+    automatic = from_autoscale.numbers(facts, file)
+    if MAIN in automatic:
+        count, remark = automatic.pop(MAIN)
+        note, scaled = f"{count} ({remark})" if remark and count == existing(facts).wanted else "", None
+    spec, of_workers = from_processes.with_live_numbers(facts, file.scaled(count), automatic)
     spec, before = facts.placed(spec, host), facts.spec
     found: list[Change] = []
     if facts.live and before:
@@ -65,7 +70,13 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
         found += of_workers + from_processes.repairs(facts, spec)
     in_file = {name: each.instances for name, each in file.application.processes.items()}
     return of_release(
-        facts, spec, found, file_instances=file.application.instances, file_processes=in_file, scaled=scaled
+        facts,
+        spec,
+        found,
+        file_instances=file.application.instances,
+        file_processes=in_file,
+        scaled=scaled,
+        paused=from_autoscale.pauses(facts, file),
     )
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from services.console.errors import unchanged
 from services.console.records import workers
 from services.console.records.changes import Change
@@ -24,18 +26,24 @@ def refuse_worker(facts: Facts) -> None:
         )
 
 
-def with_live_numbers(facts: Facts, file: Spec) -> tuple[Spec, list[Change]]:
+def with_live_numbers(
+    facts: Facts, file: Spec, decided: Mapping[str, tuple[int, str]] | None = None
+) -> tuple[Spec, list[Change]]:
     """Return the file's value with the numbers that were scaled, and lines that say so.
 
-    A live number stays until the number in the file changes.
+    A live number stays until the number in the file changes. `decided`: numbers that count instead, with remarks.
     """
     before = facts.record.file_processes if facts.record else {}
     own = {name: each.instances for name, each in file.application.processes.items()}
     kept = {name: app for name, app in facts.workers.items() if before.get(name) == own.get(name, -1) != app.wanted}
+    kept = {name: app for name, app in kept.items() if name not in (decided or {})}
     lines = [
         Change("processes", f"{name}.instances  {app.wanted} (scaled; utopia.yaml says {own[name]})")
         for name, app in kept.items()
     ]
+    for name, (count, remark) in (decided or {}).items():
+        file = file.with_application(processes.scaled(file.application, name, count))
+        lines += [Change("processes", f"{name}.instances  {count} ({remark})")] if remark else []
     return workers.counted(file, kept), lines
 
 

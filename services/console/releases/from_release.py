@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+import time
 from dataclasses import replace
 
 from services.console.errors import unchanged
 from services.console.phrases import duration
-from services.console.records import changes, specs, workers
+from services.console.records import autoscaled, changes, specs, workers
 from services.console.records.documents import LIVE, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.releases.draft import Draft, counted, existing, live_spec, of_release
 from services.console.releases.request import Request
+from utopia.definition.processes import MAIN
 
 
 def target(request: Request, facts: Facts) -> Release:
@@ -67,6 +69,9 @@ def drafted(request: Request, facts: Facts, release: Release, former: Spec, host
     if spec.application.data and release.host and not request.only:
         named, overruled = spec.application.place.only.get("host"), release.overruled
         spec = replace(spec, host=named if named and named != overruled else release.host)
+    scaled = record.scaled if record else None
+    if record and live_spec(facts).application.autoscale and MAIN not in record.paused:  # the target may lack it
+        scaled = {"instances": count, "by": autoscaled.AUTHOR, "at": time.time()}
     source = record if record and request.only else release
     return of_release(
         facts,
@@ -76,7 +81,7 @@ def drafted(request: Request, facts: Facts, release: Release, former: Spec, host
         instances=source.instances if spec.verbatim else count,
         file_instances=(record or release).file_instances,
         file_processes=release.file_processes | (record.file_processes if record else {}),
-        scaled=record.scaled if record else None,
+        scaled=scaled,
         overruled=overruled,
         copy_of=None if request.only else release.copy_of or release.release,
     )

@@ -26,6 +26,7 @@ from services.console.releases import (
     databases,
     digests,
     draft,
+    from_autoscale,
     from_config,
     from_file,
     from_processes,
@@ -80,7 +81,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         return Plan(facts=facts, draft=Draft(title=title), capacity=UNKNOWN, stops=True)
     config = await config_state.read(console.store, facts)
     mark = config.mark(request.do)
-    if request.base is not None and request.base != facts.base + mark:
+    if request.base not in (None, facts.base + mark, facts.lasting_base + mark):
         raise stale(app)
     if request.kind.removes:
         removal = draft.remove(facts)
@@ -176,9 +177,9 @@ async def _draft(
     """Return the draft with the new value, and what the registry knows about its image."""
     settings = console.settings
     if request.worker:
-        return from_processes.one(request, facts), {}
+        return from_autoscale.scale(request, facts, from_processes.one(request, facts)), {}
     if request.kind.scales:
-        return draft.scale(request, facts), {}
+        return from_autoscale.scale(request, facts, draft.scale(request, facts)), {}
     if request.kind.restarts:
         return draft.restart(facts), {}
     lines: list[Change] = []
@@ -275,7 +276,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "changed": drafted.changed or bool(plan.databases),
         "rules": plan.ruling.document() if plan.ruling else None,
         "capacity": plan.capacity,
-        "base": facts.base + plan.mark,
+        "base": facts.lasting_base + plan.mark,
         "running": facts.running.document() if facts.running and not plan.beside else None,
         "stops": plan.stops,
         "watch": verdicts.pending(plan.watch) if plan.watch else None,

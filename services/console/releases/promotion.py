@@ -12,7 +12,7 @@ from services.console.records import canaries, history, running, spec, workers
 from services.console.records.documents import Job
 from services.console.records.running import Running
 from services.console.records.spec import Spec
-from services.console.releases import draft
+from services.console.releases import draft, from_autoscale
 from services.console.rules import house
 
 
@@ -57,10 +57,15 @@ def as_scaled(new: Spec, job: Job, app: App, crew: Mapping[str, App]) -> Spec:
 async def rebased(console: Console, job: Job, app: App) -> Job:
     """Return the job for the application as it was scaled meanwhile, and update its release. Raise AwayError."""
     crew = await workers.read(console, job.app, [name for name, base in job.workers.items() if base])
-    new = as_scaled(await value(console, job), job, app, crew)
-    count = new.application.instances
+    planned = await value(console, job)
+    new = as_scaled(planned, job, app, crew)
     previous = await history.read(console.store, job.app, job.previous or 0)
     who = {"scaled": previous.scaled} if previous and app.version != job.base else {}
+    if previous and previous.spec and (own := await history.read(console.store, job.app, job.release)):
+        new = from_autoscale.followed(planned, new, spec.load(previous.spec), previous.paused)
+        lasting = {name: each for name, each in previous.paused.items() if name in own.paused or each["at"] > job.at}
+        who["paused"] = lasting
+    count = new.application.instances
     await history.change(console.store, job.app, job.release, spec=new.document(), instances=count, **who)
     return replace(
         job,

@@ -12,7 +12,7 @@ from services.console import audit
 from services.console.logs.last import last_lines
 from services.console.platform.context import Console
 from services.console.platform.marathon import short_id
-from services.console.records import documents, history, journals, running
+from services.console.records import autoscaled, documents, history, journals, running
 from services.console.records.documents import Job, Journal, Json
 from services.console.records.progress import Event
 from services.console.releases import canary_instances, ends
@@ -77,6 +77,8 @@ class Recorder:
         elif job.kind.adjusts and end["result"] == documents.LIVE and not job.process:
             scaled = {"scaled": {"instances": job.instances, "by": job.by, "at": job.at}} if job.kind.scales else {}
             await history.change(store, job.app, job.release, adjusted=job.at + end["seconds"], **scaled)
+        if end["result"] == documents.LIVE:
+            await autoscaled.note_pause(store, job)
         await outbox.add(self._console, messages.of_deployment(self._console.settings, job, end), job.at)
         await running.finish(store, job)
         self.over = True

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from services.console.config import revisions
 from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.platform.context import Console
-from services.console.records import history, journals, newer_secrets, running, specs
+from services.console.records import autoscaled, history, journals, newer_secrets, running, specs
 from services.console.records.addresses import address
 from services.console.records.changes import REVISION, Change
 from services.console.records.documents import LIVE, Job, Journal, Json, Release
@@ -122,13 +122,13 @@ def _check(console: Console, plan: Plan) -> None:
     facts = plan.facts
     if facts.running and not plan.beside:
         raise in_progress(console, facts.app, facts.running)
-    if facts.deployments and not facts.left:
+    if facts.obstacles and not facts.left:
         raise unchanged(
             "a deployment that was started outside `utopia` is in progress",
             409,
             "try again when it is finished",
             status=Exit.IN_PROGRESS,
-            cause=f"Marathon's deployment {facts.deployments[0]}",
+            cause=f"Marathon's deployment {facts.obstacles[0]}",
         )
     if plan.databases:
         what, step = f"the database {plan.databases[0]['app']} must be deployed first", "utopia deploy   does both"
@@ -168,6 +168,8 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
         routes_before=rule_before,
         patience=drafted.patience,
         rolls_back=request.rollback,
+        autoscaled=bool(autoscaled.rules(facts.spec)),
+        pauses=drafted.pauses,
         changed=_suspects(drafted.changes),
         watch=drafted.spec.application.update.watch if drafted.spec and drafted.definition else 0,
         clears=facts.left,

@@ -23,6 +23,9 @@ def has_router(proposal: Proposal) -> Iterator[Finding]:
     if app.edge not in (Edge(), proposal.before and proposal.before.application.edge):
         steps = (f"undo the change of `edge` in utopia.yaml, or {_SWITCH}",)
         yield Finding("edge", f"`edge` cannot work on {environment}", _UNCONFIRMED, steps)
+    if app.autoscale and app.autoscale.requests and proposal.kind.reads_file:
+        what, steps = f"`autoscale.requests` cannot work on {environment}", (f"use `autoscale.cpu`, or {_SWITCH}",)
+        yield Finding("autoscale.requests", what, "its edges run Bamboo, which counts no requests", steps)
     if special := [route_options.described(app, route) for route in route_options.labelled(app)]:
         steps = (f"use whole host names without options in `routes`, or {_SWITCH}",)
         yield Finding("routes", f"{', '.join(special)} cannot work on {environment}", _BAMBOO, steps)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from dataclasses import asdict
 from typing import Any
 
@@ -46,6 +47,7 @@ def application(router: Router) -> web.Application:
             web.get("/api/problems", problems),
             web.post(auth.CHECKS, checks),
             web.get("/api/routes", routes),
+            web.get("/api/requests", _requests),
             web.get("/api/unreached", unreached),
             web.get("/api/canary", _canary),
             *certificates.ROUTES,
@@ -135,6 +137,15 @@ async def routes(request: web.Request) -> web.Response:
             {"task": server.task, "address": f"{server.address}:{server.port}"} for server in backend.servers
         ]
     return _json(answer)
+
+
+async def _requests(request: web.Request) -> web.Response:
+    """Return how many requests each backend of each application got since HAProxy's last reload."""
+    try:
+        worker, apps = await request.app[ROUTER].controller.requests()
+    except RuntimeSocketError as error:
+        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
+    return _json({"pid": worker.pid, "uptime": worker.uptime, "at": time.monotonic(), "apps": apps})
 
 
 async def unreached(request: web.Request) -> web.Response:

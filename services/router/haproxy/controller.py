@@ -94,6 +94,17 @@ class Controller:
         slots = ((section, slot) for section in sections for slot in section.slots if slot.state == "ready")
         return [(section, slot.name, slot.server) for section, slot in slots if slot.server]
 
+    async def requests(self) -> tuple[runtime.Info, dict[str, dict[str, int]]]:
+        """Return the worker, and its number of requests by application and section. Raises RuntimeSocketError."""
+        worker, totals = await runtime.info(self._worker), await runtime.requests(self._worker)
+        if (await runtime.info(self._worker)).pid != worker.pid or worker.stopping:
+            raise runtime.RuntimeSocketError("it is being reloaded")
+        found: dict[str, dict[str, int]] = {}
+        for one in self.layout.sections.values() if self.layout else ():
+            if one.wanted and not one.shape.redirect and one.name in totals:
+                found.setdefault(one.app, {})[one.name] = totals[one.name]
+        return worker, found
+
     async def unreached(self) -> list[tuple[str, Server, str]]:
         """Return application, server and reason for servers that fail HAProxy's check. Raises RuntimeSocketError."""
         down = await runtime.down(self._worker)

@@ -198,6 +198,12 @@ async def down(runtime: Runtime) -> dict[tuple[str, str], str]:
     }
 
 
+async def requests(runtime: Runtime) -> dict[str, int]:
+    """Return the number of HTTP requests by section, since the worker's start. Raises RuntimeSocketError."""
+    rows = csv.DictReader((await runtime.ask("show stat -1 2 -1")).lstrip("# ").split("\n"))
+    return {row["pxname"]: int(row["req_tot"]) for row in rows if row["req_tot"]}
+
+
 async def frontends(runtime: Runtime) -> set[str]:
     """Return the names of the frontends. Raises RuntimeSocketError."""
     lines = (await runtime.ask("show stat -1 1 -1")).splitlines()

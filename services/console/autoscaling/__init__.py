@@ -1,0 +1,1 @@
+"""Let the number of instances follow the load: measure, decide, check the limits, and scale."""

@@ -1,0 +1,59 @@
+"""Find how far house rules, the team's quota and free capacity let a process be scaled."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from services.console.explain.capacity import UNKNOWN, capacity
+from services.console.platform.context import Console
+from services.console.records.autoscaled import Process
+from services.console.records.facts import Facts
+from services.console.releases import draft
+from services.console.rules import house
+from utopia.definition import processes
+from utopia.rules.book import ERROR
+from utopia.rules.catalogue import QUOTA
+
+_MORE = ("ask an operator for more capacity",)
+
+
+@dataclass(frozen=True, slots=True)
+class Allowed:
+    """A number of instances, with the ruling on it. `obstacle`: what prevents the next one."""
+
+    instances: int
+    ruling: house.Ruling | None = None
+    obstacle: str = ""
+    next: tuple[str, ...] = ()
+
+
+async def nearest(console: Console, facts: Facts, process: Process, wanted: int) -> Allowed:
+    """Return the allowed number that is nearest to `wanted`, at worst the present one. Raise AwayError."""
+    good, bad = Allowed(process.app.wanted), await _tried(console, facts, process, wanted)
+    if not bad.obstacle:
+        return bad
+    while abs(bad.instances - good.instances) > 1:
+        middle = await _tried(console, facts, process, (good.instances + bad.instances) // 2)
+        good, bad = (good, middle) if middle.obstacle else (middle, bad)
+    return replace(good, obstacle=bad.obstacle, next=bad.next)
+
+
+async def _tried(console: Console, facts: Facts, process: Process, count: int) -> Allowed:
+    live, app = draft.live_spec(facts), process.app
+    spec = live.with_application(processes.scaled(live.application, process.name, count))
+    ruling = await house.rule_on(console, facts, "scale", spec, changed=True)
+    if broken := next((each for each in ruling.verdict.violations if each.level == ERROR), None):
+        name = "the quota" if broken.rule == QUOTA else f"the house rule {broken.rule}"
+        return Allowed(count, None, f"{name} needs {broken.needs}", (broken.fix or "utopia rules",))
+    if count < app.wanted:
+        return Allowed(count, ruling)
+    definition = {**app.definition, "instances": count}
+    room = await capacity(console, definition, app)
+    if room is UNKNOWN:
+        return Allowed(count, None, "the free capacity is unknown", ("ask an operator to check Mesos",))
+    if not room["fits"]:
+        return Allowed(count, None, f"there is no capacity for {count} instances: {room['cause']}", _MORE)
+    extra = {process.name: ({**definition, "instances": 1}, None)}
+    if process.spec.application.update.extra and not (await capacity(console, definition, app, extra))["fits"]:
+        return Allowed(count, None, "the last free capacity stays for the extra instance of a deployment", _MORE)
+    return Allowed(count, ruling)

@@ -1,0 +1,101 @@
+"""Read the CPU time of instances from their agents, and the number of requests from the edges."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+import aiohttp
+
+from services.console.errors import AwayError, ConsoleError
+from services.console.platform import data_service
+from services.console.platform.context import Console
+from services.console.platform.marathon import Instance
+from services.console.platform.service import Service
+from services.console.settings import Settings
+
+_AT_ONCE = 200  # agents
+_TIMEOUT = aiohttp.ClientTimeout(total=10, sock_connect=2)
+
+
+class CpuTime(NamedTuple):
+    """What a task has used until `at`, on its agent's steady clock."""
+
+    seconds: float
+    at: float
+
+
+class EdgeCounts(NamedTuple):
+    """`apps`: Marathon's id -> backend -> requests since the start of this HAProxy. `at`: on its steady clock."""
+
+    pid: int
+    uptime: int
+    at: float
+    apps: Mapping[str, Mapping[str, int]]
+
+
+@dataclass(frozen=True, slots=True)
+class Counters:
+    """One reading at the Unix time `at`. A text in `silent` (by host) or in `edges` says why there is no answer."""
+
+    at: float = 0.0
+    tasks: Mapping[str, CpuTime] = field(default_factory=dict)
+    silent: Mapping[str, str] = field(default_factory=dict)
+    edges: Mapping[str, EdgeCounts | str] = field(default_factory=dict)
+
+
+async def read(console: Console, instances: Iterable[Instance], *, requests: bool) -> Counters:
+    """Return the CPU time of these instances, and with `requests` the counts of all edges."""
+    at, endpoints = time.time(), console.router.endpoints if requests else []
+    hosts: dict[str, list[str]] = {}
+    for each in instances:
+        hosts.setdefault(each.host, []).append(each.id)
+    (tasks, silent), edges = await asyncio.gather(
+        _agents(console.settings, hosts), asyncio.gather(*(_edge(console.router, each) for each in endpoints))
+    )
+    return Counters(
+        at, tasks, silent, {url.partition("//")[2]: each for url, each in zip(endpoints, edges, strict=True)}
+    )
+
+
+async def _agents(settings: Settings, hosts: Mapping[str, list[str]]) -> tuple[dict[str, CpuTime], dict[str, str]]:
+    if not hosts:
+        return {}, {}
+    try:
+        urls, tls = data_service.access(settings, "the agents")
+    except ConsoleError as error:
+        return {}, dict.fromkeys(hosts, error.what)
+    tasks: dict[str, CpuTime] = {}
+    silent = dict.fromkeys(hosts.keys() - urls.keys(), "it is no agent of this environment")
+    turn = asyncio.Semaphore(_AT_ONCE)
+
+    async def one(session: aiohttp.ClientSession, host: str) -> None:
+        query = [("task", task) for task in hosts[host]]
+        try:
+            async with turn, session.get(f"{urls[host]}/v1/cpu", params=query, allow_redirects=False) as response:
+                document = await response.json()
+        except (aiohttp.ClientError, TimeoutError, ValueError) as error:
+            silent[host] = data_service.reason(error)
+            return
+        if response.status != 200:
+            silent[host] = "it runs an older release" if response.status == 400 else str(document.get("error"))
+        for task in hosts[host]:
+            if found := document.get("tasks", {}).get(task):
+                tasks[task] = CpuTime(found["seconds"], found["at"])
+
+    async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(ssl=tls, limit=0), timeout=_TIMEOUT) as session:
+        await asyncio.gather(*(one(session, host) for host in hosts if host in urls))
+    return tasks, silent
+
+
+async def _edge(router: Service, endpoint: str) -> EdgeCounts | str:
+    try:
+        answer = await router.request("GET", "/api/requests", at=endpoint)
+    except AwayError:
+        return "its router does not answer"
+    if answer.status != 200 or not isinstance(answer.document, dict):
+        return "its router counts no requests" if answer.status == 404 else f"its router answers HTTP {answer.status}"
+    return EdgeCounts(*(answer.document[name] for name in EdgeCounts._fields))
