@@ -1,121 +1,15 @@
-"""Seeded simulations of canaries. `pytest -m nightly -s` with this file prints the results of the long ones."""
+"""Verdicts on unusual releases, and evidence across restarts."""
 
 from __future__ import annotations
 
 import json
-import math
-import random
-from collections import Counter
-from dataclasses import dataclass, replace
-from statistics import median
 
 import pytest
+from unit.services.console.releases.comparison.simulated_canary import Release, decided, pair, simulate
 
-from services.common.canary_counts import Counts, Side, bucket
+from services.common.canary_counts import Counts, Side
 from services.console.releases.comparison import evidence
 from services.console.releases.comparison.verdict import SAME, TOO_FEW, WORSE, judge
-
-
-@dataclass(frozen=True)
-class Release:
-    endpoints: tuple[float, ...] = (20,)  # median milliseconds; each is requested equally often
-    spread: float = 0.5
-    failures: float = 0
-    slower: float = 1
-    cold: float = 0  # so many times slower at first; it halves every 7 s
-    first_failures: int = 0
-    hangs: float = 0
-
-    def answer(self, chance, requests, second, trouble):
-        """Return one second of requests. In 1 of 50, the instance pauses. 1 request in 50 has Pareto's tail."""
-        factor = self.slower * (1 + self.cold * 0.5 ** (second / 7)) * (4 if trouble else 1)
-        pause = 500 if chance.random() < 0.02 else 0
-        failing = 0.4 if trouble else self.failures
-        failed, times = 0, Counter()
-        for number in range(requests):
-            draw = chance.random()
-            if draw < failing or (second == 0 and number < self.first_failures):
-                failed += 1
-            elif draw >= failing + self.hangs:
-                time = chance.choice(self.endpoints) * math.exp(chance.gauss(0, self.spread)) * factor
-                times[bucket(1000 * (pause + time * (5 * chance.paretovariate(1.2) if draw > 0.98 else 1)))] += 1
-        return Side(requests, failed, times)
-
-
-def pair(seed):
-    """Return an application, and the same one just started on a host that is up to 20 % faster or slower."""
-    chance = random.Random(seed)
-    old = Release(
-        endpoints=chance.choice([(5,), (40,), (8, 8, 60), (4, 4, 4, 30, 30, 400)]),
-        spread=chance.uniform(0.1, 0.9),
-        failures=chance.choice([0, 0, 0.001, 0.005, 0.01]),
-    )
-    cold = {"cold": chance.choice([0, 2, 10]), "first_failures": chance.choice([0, 0, 0, 3])}
-    return old, replace(old, slower=chance.uniform(0.8, 1.2), **cold)
-
-
-def simulate(seed, old, new, seconds, *, rate=50, outage=(), known=None):
-    """Yield the evidence of each second, with a share of 10 %. `outage`: when the database of both has trouble."""
-    chance, counted, known = random.Random(seed), Counts(), known or {}
-    start = int(known.get("asked_at", -1)) + 1
-    for second in range(start, start + seconds):
-        share = sum(chance.random() < 0.1 for _ in range(rate))
-        sides = ((old, rate - share), (new, share))
-        counted += Counts(*(side.answer(chance, requests, second, second in outage) for side, requests in sides))
-        known = evidence.add(known, {"edge": replace(counted, process=start)}, second)
-        yield known
-        if known["worse"]:
-            return
-
-
-def decided(steps, after=0):
-    """Return the second and the verdict at which a console would act."""
-    for second, known in enumerate(steps, 1):
-        if (known["worse"] or second >= after) and judge(known).result != TOO_FEW:
-            break
-    return second, judge(known)
-
-
-def runs(few):
-    return pytest.mark.parametrize(
-        "count", [few, pytest.param(200, marks=[pytest.mark.nightly, pytest.mark.timeout(900)])]
-    )
-
-
-@runs(20)
-def test_one_failure_in_five_is_stopped_before_30_requests_have_failed(count):
-    failed = []
-    for seed in range(count):
-        old, new = pair(seed)
-        _, found = decided(simulate(seed, old, replace(new, failures=0.2), 120))
-        assert found.result == WORSE
-        assert "fails more often" in found.reason
-        failed.append(found.new.failed)
-    print(f"failed requests: median {median(failed)}, at most {max(failed)}")  # noqa: T201
-    assert max(failed) <= 30 - 3  # one more fails in each second until the edges have the stop
-
-
-@runs(4)
-def test_three_times_slower_is_stopped(count):
-    seconds = []
-    for seed in range(count):
-        old, new = pair(seed)
-        second, found = decided(simulate(seed, old, replace(new, slower=3), 600), after=120)
-        assert (found.result, "is slower" in found.reason) == (WORSE, True), seed
-        seconds.append(second)
-    print(f"seconds until the stop: median {median(seconds)}, at most {max(seconds)}")  # noqa: T201
-
-
-@runs(4)
-def test_at_most_2_of_200_equal_releases_are_stopped(count):
-    results, seconds = Counter(), []
-    for seed in range(count):
-        steps = list(simulate(seed, *pair(seed), 300, outage=range(50, 60) if seed % 4 == 0 else ()))
-        results[judge(steps[-1]).result] += 1
-        seconds.append(decided(steps, after=120)[0])
-    print(f"after 300 looks: {dict(results)}; {seconds.count(120)} were decided at 120 s")  # noqa: T201
-    assert results[WORSE] <= count // 100
-    assert results[SAME] >= 0.97 * count
 
 
 @pytest.mark.parametrize(
