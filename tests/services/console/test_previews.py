@@ -100,7 +100,7 @@ def test_a_token_deploys_a_set_that_expires_despite_faults(lab, utopia, monkeypa
     agents = lab.agents_file.read_text()
     lab.agents_file.write_text(json.dumps(dict.fromkeys(lab.hosts, f"https://{HOST}:{free_port()}")))
     lab.client().ask("PUT", "/v1/previews/shop/pr-1", {"seconds": 1})
-    eventually(lambda: "does not answer" in utopia("preview --list"), 180)
+    eventually(lambda: "does not answer" in utopia("preview --list"), 180, lab.logs)
     assert [each for each in left(lab, "pr-1") if not each.startswith("/utopia/")] == [str(folder)]
     assert "is being deleted" in utopia("preview pr-1 --all", Exit.INVALID)
     utopia("preview pr-1 --end --timeout 1s", Exit.CONTINUES)
@@ -108,7 +108,7 @@ def test_a_token_deploys_a_set_that_expires_despite_faults(lab, utopia, monkeypa
     lab.agents_file.write_text(agents)
     leader.start()
     client = lab.client()
-    eventually(lambda: not client.ask("GET", "/v1/previews")["previews"], 180)
+    eventually(lambda: not client.ask("GET", "/v1/previews")["previews"], 180, lab.logs)
     assert (left(lab, "pr-1"), set(lab.mesos.tasks), kept.exists()) == ([], parents, True)
     assert "KEY" in utopia("secret list --previews")
     assert "has no preview pr-1" in utopia("preview pr-1 --end")
