@@ -215,7 +215,7 @@ class Deployment:
                 return plan
             if request["do"] == "scale" and plan["running"].get("canary") and self._may_wait():  # not for its end
                 self._show_once(_other(plan)[:1])
-                time.sleep(_ASK_SECONDS)
+                time.sleep(ASK_SECONDS)
                 continue
             self._shown = []
             if self._may_wait():
