@@ -124,4 +124,4 @@ def test_the_example_has_every_setting() -> None:
     builds = page.partition("```yaml\n")[2].partition("```")[0]  # `image` excludes it
     shown = {*app.lines, *definition.read(builds, "utopia.yaml", "prod").lines, "data", "backup"}
     unused = {field.name for field in dataclasses.fields(app)} - shown - {"lines", "cpu_capped"}  # no settings
-    assert unused == {"more_data", "route_options", "secret_access", "udp"}  # parts of other settings
+    assert unused == {"more_data", "preview", "route_options", "secret_access", "udp"}  # no settings of their own

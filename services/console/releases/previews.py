@@ -61,10 +61,10 @@ async def wanted(console: Console, request: Request, facts: Facts) -> tuple[Spec
     """Return the value of a file, as a preview if that is requested, and lines for its plan. Raise ConsoleError."""
     if not request.preview:
         spec = from_file.wanted(request, facts, console.settings)
-        for app in (facts.app, *spec.uses):
-            if await previews.has(console.store, app):
-                what = f"{app} belongs to the preview {name_in(app)}, and ends with it"
-                raise unchanged(what, 409, f"utopia preview {name_in(app)}", "or choose another name")
+        for each in (facts.app, *spec.uses):
+            if await previews.has(console.store, each):
+                what = f"{each} belongs to the preview {name_in(each)}, and ends with it"
+                raise unchanged(what, 409, f"utopia preview {name_in(each)}", "or choose another name")
         return spec, []
     known = await previews.read(console.store, facts.app.partition("/")[0])
     together = (*request.expected_apps, *_open(known.get(request.preview), request.preview).apps)
