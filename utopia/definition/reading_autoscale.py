@@ -35,7 +35,7 @@ def added(part: _Part, parent: Section) -> _Part:
     if found.max < found.min:
         section.reject("max", WrongError(f"at least `min`, which is {found.min}"))
     if not section.has("cpu") and not section.has("requests"):
-        parent.reject("autoscale", WrongError(f"a target, such as cpu: 70%{' or requests: 50/s' * is_main}"))
+        parent.reject("autoscale", WrongError(f"a target such as `cpu: 70%`{' or `requests: 50/s`' * is_main}, too"))
     if isinstance(part, Application):
         if part.data:
             parent.reject("autoscale", WrongError("no `data`", why="only one instance may write to the folder"))

@@ -25,6 +25,7 @@ from services.console.records.running import Running
 from services.console.records.scalings import State, Step
 from services.console.rules import house
 from services.console.runs import scheduler
+from utopia.definition.processes import MAIN
 
 
 async def run(console: Console, process: Process, loads: Sequence[Load], now: float) -> None:
@@ -46,8 +47,10 @@ async def run(console: Console, process: Process, loads: Sequence[Load], now: fl
     elif app.deployments and (age(app.version, now) or 0) > process.spec.application.update.patience:
         state = await _give_up(console, process, state)
     else:
+        if lock and lock.canary and process.name == MAIN:  # at its end, this number must take the canary's share, too
+            loads = [replace(each, demand=each.demand * 100 / (100 - lock.canary["share"])) for each in loads]
         decision = decide(process.rule, app.wanted, loads, before.memory, now)
-        if lock and decision.memory.calm:  # its promotion returns the canary's share of the load
+        if lock and decision.memory.calm:  # the new release may need more than the old one
             decision = Decision(app.wanted, decision.needed, scalings.Memory())
             state = replace(state, needed=decision.needed, reason="no instance stops during a canary")
         else:

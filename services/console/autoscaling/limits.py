@@ -10,7 +10,7 @@ from services.console.records.autoscaled import Process
 from services.console.records.facts import Facts
 from services.console.releases import draft
 from services.console.rules import house
-from utopia.definition import processes
+from utopia.definition import canaries, processes
 from utopia.rules.book import ERROR
 from utopia.rules.catalogue import QUOTA
 
@@ -53,7 +53,17 @@ async def _tried(console: Console, facts: Facts, process: Process, count: int) -
         return Allowed(count, None, "the free capacity is unknown", ("ask an operator to check Mesos",))
     if not room["fits"]:
         return Allowed(count, None, f"there is no capacity for {count} instances: {room['cause']}", _MORE)
-    extra = {process.name: ({**definition, "instances": 1}, None)}
-    if process.spec.application.update.extra and not (await capacity(console, definition, app, extra))["fits"]:
-        return Allowed(count, None, "the last free capacity stays for the extra instance of a deployment", _MORE)
+    spare = {"canary": _of_canary(facts, process, count), "extra": min(1, process.spec.application.update.extra)}
+    extra = {name: ({**definition, "instances": number}, None) for name, number in spare.items() if number}
+    if extra and not (await capacity(console, definition, app, extra))["fits"]:
+        return Allowed(count, None, "the last free capacity stays for deployments", _MORE)
     return Allowed(count, ruling)
+
+
+def _of_canary(facts: Facts, process: Process, count: int) -> int:
+    """Return how many instances a canary would have to start next to this number."""
+    update, running = process.spec.application.update, facts.running.canary if facts.running else None
+    share = running["share"] if running else update.canary
+    if share is None or process.name != processes.MAIN:
+        return 0
+    return canaries.size(share, count) - canaries.size(share, process.app.wanted if running else 0)

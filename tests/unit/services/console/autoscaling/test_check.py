@@ -99,7 +99,8 @@ def test_it_takes_what_the_quota_leaves():
 def test_it_avoids_drained_hosts_and_leaves_room_for_a_deployment():
     shop = Shop(memory=40_000)
     assert shop.load(9) == 3
-    assert "the extra instance of a deployment" in shop.status()
+    assert "stays for deployments" in shop.status()
+    assert Shop(memory=30_000, update={"canary": "50%"}).load(9) == 4
     shop = Shop(place={"apart": "host"})
     shop.answers["/v2/drains"] = {"drains": [{"host": "agent-4"}]}
     assert shop.load(9) == 3
@@ -170,7 +171,7 @@ def test_next_to_a_canary_it_only_adds_instances():
     job = asyncio.run(running.job_of(store, APP))
     journal, revision = asyncio.run(journals.read(store, job))
     asyncio.run(journals.save(store, job, replace(journal, canary={"stage": "waiting"}), revision))
-    assert [shop.load(5), shop.load(1)] == [5, 5]
+    assert [shop.load(2.5), shop.load(0.5)] == [5, 5]
 
 
 def test_bamboo_counts_no_requests():

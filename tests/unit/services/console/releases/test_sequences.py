@@ -101,7 +101,9 @@ def test_every_setting_is_varied():
     assert None not in every
     # The image is in the request. `release` has no `extra` or `patience`. rules/test_container.py varies the folders.
     # Databases need deployments of their own: see test_databases.py.
-    assert set(unvaried(every)) == {"name", "team", "image", "extra", "patience", "more_data", "databases"}
+    # So do canaries and previews. autoscaling/test_check.py has the sequences with `autoscale`.
+    apart = {"canary", "compare", "promote", "preview", "autoscale"}
+    assert set(unvaried(every)) - apart == {"name", "team", "image", "extra", "patience", "more_data", "databases"}
 
 
 async def check_plans(platform, settings, keys):
