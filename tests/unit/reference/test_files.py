@@ -81,6 +81,7 @@ def test_each_field_of_an_application_is_a_setting():
         "cpu_capped",
         "udp",
         "more_data",
+        "preview",
         "route_options",
         "secret_access",
     }
