@@ -1,5 +1,6 @@
 """A server for tests of canaries. It answers with VERSION after MILLISECONDS, and fails one request in FAILS."""
 
+import contextlib
 import itertools
 import os
 import time
@@ -11,6 +12,10 @@ def server(address, config, is_alive=lambda: True):
     numbers, fails = itertools.count(1), int(config.get("FAILS", 0))
 
     class Handler(BaseHTTPRequestHandler):
+        def handle(self):
+            with contextlib.suppress(ConnectionResetError):  # the edge ends its checks so
+                super().handle()
+
         def do_GET(self):
             self.rfile.read(int(self.headers.get("Content-Length", 0)))
             time.sleep(int(config.get("MILLISECONDS", 30)) / 1000)

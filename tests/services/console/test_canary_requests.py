@@ -23,6 +23,25 @@ def deploy(site, app, version, update="canary: 10%", **config):
     return site.client().deploy(app, file)["release"]
 
 
+def events(site, app, release):
+    """Yield all events. As `utopia` does, connect again if a service was too slow for the console."""
+    client, after = site.client(), 0
+    while True:
+        for event in client.events(app, release, after):
+            if "error" in event:
+                assert event["error"]["status"] == 7, event
+                break
+            yield event
+            after = event["n"]
+        else:
+            return
+
+
+def follow(site, app, release):
+    found = list(events(site, app, release))
+    return [event["text"] for event in found], found[-1]["end"]
+
+
 def users(site, app, suffix=""):
     return SteadyClient(HOST, site.port, f"{app.partition('/')[2]}{suffix}.localhost", pause=0.045)
 
@@ -43,7 +62,7 @@ def canary(site, app):
 
 @pytest.fixture(autouse=True)
 def old(site, app):
-    assert site.client().follow(app, deploy(site, app, "old"))[1]["status"] == 0
+    assert follow(site, app, deploy(site, app, "old"))[1]["status"] == 0
     eventually(lambda: not sample(site, app, 10).failures, 60, site.logs)
     return tasks(site, app)
 
@@ -53,7 +72,7 @@ def old(site, app):
 )
 def test_worse(site, app, old, config, cause, most):
     with users(site, app) as client:
-        texts, end = site.client().follow(app, deploy(site, app, "new", **config))
+        texts, end = follow(site, app, deploy(site, app, "new", **config))
     print(*texts, end, client.summary(), sep="\n")  # noqa: T201 - the result of the measurement
     assert (end["status"], cause in end["error"]["cause"]) == (21, True)
     assert len(client.seen.failures) <= most
@@ -76,31 +95,31 @@ def test_a_new_leader_and_a_restarted_edge_change_neither_share_nor_verdict(site
     eventually(lambda: canary(site, app)["new"]["requests"] >= before + seen.bodies["new"], 30, site.logs)
     assert tasks(site, app) == instances
     with users(site, app) as client:
-        pause = next(event["pause"] for event in site.client().events(app) if "pause" in event)
+        pause = next(event["pause"] for event in events(site, app, 2) if "pause" in event)
         assert (pause["verdict"], pause["status"]) == ("passed", 0), pause
         site.client().ask("POST", f"/v1/apps/{app}/deployments/current/promote", {})
-        assert site.client().follow(app, 2)[1]["status"] == 0
+        assert follow(site, app, 2)[1]["status"] == 0
     client.expect_no_failure()
     assert set(sample(site, app, 30).bodies) == {"new"}
 
 
 def test_a_good_one_promotes_itself(site, app):
     with users(site, app) as client:
-        events = list(site.client().events(app, deploy(site, app, "new", "canary: 20%, compare: 20s")))
+        found = list(events(site, app, deploy(site, app, "new", "canary: 20%, compare: 20s")))
     client.expect_no_failure()
-    assert events[-1]["end"]["status"] == 0
-    assert any(event["text"].startswith("promoted; the canary has passed") for event in events)
-    assert not any("pause" in event for event in events)
+    assert found[-1]["end"]["status"] == 0
+    assert any(event["text"].startswith("promoted; the canary has passed") for event in found)
+    assert not any("pause" in event for event in found)
 
 
 def test_blue_green(site, app):
     with users(site, app) as client:
-        next(event for event in site.client().events(app, deploy(site, app, "new", "canary: 0")) if "pause" in event)
+        next(event for event in events(site, app, deploy(site, app, "new", "canary: 0")) if "pause" in event)
         assert set(sample(site, app, 30, "--canary").bodies) == {"new"}
         assert set(client.seen.bodies) == {"old"}
         site.client().ask("POST", f"/v1/apps/{app}/deployments/current/promote", {})
         eventually(lambda: client.seen.bodies["new"] > 20, 60, site.logs)
         answered = client.seen.bodies["old"]
-        assert site.client().follow(app, 2)[1]["status"] == 0
+        assert follow(site, app, 2)[1]["status"] == 0
     client.expect_no_failure()
     assert client.seen.bodies["old"] == answered, "all requests change sides at once"
