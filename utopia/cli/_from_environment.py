@@ -18,7 +18,7 @@ Json = dict[str, Any]
 def check(args: argparse.Namespace) -> None:
     """Raise UsageError if another option chooses the image, too."""
     others = [f"--{name}" for name in ("tag", "build", "plan") if getattr(args, name, None)]
-    if others and getattr(args, "from_env", ""):
+    if others and getattr(args, "from_env", None):
         raise UsageError(f"--from and {others[0]} both choose the image; nothing was changed", "leave out one of them")
 
 
