@@ -56,7 +56,7 @@ def image(screen: Screen, origin: str, console: Console, about: Json, app: str) 
 def _live(state: Json, releases: list[Json], app: str, origin: str) -> ImageName:
     """Return the image. The state names the newest release, also if that one has not proved itself."""
     what, where = f"{app} has no single live image on {origin}; nothing was changed", f"-e {origin} -a {app}"
-    if state["deploying"]:
+    if state["deploying"] or state.get("canary"):
         steps = [f"utopia status -w {where}    then run this command again"]
         raise UtopiaError(what, Exit.IN_PROGRESS, cause="a deployment is in progress there", next_steps=steps)
     result = next((each["result"] for each in releases if each["release"] == state["release"]), "live")

@@ -72,6 +72,7 @@ def test_an_image_of_another_registry_is_not_copied(utopia, console, copies, cap
     ("state", "status", "text"),
     [
         ({"deploying": True}, 15, "a deployment is in progress there"),
+        ({"canary": {"release": 5}}, 15, "a deployment is in progress there"),
         ({"failure": "release 4 failed; none serves"}, 14, "none serves"),
         ({"result": "failed"}, 14, "its result is: failed"),
         ({"image": "redis:7"}, 3, "has no digest"),
