@@ -17,8 +17,10 @@ def has_data(app: App) -> bool:
 
 def writers(app: App) -> int:
     """Return how many instances share one data folder, or 0. Lists of applications have only the wanted number."""
+    if not has_data(app):
+        return 0
     number = max(Counter(each.host for each in app.instances).values(), default=app.wanted)
-    return number if number > 1 and has_data(app) else 0
+    return number if number > 1 else 0
 
 
 def shared_data(app: App) -> list[Problem]:
