@@ -265,7 +265,8 @@ class SaltApi:
         if on_wait is not None:
             waits = self.ask(sorted(nodes), _WAITS, jid, timeout=seconds)
             steps = {node: str(text) for node, text in waits.values.items() if text}
-            for node, text in (steps | dict.fromkeys(waits.silent, "waiting for an answer of its Salt minion")).items():
+            late = waits.silent if seconds > _CHECK_SECONDS else ()  # a busy node often misses the first checks
+            for node, text in (steps | dict.fromkeys(late, "waiting for an answer of its Salt minion")).items():
                 on_wait(node, text)
             # The others have no record of the job, or the modules of an older release.
             return {*waits.silent, *self._not_working(jid, nodes - {*steps, *waits.silent}, seconds)}

@@ -374,8 +374,9 @@ def test_quiet_nodes_report_their_step_and_others_get_the_usual_check(server, ap
 
 
 @pytest.mark.usefixtures("short_checks")
-def test_a_minion_that_reports_no_step_is_silent(api: SaltApi) -> None:
+def test_a_minion_that_reports_no_step_is_silent(api: SaltApi, monkeypatch) -> None:
+    monkeypatch.setattr("bootstrap.salt.api._CHECKS", 3)
     said = []
     with pytest.raises(MinionsSilentError):
         api.apply(["control-1"], ["base"], timeout=LONG, on_wait=lambda *wait: said.append(wait))
-    assert said == [("control-1", "waiting for an answer of its Salt minion")] * 2
+    assert said == [("control-1", "waiting for an answer of its Salt minion")], "only at the third check"
