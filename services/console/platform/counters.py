@@ -18,7 +18,8 @@ from services.console.platform.service import Service
 from services.console.settings import Settings
 
 _AT_ONCE = 200  # agents
-_TIMEOUT = aiohttp.ClientTimeout(total=10, sock_connect=2)
+# No shorter limit for the connection: TLS waits for a new process, which is slow just when the host is overloaded.
+_TIMEOUT = aiohttp.ClientTimeout(total=20)
 
 
 class CpuTime(NamedTuple):
