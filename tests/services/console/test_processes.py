@@ -7,7 +7,7 @@ import signal
 from functools import partial
 
 import pytest
-from console_lab import HEALTHY, MISSING_IMAGE, AnswerError, failing, never_healthy, utopia_yaml
+from console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, never_healthy, utopia_yaml
 from waiting import eventually
 
 
@@ -115,9 +115,10 @@ def test_a_crash_of_a_worker_after_live(lab, app):
     assert state(lab, app) == {"": ("1", 1), ".mail": ("1", 1)}
 
 
-def test_workers_need_capacity_too(lab, app):
+def test_workers_need_capacity_too(app, tmp_path):
     text = utopia_yaml(app, memory=5000, processes="{mail: {command: [work], instances: 2}}")
-    capacity = lab.client().ask("POST", f"/v1/apps/{app}/plan", {"do": "deploy", "file": text})["capacity"]
+    with ConsoleLab(tmp_path, consoles=1) as empty:  # earlier tests fill the hosts of the shared one
+        capacity = empty.client().ask("POST", f"/v1/apps/{app}/plan", {"do": "deploy", "file": text})["capacity"]
     assert (capacity["fits"], capacity["text"]) == (False, "INSUFFICIENT: 1 of 2 instances fit (process mail)")
 
 
