@@ -13,7 +13,7 @@ def server(address, config, is_alive=lambda: True):
 
     class Handler(BaseHTTPRequestHandler):
         def handle(self):
-            with contextlib.suppress(ConnectionResetError):  # the edge ends its checks so
+            with contextlib.suppress(ConnectionError):  # health checks do not wait for the whole answer
                 super().handle()
 
         def do_GET(self):
