@@ -11,7 +11,7 @@ from utopia.screen.output import Screen
 
 def deploy(args: argparse.Namespace, screen: Screen, name: str) -> list[str]:
     """Return the teams of the files. Raise UtopiaError at the first failure."""
-    own = _set.changed(args, preview=name, overwrite=True, verdict=None)
+    own = _set.changed(args, preview=name, overwrite=True)
     found = _set_deploy.Checked(own, screen)
     _context.check_app(args, args.file, found.members[0].app.id)
     teams = sorted({each.app.team for each in found.members})

@@ -36,6 +36,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     wait_option(parser)
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
+    text = "wait until the watch after the deployment is over; default: only without a terminal"
+    parser.add_argument("--verdict", action=argparse.BooleanOptionalAction, help=text)
     parser.add_argument("--no-rollback", action="store_true", help="keep failing instances, to inspect them")
 
 

@@ -81,7 +81,7 @@ def _of_instances(app: Application, document: Item) -> Iterator[Conflict]:
         yield "place.only.hostname", "to be removed", "it is another name for `host`, and only the later one counts"
     if app.data and app.update.extra:
         yield "update.extra", "to be removed", "with `data`, the old instance always stops first"
-    if app.update.canary is None:
+    if not _written(document, "update.canary") and app.update.promote != "manual":  # that is an error
         for key in ("update.promote", "update.compare"):
             yield key, "`update.canary`, too", "without a canary, it has no effect"
     for name, part in processes.every(app).items():

@@ -52,7 +52,8 @@ def _remark(app: Json) -> str:
 
 def _canary(canary: Json) -> str:
     state = ", ".join(filter(None, (canary["verdict"], canary["stage"])))
-    return f"canary: release {canary['release']} with {canary['share']}% of the requests, {state}"
+    share = f" with {canary['share']}% of the requests" if canary["stage"] in ("comparing", "waiting") else ""
+    return f"canary: release {canary['release']}{share}, {state}"
 
 
 def one_app(environment: str, app: Json) -> list[str]:

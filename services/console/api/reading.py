@@ -52,7 +52,8 @@ async def app(request: web.Request) -> web.Response:
         "stored": spec.stored,  # names in its `config` that come from `utopia config`
     }
     reminders = (await waivers.ending(console, name)).get(name, {}).get("reminders", [])
-    if not document["failure"] and (failed := serving.last_failed(await recent.read(console, name))):
+    latest = await recent.read(console, name)
+    if not document["failure"] and (failed := serving.last_failed(latest) or serving.stopped_canary(latest)):
         reminders = [*reminders, f"{serving.outcome(failed)} Next: utopia why"]
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from services.console.logs.attribution import Attribution
 from services.console.phrases import either, joined
 from services.console.platform.marathon import App
-from services.console.records.documents import FAILED, NOT_STARTED, Release
+from services.console.records import canaries
+from services.console.records.documents import FAILED, NOT_STARTED, ROLLED_BACK, Release
 from services.console.records.progress import serves
 
 
@@ -38,4 +39,14 @@ def last_failed(latest: Sequence[Release]) -> Release | None:
 def outcome(release: Release) -> str:
     """Return one sentence about a release that failed."""
     end = "was not rolled back" if release.result == FAILED else "was rolled back"
-    return f"Release {release.release} by {release.by} failed and {end}."
+    how = " as a canary" if _failed_as_canary(release) else ""
+    return f"Release {release.release} by {release.by} failed{how} and {end}."
+
+
+def stopped_canary(latest: Sequence[Release]) -> Release | None:
+    """Return the newest release if it failed as a canary. That can happen long after `deploy` has returned."""
+    return next((each for each in latest[:1] if each.result == ROLLED_BACK and _failed_as_canary(each)), None)
+
+
+def _failed_as_canary(release: Release) -> bool:
+    return (release.canary or {}).get("verdict") == canaries.FAILED

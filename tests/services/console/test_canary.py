@@ -94,6 +94,7 @@ def test_a_crash_stops_a_waiting_canary_of_config(lab, app, utopia, old):
     [task] = tasks(lab, f"{app}.canary")
     lab.do(lambda: lab.mesos.update(lab.mesos.tasks[task], "TASK_FAILED", message="Container exited with status 1"))
     assert lab.client().follow(app, 2)[1]["status"] == 21
+    eventually(lambda: "failed as a canary" in str(lab.client().ask("GET", f"/v1/apps/{app}")), 60, lab.logs)
     assert tasks(lab, app) == old
     assert "Nothing to change" in utopia("deploy")
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from utopia.definition import DefinitionError, canaries, read, writing
+from utopia.definition import DefinitionError, canaries, read, warnings, writing
 
 
 def app(update, more="port: 80"):
@@ -40,3 +40,10 @@ def test_wrong_settings(update, more, needs):
         app(update, more)
     [finding] = caught.value.findings
     assert needs in finding.needs
+
+
+@pytest.mark.parametrize(
+    ("update", "count"), [("compare: 1m", 1), ("promote: manual", 0), ("canary: 80%, promote: auto", 0)]
+)
+def test_no_warning_repeats_or_contradicts_an_error(update, count):
+    assert len(warnings(f"name: a\nteam: b\nport: 80\nupdate: {{{update}}}", "utopia.yaml", "prod")) == count
