@@ -108,7 +108,7 @@ async def _follow(console: Console, process: Process, state: State, wanted: int)
         return replace(held, reason="; ".join([f"Marathon rejects the change: {error}", *error.details]))
     await _record(console, process, allowed.instances, _why(process, state, allowed))
     done = held if allowed.obstacle else replace(state, state=scalings.STEADY, reason="", next=())
-    return replace(done, instances=allowed.instances)
+    return replace(done, instances=allowed.instances, load="")  # it was measured with the former number
 
 
 async def _give_up(console: Console, process: Process, state: State) -> State:
