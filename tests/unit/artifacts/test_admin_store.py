@@ -115,7 +115,7 @@ def test_only_a_computer_with_tools_builds_in_place_of_the_node(node: Node, monk
 def test_a_finished_installation_of_tools_is_no_longer_shown(node: Node, monkeypatch) -> None:
     shown: dict[str, str] = {}
     monkeypatch.setattr(on_admin, "_progress", shown.__setitem__)
-    monkeypatch.setattr(engine, "_apt", lambda _argv: None)
+    monkeypatch.setattr(engine, "_apt", lambda _argv, _progress: None)
     monkeypatch.setattr(engine, "privilege", list)
     on_admin._install({str(node.folder / "compiler"): "g++"})
     assert shown == {"tools": READY}
