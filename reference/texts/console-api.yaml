@@ -68,7 +68,8 @@ body deployments.image: "For `deploy`: the image, instead of the file's."
 body deployments.tag: "For `deploy`: the tag of the image."
 body deployments.overwrite: "For `deploy`: undo changes that were made outside `utopia`."
 body deployments.rollback: Roll back if the release fails.
-body deployments.release: "For `rollback`: the release to return to. Default: the last good one. For a promotion: the release that the canary must be"
+body deployments.release: "For `rollback`: the release to return to. Default: the last good one. For a promotion:
+  the release that the canary must be"
 body deployments.only: "For `rollback`: `image` keeps the present settings."
 body deployments.instances: "For `scale`: the new number. Default: that in `utopia.yaml`"
 body deployments.process: "For `scale` and `restart`: one process. Default: scale the main one; restart all"

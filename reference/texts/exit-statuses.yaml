@@ -14,7 +14,8 @@ utopia IN_PROGRESS: Another deployment is in progress.
 utopia NO_CAPACITY: Does not fit on the hosts; nothing was changed.
 utopia ROLLED_BACK: The deployment failed and was rolled back; the previous release is live.
 utopia NOT_ROLLED_BACK: "The deployment failed and was **not** rolled back: act now."
-utopia CONTINUES: "`--timeout` has passed, or a canary waits without a verdict; the deployment continues. `data backup`: the connection was lost."
+utopia CONTINUES: "`--timeout` has passed, or a canary waits without a verdict; the deployment continues. `data
+  backup`: the connection was lost."
 utopia NO_PERMISSION: Not logged in, or no permission, also for a file on your machine.
 utopia INTERRUPTED: You pressed Ctrl-C; a deployment continues.
 utopia OUTPUT_LOST: >-
