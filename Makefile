@@ -5,7 +5,7 @@ QUICK  := not release and not nightly
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-roll bench-database bench-proof bench-node bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-nomad bench-roll bench-database bench-proof bench-node bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -180,6 +180,9 @@ bench: .venv/ready  ## what a run, a launch and a route cost, each against a flo
 	@$(BIN)/python tests/bench/bench_certificates.py
 	@$(BIN)/python tests/bench/bench_backup_memory.py
 	@$(BIN)/python tests/bench/bench_restore.py
+
+bench-nomad: .venv/ready  ## deployments and memory against Nomad, on the environment small; ARGS=--help lists options
+	@$(BIN)/python tests/bench/bench_nomad.py $(ARGS)
 
 bench-roll: .venv/ready  ## a roll of 10 instances against 1, on the running cluster local
 	@$(BIN)/python tests/bench/bench_roll.py
