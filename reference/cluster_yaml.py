@@ -44,7 +44,7 @@ def schema(texts: Descriptions) -> Schema:
     pinned = {pin.key for pin in PINS}
     for path, setting, _ in schemas.settings(found):
         if path.removeprefix("settings.") in pinned:
-            setting["description"] += " Stored data depends on it: see docs/operate/pinned-settings.md."
+            setting["description"] += " Stored data depends on it: see docs/operate/changes.md#pinned-settings."
     return {"$schema": schemas.DRAFT, "title": "cluster.yaml", **found}
 
 

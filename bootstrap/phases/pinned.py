@@ -26,7 +26,7 @@ from bootstrap.topology.pinned.table import SCHEDULER_RAN
 from bootstrap.topology.rules.ensemble_steps import is_one_step
 from utopia.names import some
 
-PAGE = "operate/pinned-settings.md"
+PAGE = "operate/changes.md#pinned-settings"
 _LISTED = 10
 # The files of the nodes also have their secrets, which stay there. A run repairs damaged files: then the copy counts.
 _READER = """

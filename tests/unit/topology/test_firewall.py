@@ -14,12 +14,12 @@ from bootstrap import cli
 from bootstrap.base import paths
 from bootstrap.topology import config, firewall, plan
 
-DOCUMENT = paths.CHECKOUT / "docs/operate/network.md"
+DOCUMENT = paths.CHECKOUT / "docs/reference/ports.md"
 TABLE = re.compile(r"(<!-- made by tests/unit/topology/test_firewall.py [^\n]*-->\n)(.*?)(<!-- end -->)", re.DOTALL)
 
 
 def markdown(found: Iterable[firewall.Rule]) -> str:
-    """Return the table for docs/operate/network.md."""
+    """Return the table for docs/reference/ports.md."""
     lines = ["| to nodes with role | port | what | from |", "|---|---|---|---|"]
     lines += [f"| {r.role} | {r.ports}/{r.protocol} | {r.what} | {', '.join(r.callers)} |" for r in found]
     return "\n".join(lines)
