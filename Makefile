@@ -5,7 +5,7 @@ QUICK  := not release and not nightly
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-nomad bench-roll bench-database bench-proof bench-node bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-nomad bench-ansible bench-roll bench-database bench-proof bench-node bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -164,7 +164,7 @@ test-box: .venv/ready  ## `vagrant up` with libvirt boots our box; slow without 
 kvm-access:      ## on a throwaway CI machine: let this user open /dev/kvm, if it exists
 	@test ! -e /dev/kvm || sudo -n chown "$$(id -u)" /dev/kvm
 
-bench: .venv/ready  ## what a run, a launch and a route cost, each against a floor
+bench: .venv/ready  ## what a run, a launch and a route cost
 	@$(BIN)/python tests/bench/bench_cluster.py
 	@$(BIN)/python tests/bench/bench_plan.py
 	@$(BIN)/python tests/bench/bench_router.py
@@ -183,6 +183,15 @@ bench: .venv/ready  ## what a run, a launch and a route cost, each against a flo
 
 bench-nomad: .venv/ready  ## deployments and memory against Nomad, on the environment small; ARGS=--help lists options
 	@$(BIN)/python tests/bench/bench_nomad.py $(ARGS)
+
+.venv-ansible/ready: tests/bench/ansible_peer/requirements.lock | .venv/ready
+	@echo "preparing .venv-ansible" >&2
+	@$(BIN)/python -m venv --clear --without-pip .venv-ansible
+	@$(BIN)/pip --python .venv-ansible install --quiet --disable-pip-version-check --require-hashes -r $<
+	@touch $@
+
+bench-ansible: .venv-ansible/ready  ## a first and a second run against Ansible with Mitogen, on machines of its own; ROUNDS=3
+	@$(BIN)/python tests/bench/bench_ansible.py $(if $(ROUNDS),--rounds $(ROUNDS))
 
 bench-roll: .venv/ready  ## a roll of 10 instances against 1, on the running cluster local
 	@$(BIN)/python tests/bench/bench_roll.py
@@ -203,5 +212,5 @@ destroy: .venv/ready  ## remove the machines of ENV
 	@$(BIN)/bootstrap destroy --env $(ENV)
 
 clean:           ## remove what was built in this checkout
-	@rm -rf .venv .venv-docs .venv-molecule build dist .pytest_cache .mypy_cache .ruff_cache *.egg-info
+	@rm -rf .venv .venv-ansible .venv-docs .venv-molecule build dist .pytest_cache .mypy_cache .ruff_cache *.egg-info
 	@find . -name __pycache__ -type d -prune -exec rm -rf {} +
