@@ -16,6 +16,7 @@ from services.scheduler.prober.silence import Silence
 
 EAGER_SECONDS = 1.0  # between the first checks of a new task, so that it serves as soon as it can
 EAGER_SHARE = 0.1  # of a task's age: the longer it is not healthy, the less often it is checked
+_FIRST_SECONDS, _FIRST_SHARE = 0.02, 0.2  # the same for its first seconds: no event tells when a program listens
 SHORTEST_SECONDS = 1.0  # between two checks, whatever the definition says
 REPORT_SECONDS = 10.0  # between two reports of the same failure
 LATE_SECONDS = 0.5  # if this process was later than that, it may have missed the answer itself
@@ -146,6 +147,7 @@ class Watch:
 
     def _pause(self, now: float) -> float:
         pause = max(self.interval, SHORTEST_SECONDS)
-        if self._verdict.alive is None:
-            pause = min(pause, max(EAGER_SECONDS, (now - self._started) * EAGER_SHARE))
+        if self._verdict.alive is None:  # no failure has counted yet, and the first one that does ends this
+            age = now - self._started
+            pause = min(pause, max(EAGER_SECONDS, age * EAGER_SHARE), max(_FIRST_SECONDS, age * _FIRST_SHARE))
         return pause

@@ -137,3 +137,15 @@ def test_without_contact_a_task_is_unhealthy_but_stays_within_its_limit(
 
     asyncio.run(body())
     assert failures[:6] == [1, 2, 2, 2, 2, 3]
+
+
+@pytest.mark.parametrize(
+    ("alive", "age", "pause"),
+    [(None, 0, 0.02), (None, 1, 0.2), (None, 8, 1), (None, 50, 5), (False, 0, 9), (True, 0, 9)],
+)
+def test_only_checks_that_use_up_no_failures_come_early(alive: bool | None, age: float, pause: float) -> None:
+    async def body() -> float:
+        one = Watch(Check("HTTP", interval=9), "host", Verdict(alive), Names(), print, age=0)
+        return one._pause(one._started + age)
+
+    assert asyncio.run(body()) == pytest.approx(pause)
