@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from services.scheduler.definitions.app import App
 
 VIABLE_AFTER = 60.0  # seconds; a task that ran this long, or an application without failures for this long, is healthy
+_USUAL = 1.0  # the default of `backoffSeconds`. A longer one is a pause that its author wants
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,11 +25,20 @@ class Backoff:
     def __init__(self) -> None:
         self._delays: dict[str, Delay] = {}
 
+    def excuse(self, app: App, now: float) -> bool:
+        """Record a failure without a delay, if there was no other one lately. Return whether it did."""
+        self.settled(now)
+        last = self._delays.get(app.id)
+        if app.backoff_seconds > _USUAL or (last is not None and last.configuration == app.last_config_change_at):
+            return False
+        self._delays[app.id] = Delay(app.last_config_change_at, 0.0, now)
+        return True
+
     def failed(self, app: App, now: float, *, ran: float = 0.0) -> Delay:
         """Record a failure of a task that ran for `ran` seconds: the delay grows, or starts again."""
         self.settled(now)
         last = self._delays.get(app.id)
-        if last is not None and last.configuration == app.last_config_change_at and ran < VIABLE_AFTER:
+        if last and last.seconds and last.configuration == app.last_config_change_at and ran < VIABLE_AFTER:
             # Instances that fail together count as one failure: the delay grows only after it has ended.
             seconds = last.seconds if now < last.until else last.seconds * app.backoff_factor
         else:

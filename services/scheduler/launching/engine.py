@@ -165,6 +165,7 @@ class Engine:
             returned=self.queue.taken,
             strays=self.strays,
             spared=self.latecomers.take,
+            excused=self.queue.excuse,
         )
 
         def unhealthy(instance: Instance, cause: str) -> None:

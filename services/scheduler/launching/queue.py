@@ -95,6 +95,10 @@ class LaunchQueue:
         self._backoff.failed(app, self._now(), ran=ran)
         self._changed()
 
+    def excuse(self, app: App) -> bool:
+        """Return whether a failed task that had worked is replaced at once. Otherwise, call `failed`."""
+        return self._backoff.excuse(app, self._now())
+
     def delay_until(self, app: App) -> float:
         """Return the seconds until the next launch is allowed; 0.0 means now."""
         now = self._now()

@@ -16,6 +16,7 @@ from services.scheduler.instances import updates
 from services.scheduler.instances.failures import Failures
 from services.scheduler.instances.instance import Condition, Instance, instance_of_task
 from services.scheduler.instances.registry import Registry
+from services.scheduler.launching.backoff import VIABLE_AFTER
 from services.scheduler.launching.strays import Strays
 from services.scheduler.mesos.calls import MesosCalls
 from services.scheduler.mesos.client import MesosError
@@ -35,6 +36,7 @@ class Statuses:
     `asked(instance id)`: we are killing it, so its end is no failure.
     `returned(app id)`: an instance counts again after it was replaced. `strays` gets the tasks that were given up.
     `spared(task id, agent id)`: an unknown task must not be killed here.
+    `excused(app)`: for a task that had worked, `failed` need not be called.
     """
 
     def __init__(
@@ -51,6 +53,7 @@ class Statuses:
         returned: Callable[[str], None] = lambda _: None,
         strays: Strays | None = None,
         spared: Callable[[str, str], bool] = lambda *_: False,
+        excused: Callable[[App], bool] = lambda _: False,
     ) -> None:
         self._mesos = mesos
         self._registry = registry
@@ -63,6 +66,7 @@ class Statuses:
         self._returned = returned
         self._strays = strays or Strays()
         self._spared = spared
+        self._excused = excused
         self._unacknowledged: list[Json] = []
         self._unknown: dict[str, str] = {}  # task id -> agent id, to be killed
         self._work = asyncio.Event()
@@ -127,7 +131,10 @@ class Statuses:
     def _delay(self, instance: Instance) -> None:
         app = self._app_of(instance.app_id)
         if app is not None and instance.version >= app.last_config_change_at:
-            self._failed(app, clock.since(instance.started_at) if instance.started_at else 0.0)
+            ran = clock.since(instance.started_at) if instance.started_at else 0.0
+            worked = all(each.first_success for each in instance.health) if instance.health else ran >= VIABLE_AFTER
+            if not (worked and self._excused(app)):
+                self._failed(app, ran)
 
     def _not_known(self, task_id: str, status: Json) -> None:
         """Handle one of our tasks that is not in the registry. It was given up, so it must not run."""

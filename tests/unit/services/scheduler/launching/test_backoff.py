@@ -60,3 +60,18 @@ def test_reset() -> None:
     backoff.failed(WEB, 100.0)
     assert backoff.reset("/web")
     assert backoff.until(WEB, 100.0) == 100.0
+
+
+def test_a_single_crash_is_excused_and_a_loop_backs_off() -> None:
+    backoff, now, waits = Backoff(), 100.0, []
+    for _ in range(5):
+        if not backoff.excuse(WEB, now):
+            backoff.failed(WEB, now)
+        waits.append(backoff.until(WEB, now) - now)
+        now = backoff.until(WEB, now)
+    assert waits == [0, 1, 2, 4, 5]
+    assert backoff.excuse(WEB, now + VIABLE_AFTER + 1)
+
+
+def test_a_longer_delay_than_the_default_always_applies() -> None:
+    assert not Backoff().excuse(make_app(backoff_seconds=30.0), 100.0)
