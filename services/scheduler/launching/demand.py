@@ -9,6 +9,10 @@ from services.scheduler.launching.queue import Item
 from services.scheduler.mesos.calls import MesosCalls
 
 _FOR_RUNS = 1.0  # seconds between revivals at most, because a job should start on time
+_MANY_AGENTS = (
+    1000  # a revival costs the master an offer for each agent. With fewer, the interval shrinks in proportion
+)
+_SOON = 0.05  # seconds for the master to take resources back: it accepts an offer only after its answer to us
 
 
 class Demand:
@@ -26,6 +30,18 @@ class Demand:
         self._last_revive: dict[str, float] = {}
         self._known_runs: Mapping[str, int] = {}
         self._urgent: set[str] = set()  # roles in `_more` because of a run
+        self._not_before: dict[str, float] = {}  # for roles in `_more` because of `returned`
+        self._agents = 0  # the most offers that came at once
+
+    def offered(self, count: int) -> None:
+        """Record that so many offers came at once."""
+        self._agents = max(self._agents, count)
+
+    def returned(self, roles: Iterable[str]) -> None:
+        """Record that resources go back to the master. Without a revival, they wait for its next round of offers."""
+        for role in set(roles) - self._more:
+            self._more.add(role)
+            self._not_before[role] = self._now() + _SOON
 
     def forget(self) -> None:
         """Reset the state after a new subscription, which removes all filters."""
@@ -100,4 +116,6 @@ class Demand:
 
     def _next_revive(self, role: str) -> float:
         interval = min(self._interval, _FOR_RUNS) if role in self._urgent else self._interval
-        return self._last_revive.get(role, -interval) + interval
+        if self._agents:
+            interval = min(interval, max(_SOON, self._interval * self._agents / _MANY_AGENTS))
+        return max(self._last_revive.get(role, -interval) + interval, self._not_before.get(role, 0.0))

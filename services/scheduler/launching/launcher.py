@@ -152,6 +152,7 @@ class Launcher:
 
     async def _use(self, pending: dict[str, dict[str, Any]]) -> None:
         ready = self._queue.ready()
+        self._demand.offered(len(pending))
         self._demand.judging(ready)
         ready = [item for item in ready if not self._held(item.app)]
         places, postponed = await self._place(list(pending.values()), ready) if ready else ([], False)
@@ -167,6 +168,7 @@ class Launcher:
         is_wanted = self._queue.ready() or self._roles_of_runs()
         refuse = min(_REJECTED, self._decline_seconds) if is_wanted else self._decline_seconds
         await self._decline([offer_id for offer_id in pending if offer_id in unused], 0.0 if postponed else refuse)
+        self._demand.returned(app.role for place in used for app, _, _ in place.launches)
         if not self._queue.items():
             self._tallies.clear()
 
@@ -284,6 +286,9 @@ class Launcher:
         return tally
 
     def _instance_changed(self, instance: Instance, change: Change) -> None:
+        if change is Change.FORGOTTEN and (item := self._queue.get(instance.app_id)):  # it may wait for this room
+            self._demand.returned([item.app.role])
+            self._work.set()
         tally = self._tallies.get(instance.app_id)
         if tally is None:
             return

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
 from unit.services.scheduler.instances.recording import RecordingMesos, make_app
 
 from services.scheduler.launching.demand import Demand
@@ -70,3 +71,16 @@ def test_a_new_subscription_lifts_filters() -> None:
     parts.update(web=1)
     parts.demand.forget()
     assert parts.update(web=1)[0] == [("revive", ["*"])]
+
+
+@pytest.mark.parametrize(("agents", "wait"), [(1, 0.05), (100, 0.5), (1000, 5.0), (4000, 5.0)])
+def test_returned_resources_are_requested_as_soon_as_the_size_of_the_cluster_allows(agents: int, wait: float) -> None:
+    parts = Parts()
+    parts.update(web=10)
+    parts.demand.offered(agents)
+    parts.demand.returned(["*"])
+    assert parts.update(web=5) == ([], pytest.approx(wait))
+    parts.now += wait
+    parts.demand.returned(["*"])
+    assert parts.update(web=5) == ([("revive", ["*"])], None)
+    assert parts.update(web=5) == ([], None)
