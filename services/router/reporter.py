@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from services.common.edge_report import Report
 from services.router.haproxy.controller import Controller
 from services.router.marathon.client import MarathonClient, MarathonError
+from services.router.marathon.view import App
 from services.router.marathon.watcher import Watcher
 from services.router.reach import Reach
 from services.router.rules.routes import Routes
@@ -19,7 +21,7 @@ from utopia.definition import labels
 
 log = logging.getLogger(__name__)
 
-LOOK_SECONDS = 0.1
+LOOK_SECONDS = 0.01  # between two looks, at least
 REPEAT_SECONDS = 2.0  # an unchanged report shows that the edge exists, also to a new leader
 UNWANTED_SECONDS = 30.0  # until the next attempt, if the scheduler takes no reports: it may be upgraded
 
@@ -40,7 +42,10 @@ class Reporter:
         self._watcher = watcher
         self._controller = controller
         self._routes = routes
-        self._reach = Reach()
+        self._changed = asyncio.Event()
+        controller.stepped = self._changed.set  # each new view leads to a step
+        self._reach = Reach(self._changed.set)
+        self._answering: set[tuple[str, int]] = set()  # task id and port, where the scheduler got an HTTP answer
         self._problem = ""
         self._read: Mapping[str, Any] | None = None
         self._moving: frozenset[str] = frozenset()
@@ -52,11 +57,16 @@ class Reporter:
         sent, due = None, 0.0
         try:
             while True:
+                self._changed.clear()
                 report = self._report()
                 if report is not None and (report != sent or time.monotonic() >= due):
                     await self._send(report)
                     sent, due = report, time.monotonic() + REPEAT_SECONDS
+                    self._changed.set()  # the answer may name applications that move
                 await asyncio.sleep(LOOK_SECONDS)
+                with contextlib.suppress(TimeoutError):
+                    async with asyncio.timeout(REPEAT_SECONDS if report is None else due - time.monotonic()):
+                        await self._changed.wait()
         finally:
             self._reach.keep(())
 
@@ -80,7 +90,7 @@ class Reporter:
         self._find_tasks()
         serving = self._controller.serving() if self._killing or self._awaited else []
         servers = {server for _, _, server in serving if server.task in self._awaited}
-        self._reach.keep(servers)
+        self._reach.keep(servers, {server for server in servers if (server.task, server.port) in self._answering})
         reached = {task for task, app in self._awaited.items() if app not in routes.names}
         unreached = {}
         for server in servers:
@@ -98,9 +108,20 @@ class Reporter:
         if documents is self._read and self._moving == self._client.moving:
             return
         self._read, self._moving, self._awaited = documents, self._client.moving, {}
+        self._answering = set()
         apps = self._watcher.apps.values()
         self._killing = frozenset(task.id for app in apps for task in app.tasks if task.state == "TASK_KILLING")
         for app in apps:
             rolls = app.labels.get(labels.AWAIT_EDGES) == labels.ON and documents[app.id].get("deployments")
             if rolls or app.id in self._moving:
                 self._awaited |= {task.id: app.id for task in app.tasks if task.served}
+                self._answering.update(_answering(app))
+
+
+def _answering(app: App) -> Iterator[tuple[str, int]]:
+    """Yield task id and port for each HTTP check that passes from outside the container."""
+    for check in app.health_checks:
+        if check.protocol in ("HTTP", "HTTPS") and check.port_index is not None:
+            for task in app.tasks:
+                if task.alive and (endpoint := app.endpoint(task, check.port_index)):
+                    yield task.id, endpoint[1]

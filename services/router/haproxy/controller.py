@@ -22,6 +22,7 @@ log = logging.getLogger(__name__)
 
 DRAIN_POLL = 0.2  # seconds between looks at what drains
 LOOK_SECONDS = 2.0  # between checks whether HAProxy was restarted
+_IDLE_SECONDS = 1.0  # between steps while nothing changes
 WRITE_SECONDS = 1.0  # after a change by command line, the files follow within this
 RETRY_SECONDS = 30.0  # a configuration that HAProxy rejected is tried again after this
 
@@ -76,6 +77,7 @@ class Controller:
         self._dirty: float | None = None  # since when the files are older than HAProxy
         self.layout = known
         self.status = Status()
+        self.stepped: Callable[[], None] = lambda: None  # called after each attempt
 
     @property
     def draining(self) -> int:
@@ -136,10 +138,13 @@ class Controller:
         """Run until cancelled. Keep errors in `status` and try again."""
         while True:
             with contextlib.suppress(TimeoutError):  # what drains is looked at meanwhile
-                async with asyncio.timeout(DRAIN_POLL):
+                is_busy = self.changing or self._due or self._dirty or self.status.pending or self.draining
+                async with asyncio.timeout(DRAIN_POLL if is_busy else _IDLE_SECONDS):
                     await self._wake.wait()
             self._wake.clear()
-            await asyncio.sleep(await self.attempt())
+            pause = await self.attempt()
+            self.stepped()
+            await asyncio.sleep(pause)
 
     async def attempt(self) -> float:
         """Take one step. Return how many seconds to wait after an error; it is kept in `status`."""
