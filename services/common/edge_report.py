@@ -18,6 +18,7 @@ class Report:
     `out`: these are being killed, and get no new requests. `reached`: these can replace an old task, because the edge
     reaches them or has no route to their application. `unreached`: these cannot, each with the reason.
     `follows_moves`: the edge also reports the tasks of the applications that the last answer named as `moving`.
+    `idle`: those of `out` to which no process of HAProxy has a request or a connection in use.
     """
 
     edge: str
@@ -25,6 +26,7 @@ class Report:
     reached: frozenset[str] = frozenset()
     unreached: Mapping[str, str] = field(default_factory=dict)
     follows_moves: bool = False
+    idle: frozenset[str] = frozenset()
 
     def document(self) -> dict[str, Any]:
         """Return the body of the request."""
@@ -34,6 +36,7 @@ class Report:
             "reached": sorted(self.reached),
             "unreached": self.unreached,
             "followsMoves": self.follows_moves,
+            "idle": sorted(self.idle),
         }
 
 
@@ -41,9 +44,14 @@ def parse(document: Any) -> Report:
     """Return the report in a body. Ignore keys of later releases. Raise ValueError."""
     match document:
         case {"edge": str(edge), "out": list(out), "reached": list(reached), "unreached": dict(unreached)}:
-            if edge and all(isinstance(text, str) for text in (*out, *reached, *unreached.values())):
-                return Report(edge, frozenset(out), frozenset(reached), unreached, document.get("followsMoves") is True)
-    raise ValueError("A report needs edge (a name), out and reached (lists of task ids), and unreached (id: reason).")
+            idle, follows = document.get("idle", []), document.get("followsMoves") is True
+            texts = (*out, *reached, *unreached.values())
+            if edge and isinstance(idle, list) and all(isinstance(text, str) for text in (*texts, *idle)):
+                return Report(edge, frozenset(out), frozenset(reached), unreached, follows, frozenset(idle) & set(out))
+    raise ValueError(
+        "A report needs edge (a name), out and reached (lists of task ids, like the optional idle), "
+        "and unreached (id: reason)."
+    )
 
 
 def moving(answer: bytes) -> frozenset[str]:

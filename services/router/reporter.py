@@ -58,7 +58,7 @@ class Reporter:
         try:
             while True:
                 self._changed.clear()
-                report = self._report()
+                report = await self._report()
                 if report is not None and (report != sent or time.monotonic() >= due):
                     await self._send(report)
                     sent, due = report, time.monotonic() + REPEAT_SECONDS
@@ -82,7 +82,7 @@ class Reporter:
         self._problem = problem
         await asyncio.sleep(pause)
 
-    def _report(self) -> Report | None:
+    async def _report(self) -> Report | None:
         """Return None while the state of Marathon or HAProxy is not known."""
         routes = self._routes()
         if routes is None or not self._watcher.fresh or self._watcher.last_error or not self._controller.is_sure:
@@ -100,7 +100,8 @@ class Reporter:
                 reached.add(server.task)
         reached -= {server.task for server in servers if server not in self._reach.results}  # all its ports count
         out = self._killing - {server.task for _, _, server in serving}
-        return Report(self._name, out, frozenset(reached - unreached.keys()), unreached, follows_moves=True)
+        idle = await self._controller.idle(out)
+        return Report(self._name, out, frozenset(reached - unreached.keys()), unreached, follows_moves=True, idle=idle)
 
     def _find_tasks(self) -> None:
         """Find the tasks about which the scheduler needs to know."""

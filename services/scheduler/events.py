@@ -44,6 +44,11 @@ class Subscription:
         self.dropped = False  # because it was too slow
         self.closed = False
 
+    @property
+    def follows_tasks(self) -> bool:
+        """Return whether it gets more than the ends of deployments."""
+        return not self._types or not self._types <= {"deployment_success", "deployment_failed"}
+
     def offer(self, event: Event) -> None:
         """Add an event of the wanted types. If the queue is full, end the subscription."""
         if self._types and event.type not in self._types:
@@ -96,6 +101,11 @@ class EventBus:
     def subscribers(self) -> int:
         """Return the number of open streams."""
         return len(self._subscriptions)
+
+    @property
+    def routers(self) -> int:
+        """Return the number of streams whose clients may send requests to tasks."""
+        return sum(subscription.follows_tasks for subscription in self._subscriptions)
 
     def publish(self, event_type: str, **fields: Any) -> None:
         """Publish an event. This costs almost nothing without subscribers."""

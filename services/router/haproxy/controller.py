@@ -6,11 +6,12 @@ import asyncio
 import contextlib
 import logging
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
 from services.common.canary_counts import Counts
-from services.router.haproxy import commands, counts, layout, repair, runtime
+from services.router.haproxy import commands, counts, layout, old_processes, repair, runtime
+from services.router.haproxy.finished import Finished
 from services.router.haproxy.left_out import LeftOut
 from services.router.haproxy.model import Layout, Section, Server, Wanted
 from services.router.haproxy.reload import Loader, ReloadError, check_descriptors, taken_ports
@@ -63,6 +64,7 @@ class Controller:
         self._wake = asyncio.Event()
         self._all: Wanted | None = None
         self._left_out = LeftOut()
+        self._finished = Finished()
         self._started = False
         self._compared = False  # before that, adopted slots may lack the ids of their tasks
         self._due = True  # something is wanted that was not compared with the layout
@@ -95,6 +97,14 @@ class Controller:
         sections = self.layout.sections.values() if self.layout else ()
         slots = ((section, slot) for section in sections for slot in section.slots if slot.state == "ready")
         return [(section, slot.name, slot.server) for section, slot in slots if slot.server]
+
+    async def idle(self, stopping: Collection[str]) -> frozenset[str]:
+        """Return the stopping tasks that no process of HAProxy uses, or can still use."""
+        pid, found = self._pid, self._finished.in_present(stopping, self._told)
+        workers = await old_processes.workers(self._settings.master_socket) if found else set()
+        if pid not in workers or pid != self._pid:
+            return frozenset()
+        return frozenset(self._finished.in_others(found, workers - {pid}))
 
     async def requests(self) -> tuple[runtime.Info, dict[str, dict[str, int]]]:
         """Return the worker, and its number of requests by application and section. Raises RuntimeSocketError."""
@@ -250,6 +260,7 @@ class Controller:
         layout.note_maps(self._told, wanted)
         if todo.steps:
             self._dirty = self._dirty or now
+            self._polled = 0.0  # most servers are empty at once
             self._changed()
 
     async def _reload(self, wanted: Wanted) -> bool:
@@ -287,6 +298,8 @@ class Controller:
             else:
                 self._refused = fingerprint, time.monotonic() + RETRY_SECONDS
             raise
+        if self.is_sure:
+            self._finished.replaced(self._pid, self._told)
         self._pid, self.layout, self._refused, self._dirty = found.pid, new, None, None
         self._reloaded = time.monotonic()
         self.certificates.forget()
@@ -326,6 +339,8 @@ class Controller:
                 for line, answer in zip(lines, await self._worker.run(lines), strict=True):
                     commands.check(line, answer)
             for slot in ended:
+                if slot.server:
+                    self._finished.freed(slot.server.task, unused=work.get(slot.name) == 0)
                 slot.server, slot.state = None, "free"
             self._due = self._due or bool(ended)
 

@@ -69,6 +69,15 @@ class OldProcesses:
             log.warning("closed %d connections of process %d: %s", cut, pid, *self.problems())
 
 
+async def workers(master_socket: str) -> set[int]:
+    """Return the ids of the present process and all replaced ones. Without an answer, as in a reload, it is empty."""
+    try:
+        return {int(pid) for pid, _ in _WORKER.findall(await runtime.once(master_socket, "show proc", 1.0))}
+    except runtime.RuntimeSocketError as error:  # the controller reports an HAProxy that is away
+        log.debug("processes are not listed: %s", error)
+        return set()
+
+
 def beyond(sizes: Mapping[int, int], limit: int) -> list[int]:
     """Return the oldest processes, without which the others fit. `sizes` begins with the newest.
 

@@ -28,6 +28,9 @@ async def post(context: Context, request: web.Request) -> web.StreamResponse:
     for task_id in report.reached:
         if instance := core.registry.get(instance_of_task(task_id)):
             core.deployments.wake(instance.app_id)
+    for task_id in report.idle:
+        if instance := core.registry.get(instance_of_task(task_id)):
+            core.engine.killer.end_drain(instance)
     if report.follows_moves and (moving := core.mover.moving()):
         return answers.document({"moving": moving})
     return web.Response(status=204)

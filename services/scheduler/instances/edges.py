@@ -63,6 +63,12 @@ class Edges:
         now = self._now()
         return [edge.report.edge for edge in self._present() if now - edge.out_at.get(task_id, now) < within]
 
+    def have_finished(self, task_id: str, routers: int) -> bool:
+        """Return whether no edge has a request to a task that is being killed, and so many routers are all edges."""
+        edges = self._present()
+        all_report = self._now() >= self._known_from and len(edges) >= max(routers, 1)
+        return all_report and all(task_id in edge.report.idle for edge in edges)
+
     def _present(self) -> Collection[_Edge]:
         for name in [name for name, edge in self._edges.items() if self._now() - edge.heard_at >= self.patience]:
             if self.patience:

@@ -19,11 +19,13 @@ from services.scheduler.launching.statuses import publish_status
 from services.scheduler.mesos.calls import MesosCalls
 from services.scheduler.mesos.client import MesosError
 from services.scheduler.pace import each, set_within
+from utopia.definition import labels
 
 log = logging.getLogger(__name__)
 
 DRAIN_LABEL = "UTOPIA_DRAIN_SECONDS"
 _MAX_DRAIN = 3600.0  # seconds
+_USUAL_DRAIN = 3.0  # seconds. Who sets more may have clients that no edge sees
 TAKEOVER_DRAINS = 3.0  # a new leader waits for this many drain times before it kills an instance that serves
 _EDGES_AGAIN = 0.1  # seconds between checks whether the edges have removed an instance
 _OUT_OF_REACH = (Condition.UNREACHABLE, Condition.UNREACHABLE_INACTIVE)
@@ -98,6 +100,18 @@ class Killer:
                 self._registry.update(instance, condition=Condition.KILLING, mesos_state="TASK_KILLING")
                 publish_status(self._bus, instance)
             self._schedule(instance, seconds, wipe=wipe)
+
+    def end_drain(self, instance: Instance) -> None:
+        """Send the signal now, if it is certain that the rest of the drain time would protect no request."""
+        kill, app = self._kills.get(instance.id), self._app_of(instance.app_id)
+        if kill is None or kill.sent or app is None or not 0 < kill.drain <= _USUAL_DRAIN:
+            return
+        if app.labels.get(labels.AWAIT_EDGES) != labels.ON or DRAIN_LABEL in app.labels:
+            return
+        # Agents do not count the requests of callers.
+        if self._edges.have_finished(instance.task_id, self._bus.routers) and not self._callers(instance, kill.drain):
+            kill.drain = 0.0
+            self._push(instance.id, kill, self._now())
 
     def is_killing(self, instance_id: str) -> bool:
         """Return whether the instance was killed here and has not ended yet."""

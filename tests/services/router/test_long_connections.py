@@ -63,6 +63,24 @@ def test_connections_outlast_the_deployments_of_others(make_edge, marathon, task
     until(lambda: len(edge.workers()) == 1 and edge.health()["old_processes"] == 0, edge.health)
 
 
+@pytest.mark.parametrize("reloads", [False, True])
+def test_a_task_is_idle_only_when_no_process_uses_it(make_edge, marathon, tasks, reloads):
+    edge = make_edge().start()
+    busy, later = task("busy", tasks.start("busy")), task("later", tasks.start("later"))
+    marathon.put(vhost("/ws", "ws.example", [busy]))
+    edge.serves("ws.example")
+    with opened(edge.http) as connection:
+        if reloads:
+            marathon.put(vhost("/new", "new.example", [task("new", tasks.start("new"))], HAPROXY_0_STICKY="y"))
+            edge.serves("new.example")
+        marathon.put(vhost("/ws", "ws.example", [busy, later]))
+        edge.served_by("ws.example", {"busy", "later"})
+        marathon.put(vhost("/ws", "ws.example", [each | {"state": "TASK_KILLING"} for each in (busy, later)]))
+        assert until(lambda: marathon.reported.get("idle"), lambda: marathon.reported) == ["later"]
+        assert answers(connection)
+    until(lambda: marathon.reported["idle"] == ["busy", "later"], lambda: marathon.reported)
+
+
 def test_only_the_oldest_connections_end_at_the_limit_of_memory(make_edge, marathon, tasks):
     """Every process needs more than the limit, so only that of the last reload stays."""
     edge, port = make_edge(old_processes_megabytes=1).start(), free_port()

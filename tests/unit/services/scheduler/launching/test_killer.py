@@ -18,8 +18,10 @@ from unit.services.scheduler.instances.recording import (
 )
 
 from services.common import times
+from services.common.edge_report import Report
 from services.scheduler import clock
 from services.scheduler.definitions.app import App, HealthCheck, PortDefinition
+from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.instance import Condition, Instance
 from services.scheduler.instances.registry import Registry
 from services.scheduler.launching.killer import DRAIN_LABEL, Killer
@@ -265,3 +267,43 @@ def test_a_new_leader_gives_routers_the_time_to_find_it() -> None:
         assert due[silent.id] <= 0, "nobody uses it"
 
     asyncio.run(run())
+
+
+AWAITS = {"UTOPIA_AWAIT_EDGES": "true"}
+DOUBTS: dict[str, dict[str, Any]] = {
+    "none": {},
+    "no edge reports": {"idle": [], "routers": 0},
+    "one edge has a request": {"idle": [True, False]},
+    "another router listens": {"routers": 3},
+    "a new leader": {"unknown_for": 9},
+    "another application calls it": {"callers": ["agent-1"]},
+    "it does not rely on the edges": {"labels": {}},
+    "its own drain time": {"labels": AWAITS | {DRAIN_LABEL: "2"}},
+    "a longer drain time for all": {"drain": 10},
+}
+
+
+@pytest.mark.parametrize("doubt", DOUBTS.values(), ids=DOUBTS)
+def test_a_drain_ends_early_only_without_any_doubt(doubt: dict[str, Any]) -> None:
+    app = make_app(port_definitions=PORTS, labels=doubt.get("labels", AWAITS))
+    instance = make_instance(condition=C.RUNNING, started_at=clock.now())
+    bus, task = PublishedEvents().bus, frozenset({instance.task_id})
+    edges = Edges(45, unknown_for=doubt.get("unknown_for", 0), now=lambda: 0)
+    for number, idle in enumerate(doubt.get("idle", [True, True])):
+        edges.take(Report(f"edge-{number}", out=task, idle=task if idle else frozenset()))
+    for types in [["deployment_success"], *[[]] * doubt.get("routers", 2)]:
+        bus.subscribe(types)
+    killer = Killer(
+        RecordingMesos(),
+        Registry(MemoryStore(), bus, [instance]),
+        bus,
+        lambda _: app,
+        drain_seconds=doubt.get("drain", 3),
+        edges=edges,
+        now=lambda: 0,
+        callers=lambda *_: doubt.get("callers", []),
+    )
+    killer.kill([instance])
+    killer.end_drain(instance)
+    asyncio.run(killer._send_due())
+    assert killer.attempts() == (0 if doubt else 1)
