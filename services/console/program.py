@@ -16,8 +16,10 @@ from services.common.zookeeper.election import Election
 from services.common.zookeeper.sessions import Sessions
 from services.console.autoscaling import loop as autoscaling
 from services.console.data import preview_end, restore
+from services.console.errors import AwayError
 from services.console.platform.context import Console
 from services.console.platform.service import Service
+from services.console.records import running
 from services.console.releases import conductor
 from services.console.server import application
 from services.console.settings import Settings
@@ -43,9 +45,23 @@ async def serve(settings: Settings) -> None:
             http_server.listening(application(console, operator_password), host, port, tls=tls)
         )
         log.info("listening at %s", settings.bind)
+        closing.callback(asyncio.create_task(_expire_answers(console)).cancel)
         own_name = f"{socket.gethostname()}:{port}"
         await daemon.until_signal(sessions.keep(lambda connection: lead(console, connection, own_name)))
         log.info("stopped")
+
+
+async def _expire_answers(console: Console) -> None:
+    """Let no shared answer outlast a deployment, which can take less time than answers are kept."""
+    while True:
+        try:
+            change = await console.store.next_change(running.FOLDER)
+        except AwayError:  # the session reports that
+            await asyncio.sleep(PAUSE)
+            continue
+        await asyncio.wait([change], timeout=conductor.LIST_SECONDS)  # the session may be another one by then
+        if change.done():
+            console.shared.expire()
 
 
 async def lead(console: Console, connection: Connection, own_name: str) -> None:

@@ -75,6 +75,7 @@ class Connection:
         self._connected = asyncio.Event()
         self._patience: asyncio.TimerHandle | None = None
         self._closing = False
+        self._changes: dict[str, asyncio.Future[None]] = {}
         self.lost: asyncio.Future[str] = self._loop.create_future()  # why the session expired
         self.on_reconnect: list[
             Callable[[], None]
@@ -110,6 +111,8 @@ class Connection:
             self._loop.call_soon_threadsafe(self._follow, state)
 
     def _follow(self, state: str) -> None:
+        for path in list(self._changes):  # their watches are lost
+            self._announce(path)
         if self._closing:
             return
         if state == KazooState.CONNECTED:
@@ -242,6 +245,33 @@ class Connection:
             return list(await self._repeat(lambda: self._client.get_children_async(path, watcher)))
         except exceptions.NoNodeError:
             return []
+
+    async def next_change(self, path: str) -> asyncio.Future[None]:
+        """Return what is done at the next change of a node, of its list of children, or of the connection.
+
+        The node need not exist. All callers share one future, so wait with `asyncio.wait`, which does not cancel it.
+        """
+        if path in self._changes:
+            return self._changes[path]
+        change = self._changes[path] = self._loop.create_future()
+        try:
+            stat = await self._repeat(lambda: self._client.exists_async(path, self._node_changed))
+            if stat is not None:
+                with contextlib.suppress(exceptions.NoNodeError):  # the first watch reports that
+                    await self._repeat(lambda: self._client.get_children_async(path, self._node_changed))
+        except BaseException:
+            self._announce(path)
+            raise
+        return change
+
+    def _node_changed(self, event: Any) -> None:
+        """Handle a watch. Runs in kazoo's thread."""
+        with contextlib.suppress(RuntimeError):  # the loop is closed
+            self._loop.call_soon_threadsafe(self._announce, event.path)
+
+    def _announce(self, path: str) -> None:
+        if change := self._changes.pop(path, None):
+            change.set_result(None)
 
     async def ensure(self, path: str) -> None:
         """Create a node and its parents."""

@@ -11,7 +11,7 @@ from typing import Any, Protocol, TypeVar
 import orjson
 
 from services.common import settings
-from services.common.zookeeper.connection import AccessError, SessionLostError
+from services.common.zookeeper.connection import AccessError, Connection, SessionLostError
 
 SECONDS = 2.5  # for one method, so that callers report an outage within 3 s
 MOST_BYTES = 512 * 1024
@@ -72,6 +72,14 @@ class Documents:
         """Return the names of the documents in a folder, in order."""
         async with self._bounded() as tree:
             return sorted(await tree.children(self._full(path)))
+
+    async def next_change(self, path: str) -> asyncio.Future[None]:
+        """Return what is done when a document or a folder may have changed. Call this before reading it.
+
+        Pass it to `asyncio.wait`, with a time limit: only ZooKeeper reports changes, and no other tree.
+        """
+        async with self._bounded() as tree:
+            return await tree.next_change(self._full(path)) if isinstance(tree, Connection) else asyncio.Future()
 
     async def create(self, path: str, document: Any) -> bool:
         """Create a document and its folders. Return False if it exists already."""

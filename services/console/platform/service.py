@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import ssl
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 import aiohttp
 import orjson
 
-from services.common import marathon_status
+from services.common import marathon_status, sse
+from services.common.streams import next_bytes
 from services.console.errors import AwayError
 
 SECONDS = 5.0  # for a whole request
 CONNECT_SECONDS = 1.0
+_SILENCE_SECONDS = 15.0  # in a stream, which has a heartbeat every 5 s
 
 
 class Answer(NamedTuple):
@@ -56,13 +58,11 @@ class Service:
 
         A request that may have changed something is sent to the next endpoint only if it was never received.
         """
-        if self._session is None:
-            self._session = aiohttp.ClientSession(auth=self._login)
         data = None if body is None else orjson.dumps(body)
         reason = "no endpoint is configured"
         for endpoint in (at,) if at else tuple(self._endpoints):
             try:
-                async with self._session.request(
+                async with self._opened().request(
                     method,
                     endpoint + path,
                     params=query,
@@ -83,6 +83,32 @@ class Service:
                 self._endpoints.sort(key=lambda other: other != endpoint)
                 return answer
         raise AwayError(self.name, reason)
+
+    async def events(self, path: str) -> AsyncIterator[sse.Event]:
+        """Yield server-sent events, from one endpoint after the other. Raise AwayError when the last one has ended."""
+        reason = "no endpoint is configured"
+        for endpoint in tuple(self._endpoints):
+            try:
+                async with self._opened().get(
+                    endpoint + path,
+                    headers={"Accept": "text/event-stream"},
+                    timeout=aiohttp.ClientTimeout(connect=SECONDS, sock_read=_SILENCE_SECONDS),
+                    ssl=self._tls,
+                    raise_for_status=True,
+                ) as response:
+                    parser = sse.Parser()
+                    while received := await next_bytes(response, _SILENCE_SECONDS):
+                        for event in parser.feed(received):
+                            yield event
+                reason = "the stream has ended"
+            except (aiohttp.ClientError, OSError, sse.EventTooLongError) as error:
+                reason = str(error) or type(error).__name__
+        raise AwayError(self.name, reason)
+
+    def _opened(self) -> aiohttp.ClientSession:
+        if self._session is None:
+            self._session = aiohttp.ClientSession(auth=self._login)
+        return self._session
 
     async def close(self) -> None:
         """Close all connections."""

@@ -35,6 +35,11 @@ class Shared:
         result: T = await asyncio.shield(self._kept[key][1])  # one viewer who leaves does not stop the others' request
         return result
 
+    def expire(self) -> None:
+        """Forget all answers, except those that are kept for longer."""
+        now = time.monotonic()
+        self._kept = {name: (at, answer) for name, (at, answer) in self._kept.items() if at > now}
+
     def drop(self, key: Hashable) -> None:
         """Forget an answer."""
         self._kept.pop(key, None)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from typing import NamedTuple
 
 from services.console.records.documents import Job, Journal, key, load
@@ -35,6 +36,11 @@ async def of_release(store: Store, app: str, release: int) -> Journal | None:
     """Return the journal of the newest deployment of a release."""
     found = await store.get(_path(app, release))
     return None if found is None else load(Journal, found.document)
+
+
+async def next_change(store: Store, app: str, release: int) -> asyncio.Future[None]:
+    """Return what is done when the journal of a release changes."""
+    return await store.next_change(_path(app, release))
 
 
 async def begin(store: Store, job: Job, journal: Journal) -> Kept:

@@ -57,6 +57,11 @@ async def apps(store: Store) -> list[str]:
     return [name.replace(":", "/") for name in await store.names(FOLDER)]
 
 
+async def next_change(store: Store, app: str) -> asyncio.Future[None]:
+    """Return what is done when a deployment of the application starts, ends, or gets another job."""
+    return await store.next_change(f"{FOLDER}/{key(app)}")
+
+
 async def job_of(store: Store, app: str) -> Job | None:
     """Return the job of the deployment in progress, or None."""
     found = await store.get(f"{FOLDER}/{key(app)}")

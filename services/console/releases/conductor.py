@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable
 from services.console.errors import AwayError
 from services.console.platform import recovery
 from services.console.platform.context import Console
+from services.console.platform.endings import Endings
 from services.console.records import running, watches
 from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
@@ -18,11 +19,12 @@ from services.console.releases import handover, interrupted, watching
 from services.console.releases.canary import Canary
 from services.console.releases.deployment import Deployment
 from services.console.releases.recorder import Recorder
+from services.console.runs import scheduler
 
 log = logging.getLogger(__name__)
 
-LIST_SECONDS = 0.5  # between checks for new deployments
-LOOK_SECONDS = 1.0  # between checks of one deployment
+LIST_SECONDS = 2.0  # between checks for new deployments, unless ZooKeeper reports one
+LOOK_SECONDS = 1.0  # between checks of one deployment, unless its step or its job changes, or the scheduler ends it
 
 Begin = Callable[[Console, Job], Awaitable[tuple[Recorder, Deployment]]]
 
@@ -36,35 +38,43 @@ async def begin_deployment(console: Console, job: Job) -> tuple[Recorder, Deploy
 async def run(console: Console, begin: Begin = begin_deployment) -> None:
     """Find new deployments and those of the former leader, until cancelled."""
     tasks: dict[str, asyncio.Task[None]] = {}
+    endings = Endings()
+    if console.settings.scheduler == scheduler.OURS:
+        tasks["events"] = asyncio.create_task(endings.run(console.marathon), name="the scheduler's events")
     try:
         while True:
             try:
+                changes = [await console.store.next_change(folder) for folder in (running.FOLDER, watches.FOLDER)]
                 await recovery.restored(console)
                 apps = await running.apps(console.store)
                 watched = await watches.active(console.store)
             except AwayError as error:
                 log.warning("deployments wait: %s", error)
-                apps, watched = [], []
+                await asyncio.sleep(LOOK_SECONDS)
+                continue
             for app in apps:
                 if app not in tasks or tasks[app].done():
-                    tasks[app] = asyncio.create_task(_conduct(console, app, begin), name=f"deployment of {app}")
+                    tasks[app] = asyncio.create_task(
+                        _conduct(console, app, begin, endings), name=f"deployment of {app}"
+                    )
             for app, release in watched:
                 if (name := f"watch of {app}, release {release}") not in tasks:
                     tasks[name] = asyncio.create_task(_watch(console, app, release), name=name)
             tasks = {app: task for app, task in tasks.items() if not task.done()}
-            await asyncio.sleep(LIST_SECONDS)
+            await asyncio.wait([*changes, *tasks.values()], timeout=LIST_SECONDS, return_when=asyncio.FIRST_COMPLETED)
     finally:
         for task in tasks.values():
             task.cancel()
         await asyncio.gather(*tasks.values(), return_exceptions=True)
 
 
-async def _conduct(console: Console, app: str, begin: Begin) -> None:
+async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -> None:
     """Advance one deployment to its end. An error ends this attempt; the next one continues from the stored state."""
     recorder: Recorder | None = None
     deployment: Deployment | None = None
     while recorder is None or not recorder.over:
         try:
+            changes = [endings.next(app), await running.next_change(console.store, app)]
             found = await running.read(console.store, app)
             if found is None:
                 return
@@ -76,20 +86,26 @@ async def _conduct(console: Console, app: str, begin: Begin) -> None:
             if recorder is None or deployment is None or recorder.job.id != found.job.id:
                 recorder, deployment = await begin(console, found.job)
             recorder.job = found.job  # a person may have stopped it
+            step = recorder.journal.step
             await deployment.advance()
+            # The original Marathon keeps its moment to show what it has accepted.
+            goes_on = recorder.journal.step != step and console.settings.scheduler == scheduler.OURS
+            if not (recorder.over or goes_on):
+                await asyncio.wait(changes, timeout=LOOK_SECONDS, return_when=asyncio.FIRST_COMPLETED)
         except AwayError as error:
             log.warning("%s: the deployment waits: %s: %s", app, error, "; ".join(error.lines))
             if deployment:
                 with contextlib.suppress(AwayError, ReplacedError):  # the next check finds them again
                     await deployment.wait(error)
+            await asyncio.sleep(LOOK_SECONDS)
         except ReplacedError:
             log.warning("%s: another console conducts this deployment", app)
+            await asyncio.sleep(LOOK_SECONDS)
             return
         except Exception:
             log.exception("%s: the deployment cannot go on", app)
             await asyncio.sleep(10 * LOOK_SECONDS)
             return
-        await asyncio.sleep(0 if recorder and recorder.over else LOOK_SECONDS)  # the next deployment waits for us
 
 
 async def _watch(console: Console, app: str, release: int) -> None:

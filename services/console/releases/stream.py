@@ -11,7 +11,7 @@ from services.console.platform.context import Console
 from services.console.records import history, journals, running, watches
 from services.console.records.documents import Job, Journal, Json, load
 
-SECONDS = 0.4  # between two checks
+SECONDS = 0.4  # between two checks, unless ZooKeeper reports a change
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,16 +28,19 @@ async def events(console: Console, app: str, release: int | None, after: int = 0
 
     Without a release, follow the deployment in progress.
     """
+    found = await known(console, app, release)  # first, so that nothing is watched for a wrong name
+    store, changes = console.store, list[asyncio.Future[None]]()
     while True:
-        found = await known(console, app, release)
-        release = found.release
         for event in found.list:
             if event["n"] > after:
                 yield event
                 after = event["n"]
         if found.over:
             return
-        await asyncio.sleep(SECONDS)
+        if changes:
+            await asyncio.wait(changes, timeout=SECONDS, return_when=asyncio.FIRST_COMPLETED)
+        changes = [await running.next_change(store, app), await journals.next_change(store, app, found.release)]
+        found = await known(console, app, found.release)
 
 
 async def verdict(console: Console, app: str, release: int, after: int = 0) -> AsyncGenerator[Json, None]:

@@ -15,9 +15,9 @@ import aiohttp
 import orjson
 
 from services.common import edge_report
+from services.common.sse import Event, EventTooLongError, Parser
 from services.common.streams import next_bytes
 from services.router.marathon import newer
-from services.router.marathon.sse import Event, EventTooLongError, Parser
 
 EMBED = "embed=app.tasks&embed=app.deployments&embed=app.readiness"
 REQUEST_SECONDS = 20.0

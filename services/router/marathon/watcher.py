@@ -10,9 +10,9 @@ from typing import Any
 
 import orjson
 
+from services.common.sse import Event
 from services.router.marathon import newer, view
 from services.router.marathon.client import MarathonClient, MarathonError
-from services.router.marathon.sse import Event
 from services.router.settings import SettingsError
 
 log = logging.getLogger(__name__)

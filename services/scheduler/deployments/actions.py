@@ -54,6 +54,14 @@ def look(action: Action, plan: DeploymentPlan, parts: Parts) -> bool:
             return _restart(action.app, parts)
 
 
+def is_routed(action: Action, parts: Parts) -> bool:
+    """Return whether the edges reach an instance of a scaled application, or need not."""
+    app = action.app
+    if action.type is not ActionType.SCALE or not app.instances or app.labels.get(labels.AWAIT_EDGES) != labels.ON:
+        return True
+    return any(parts.edges.reach(instance.task_id) for instance in _live(app.id, parts))
+
+
 def serves(app: App, instance: Instance) -> bool:
     """Return whether the instance runs, is healthy, and has been ready."""
     return (

@@ -18,6 +18,7 @@ log = logging.getLogger(__name__)
 LOOK_AGAIN = 5.0  # s until the next check, if no event comes
 SETTLE = 0.02  # s; changes within this time need only one check
 SHARE = 5  # or this many times the duration of a check, which is long for thousands of instances
+_ROUTE_SECONDS = 1.0  # at most for the edges, so that a client's request right after the end gets no 503
 
 StepSaved = Callable[["Deployment"], Awaitable[None]]
 
@@ -90,6 +91,9 @@ class Deployment:
                 if await set_within(changed, LOOK_AGAIN):
                     await asyncio.sleep(max(SETTLE, SHARE * took))
                     changed.clear()
+            until = clock.monotonic() + _ROUTE_SECONDS
+            while not actions.is_routed(action, self._parts) and await set_within(changed, until - clock.monotonic()):
+                changed.clear()
             log.info("deployment %s: %s of %s done", self.plan.id, action.type.value, app_id)
         finally:
             del self._changed[app_id]

@@ -135,3 +135,14 @@ def test_every_step_is_done_once(lab: ConsoleLab, monkeypatch: pytest.MonkeyPatc
     assert accepted["DELETE /v2/apps"] == 1
     assert "/shop/crashes" not in lab.rules()
     assert fuse.crashes > 2
+
+
+def test_without_a_crash_no_step_waits_for_a_timer(lab: ConsoleLab, monkeypatch: pytest.MonkeyPatch) -> None:
+    for module, name, _ in PAUSES:
+        monkeypatch.setattr(module, name, 3600)
+    monkeypatch.setattr(Fuse, "changed", lambda *_, **__: None)
+    lab.mesos.behaviour = HEALTHY
+    for version in (1, 2):
+        request = Request(do="deploy", file=utopia_yaml("shop/prompt", version, update="{watch: 0}"))
+        end, _ = asyncio.run(asyncio.wait_for(act(lab, "shop/prompt", request, Fuse()), 60))
+        assert end["status"] == 0

@@ -7,8 +7,8 @@ import time
 
 import pytest
 
+from services.common.sse import Event
 from services.router.marathon.client import MarathonError
-from services.router.marathon.sse import Event
 from services.router.marathon.watcher import Watcher
 
 

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.router.marathon import sse
+from services.common import sse
 
 STREAM = b'event: a\r\ndata: {"x":1}\r\n\r\n\r\n: comment\ndata: one\ndata: two\n\nevent: empty\n\ndata:last\n\n'
 EVENTS = [sse.Event("a", '{"x":1}'), sse.Event("message", "one\ntwo"), sse.Event("message", "last")]
