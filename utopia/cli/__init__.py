@@ -6,6 +6,8 @@ status. Heavy imports belong into `run`, so that every command starts fast.
 
 from __future__ import annotations
 
+import atexit
+import gc
 import importlib
 import signal
 import sys
@@ -46,6 +48,9 @@ def parser_of(name: str) -> Parser:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one command and return its exit status. An expected error becomes a message."""
+    if argv is None:  # the process is ours. Imports leave no garbage, and at the exit it does not matter
+        gc.set_threshold(50_000)
+        atexit.register(gc.freeze)
     words = sys.argv[1:] if argv is None else list(argv)
     screen = Screen(as_json="--json" in takewhile(lambda word: word != "--", words))  # the rest is a command
     signal.signal(signal.SIGTERM, _interrupt)
