@@ -6,7 +6,7 @@ import urllib.error
 from typing import Any
 
 import pytest
-from utopia_mesos.checks import HealthVerdict, Monitor, Timing, check_kind, probe_check, probe_health
+from utopia_mesos.checks import HealthVerdict, Monitor, Timing, _early_pause, check_kind, probe_check, probe_health
 from utopia_mesos.probes import Answer
 
 HTTP = {"type": "HTTP", "http": {"port": 80, "path": "/health"}, "timeout_seconds": 5}
@@ -164,3 +164,11 @@ def test_in_the_grace_period_probes_are_frequent_and_reasons_are_reported(monkey
         (None, False, "GET /health returned 500"),
         (True, False, ""),
     ]
+
+
+@pytest.mark.parametrize(
+    ("kind", "elapsed", "pause"),
+    [("TCP", 0, 0.05), ("TCP", 2, 0.5), ("TCP", 20, 1), ("COMMAND", 0, 0.25), ("COMMAND", 4, 2), ("COMMAND", 18, 10)],
+)
+def test_pauses_grow_until_the_first_success(kind: str, elapsed: float, pause: float) -> None:
+    assert _early_pause({"type": kind, "timeout_seconds": 5}, elapsed, 30) == pause

@@ -16,6 +16,7 @@ from .probes import Answer
 from .values import Json, log
 
 EAGER_SECONDS = 1.0  # between the first probes, so that a new task serves as soon as it can
+_SOONEST_SECONDS, _SOONEST_COMMAND_SECONDS = 0.05, 0.25  # commands cost more than connections
 
 
 class Prober(Protocol):
@@ -53,7 +54,7 @@ class HealthVerdict:
     """Derive the `healthy` flag from probe results, and decide when to kill the task."""
 
     def __init__(self, check: Json) -> None:
-        self._grace = float(check.get("grace_period_seconds", 10))
+        self.grace = float(check.get("grace_period_seconds", 10))
         self._limit = int(check.get("consecutive_failures", 3))
         self._failures = 0
         self.healthy: bool | None = None
@@ -64,7 +65,7 @@ class HealthVerdict:
         if passed:
             self._failures = 0
             self.healthy = True
-        elif before is None and elapsed < self._grace:
+        elif before is None and elapsed < self.grace:
             return False, False
         else:
             self._failures += 1
@@ -144,6 +145,14 @@ def empty_check_status(check: Json) -> Json:
     return {"type": kind, kind.lower(): {}}
 
 
+def _early_pause(check: Json, elapsed: float, grace: float) -> float:
+    """Return the pause before the first success. It grows with the time that the task has needed so far."""
+    if check_kind(check) != "COMMAND":
+        return min(EAGER_SECONDS, max(_SOONEST_SECONDS, elapsed / 4))
+    timing, pause = Timing.of(check), max(_SOONEST_COMMAND_SECONDS, elapsed / 2)
+    return pause if elapsed + pause + timing.timeout < grace else timing.interval  # no additional failure may count
+
+
 class Monitor:
     """Run the checks of one task, each in its own thread, until stopped."""
 
@@ -186,8 +195,8 @@ class Monitor:
                 return
             before = cause
             pause = timing.interval
-            if verdict.healthy is None and check_kind(check) != "COMMAND":  # commands cost more than connections
-                pause = min(pause, EAGER_SECONDS)
+            if verdict.healthy is None:
+                pause = min(pause, _early_pause(check, time.monotonic() - started, verdict.grace))
 
     def _watch_check(self, check: Json, on_check: Callable[[Json], None]) -> None:
         timing, last = Timing.of(check), empty_check_status(check)
