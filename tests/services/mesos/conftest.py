@@ -268,17 +268,20 @@ class Cluster:
         return next(self.work_dir.glob(f"slaves/*/frameworks/*/executors/{task}/runs/latest")).resolve()
 
     def docker_runs(self) -> list[list[str]]:
-        """Return the arguments of every `docker run`."""
+        """Return the arguments of every `docker run` and `docker create`."""
         calls = [json.loads(line) for line in self.docker_log.read_text().splitlines()]
-        return [call for call in calls if "run" in call[2:3]]
+        return [call for call in calls if call[2:3] in (["run"], ["create"])]
 
 
 # Marks the containers of these tests, writes down the calls, and can lose its daemon: on SIGUSR1.
 DOCKER_WRAPPER = """#!/usr/bin/python3
+# utopia-mesos: create is enough
 import json, os, signal, subprocess, sys
 arguments = sys.argv[1:]
 with open({log!r}, "a") as log:
     log.write(json.dumps(arguments) + "\\n")
+if "create" in arguments[2:3]:
+    arguments[3:3] = ["--label", {label!r}]
 if "run" not in arguments[2:3]:
     os.execvp("docker", ["docker", *arguments])
 client = subprocess.Popen(["docker", *arguments[:3], "--label", {label!r}, *arguments[3:]])

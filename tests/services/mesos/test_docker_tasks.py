@@ -229,7 +229,7 @@ def test_a_container_does_not_outlive_its_executor(framework: MesosFramework, im
 
 def test_the_task_goes_on_when_the_client_loses_its_daemon(framework: MesosFramework, image: str) -> None:
     """As at a restart of the engine with live-restore: `docker run` ends with 125, the container does not."""
-    task = framework.launch_docker(AGENT, image, "while [ ! -e $MESOS_SANDBOX/go ]; do sleep 0.1; done; exit 9")
+    task = _launch(framework, image, "while [ ! -e $MESOS_SANDBOX/go ]; do sleep 0.1; done; exit 9", "sig-proxy=true")
     container = container_of(framework.wait(task, "TASK_RUNNING"))
     sandbox = docker("inspect", "-f", "{{(index .HostConfig.Binds 0)}}", container).partition(":")[0]
     (wrapper,) = [pid for pid in _processes(f"--label=MESOS_TASK_ID={task}") if _is_python(pid)]
@@ -242,3 +242,47 @@ def test_the_task_goes_on_when_the_client_loses_its_daemon(framework: MesosFrame
 
 def _is_python(pid: int) -> bool:
     return b"python" in Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")[0]
+
+
+def _launch(framework: MesosFramework, image: str, command: str, parameter: str = "label=a") -> str:
+    key, _, value = parameter.partition("=")
+    container = {"type": "DOCKER", "docker": {"image": image, "parameters": [{"key": key, "value": value}]}}
+    return framework.launch(AGENT, {"command": {"shell": True, "value": command}, "container": container})
+
+
+@pytest.mark.parametrize(
+    ("parameter", "status", "text"),
+    [("entrypoint=/none", 127, "no such file"), ("entrypoint=/bin", 126, "/bin"), ("what=1", 125, "unknown flag")],
+)
+def test_a_failed_start_is_told_as_by_docker_run(
+    cluster: Any, framework: MesosFramework, image: str, parameter: str, status: int, text: str
+) -> None:
+    task = _launch(framework, image, "true", parameter)
+    assert f"docker run failed with status {status};" in framework.wait(task, "TASK_FAILED")["message"]
+    assert text in (cluster.sandbox(task) / "stderr").read_text()
+
+
+def test_all_output_of_a_short_task_arrives(cluster: Any, framework: MesosFramework, image: str) -> None:
+    task = _launch(framework, image, "head -c 3000000 /dev/zero; echo last >&2")
+    framework.wait(task, "TASK_FINISHED")
+    assert (cluster.sandbox(task) / "stdout").stat().st_size == 3_000_000
+    assert "last\n" in (cluster.sandbox(task) / "stderr").read_text()
+
+
+def test_a_task_has_no_client_and_notices_a_removal(framework: MesosFramework, image: str) -> None:
+    task = _launch(framework, image, "sleep 600")
+    container = container_of(framework.wait(task, "TASK_RUNNING"))
+    assert not _processes(f"--label=MESOS_TASK_ID={task}")
+    docker("rm", "--force", container)
+    assert framework.wait(task, "TASK_FAILED")["message"] == "Container exited with status 137"
+
+
+def test_a_health_command_ends_at_its_timeout(framework: MesosFramework, image: str) -> None:
+    check = health("COMMAND", shell=True, value="sleep 777 | cat; true")
+    check |= {"timeout_seconds": 1, "interval_seconds": 600, "grace_period_seconds": 0}
+    task = framework.launch_docker(AGENT, image, "exec sleep 600", health_check=check)
+    sick = framework.wait(task, "TASK_RUNNING", healthy=False)
+    assert sick["message"] == "the command: no answer within 1 s"
+    assert "777" not in docker("top", container_of(sick), "-o", "pid,args").split()
+    framework.kill(task, grace_seconds=0)
+    framework.wait(task, "TASK_KILLED")

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from utopia_mesos import docker_client
+from utopia_mesos import docker_client, docker_inspect
 from utopia_mesos.docker_client import DockerClient
 
 RUNNING: dict[str, Any] = {"State": {"Running": True, "StartedAt": "2026-01-01T00:00:00Z", "Pid": 7, "ExitCode": 0}}
@@ -78,3 +78,19 @@ def test_a_daemon_that_hangs(
         listener.listen()
         assert DockerClient("docker", str(path), "runs").inspect() is None
     assert "did not answer within 0.2 s" in "".join(capfd.readouterr())
+
+
+def test_the_agents_inspect_needs_docker_only_for_errors(
+    daemon: str, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    for name, status in (("runs", 0), ("other", 1)):
+        monkeypatch.setattr("sys.argv", ["", "false", "-H", f"unix://{daemon}", "inspect", "--type=container", name])
+        assert docker_inspect.main() == status
+    assert json.loads(capfd.readouterr().out) == [RUNNING]
+
+
+def test_only_an_operators_own_wrapper_still_gets_docker_run(tmp_path: Path) -> None:
+    (tmp_path / "docker").write_text("#!/bin/sh\n")
+    rendered = next(Path(__file__).parents[2].glob("states/golden/nodes/*/usr/lib/utopia/docker-with-logins"))
+    programs = ("/libexec/agent-docker", rendered, tmp_path / "docker")
+    assert [docker_client.client_for(str(each), "", "").direct for each in programs] == [True, True, False]

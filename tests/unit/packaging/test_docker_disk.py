@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from utopia_mesos.docker_disk import folders, quota
+from utopia_mesos.docker_disk import folders, may_have_quotas, quota
 
 EXT4 = "/dev/a / ext4 rw,relatime 0 0"
 XFS = "/dev/b /var/lib/docker xfs rw,relatime,{} 0 0"
@@ -41,3 +41,11 @@ def test_where_a_container_writes() -> None:
     inspected = {"GraphDriver": {"Data": {"UpperDir": "/layers/1/diff"}}, "Mounts": mounts}
     assert folders(inspected) == (Path("/layers/1/diff"), Path(f"/volumes/{VOLUME}"))
     assert folders({"GraphDriver": None}) == ()
+
+
+@pytest.mark.parametrize(
+    ("kind", "asked"), [("ext4 rw", False), ("xfs rw,noquota", False), ("xfs rw,prjquota", True), ("zfs rw", True)]
+)
+def test_the_engine_is_asked_only_if_a_file_system_has_quotas(tmp_path: Path, kind: str, asked: bool) -> None:
+    (tmp_path / "mounts").write_text(f"proc /proc proc rw 0 0\n/dev/a /srv {kind} 0 0\n")
+    assert may_have_quotas(tmp_path / "mounts") is asked

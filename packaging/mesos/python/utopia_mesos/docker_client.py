@@ -11,7 +11,9 @@ import socket
 import subprocess
 import urllib.parse
 from collections.abc import Mapping, Sequence
+from contextlib import closing
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from .values import log
@@ -19,6 +21,8 @@ from .values import log
 ANSWER_SECONDS = 30.0
 # The docker client's own failure, and the status of `docker run` when its daemon goes away.
 CLIENT_FAILED = 125
+# A line near the start of a wrapper. Other wrappers may add to `docker run`, so they keep getting that call.
+_DIRECT_MARK = b"\n# utopia-mesos: create is enough\n"
 
 
 @dataclass(frozen=True)
@@ -65,11 +69,12 @@ class Daemon(http.client.HTTPConnection):
 
 
 class DockerClient:
-    """Commands about one container."""
+    """Commands about one container. `direct`: the program need not see the start and the stop."""
 
-    def __init__(self, program: str, socket_path: str, container: str) -> None:
+    def __init__(self, program: str, socket_path: str, container: str, *, direct: bool = False) -> None:
+        self.direct = direct
         self._docker = [program, "-H", f"unix://{socket_path}"]
-        self._socket = socket_path
+        self.socket_path = socket_path
         self._container = container
 
     def command(self, *arguments: str) -> list[str]:
@@ -77,7 +82,7 @@ class DockerClient:
         return [*self._docker, *arguments]
 
     def start(self, arguments: Sequence[str], environment: Mapping[str, str]) -> subprocess.Popen[bytes]:
-        """Start `docker run` or `attach` with its output in the sandbox's files."""
+        """Start `docker run` or `start` with its output in the sandbox's files."""
         return subprocess.Popen(
             self.command(*arguments), stdin=subprocess.DEVNULL, env=environment, start_new_session=True
         )
@@ -87,11 +92,6 @@ class DockerClient:
         words = self.command("create", *arguments)
         done = subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, env=environment, check=False)
         return "" if done.returncode else done.stdout.decode().strip()
-
-    def attach(self) -> None:
-        """Copy the container's output until its end, or until the daemon goes away."""
-        arguments = self.command("attach", "--no-stdin", "--sig-proxy=false", self._container)
-        subprocess.run(arguments, stdin=subprocess.DEVNULL, check=False)
 
     def inspect(self) -> State | None:
         """Return the container's state, or None if it does not exist or the daemon does not answer."""
@@ -113,7 +113,7 @@ class DockerClient:
 
     def fetch(self, method: str, path: str, most: int = 1 << 26) -> bytes | None:
         """Return up to `most` bytes of the daemon's answer, or None for "not found". Raise OSError."""
-        daemon = Daemon(self._socket)
+        daemon = Daemon(self.socket_path)
         try:
             daemon.request(method, path)
             response = daemon.getresponse()
@@ -128,7 +128,7 @@ class DockerClient:
 
     def _read(self, path: str) -> dict[str, Any] | None:
         """Return a document of the daemon, or None if it does not exist or the daemon does not answer."""
-        daemon = Daemon(self._socket)
+        daemon = Daemon(self.socket_path)
         try:
             daemon.request("GET", path)
             response = daemon.getresponse()
@@ -144,6 +144,14 @@ class DockerClient:
 
     def stop(self, grace: int) -> bool:
         """Stop the container. Return whether it existed and is stopped now."""
+        if self.direct:
+            with closing(Daemon(self.socket_path)) as daemon:
+                daemon.timeout = grace + ANSWER_SECONDS
+                try:
+                    daemon.request("POST", f"/containers/{urllib.parse.quote(self._container)}/stop?t={grace}")
+                    return daemon.getresponse().status < http.HTTPStatus.BAD_REQUEST
+                except (OSError, http.client.HTTPException):
+                    return False
         done = self._ask("stop", "-t", str(grace), self._container, seconds=grace + ANSWER_SECONDS)
         return done is not None and done.returncode == 0
 
@@ -155,3 +163,15 @@ class DockerClient:
         except subprocess.TimeoutExpired:
             log(f"docker {arguments[0]} did not answer within {seconds:g} s")
             return None
+
+
+def client_for(program: str, socket_path: str, container: str) -> DockerClient:
+    """Return the executor's client for the agent's flag `docker`."""
+    # That script is for the agent. Its shell would drop variables of the task whose names have a dot.
+    if Path(program).name == "agent-docker" or program == "/usr/bin/docker":
+        return DockerClient("/usr/bin/docker", socket_path, container, direct=True)
+    start = b""
+    if Path(program).is_absolute() and Path(program).is_file():
+        with Path(program).open("rb") as file:
+            start = file.read(4096)
+    return DockerClient(program, socket_path, container, direct=_DIRECT_MARK in start)

@@ -21,6 +21,12 @@ def quota(limit: int, engine: Mapping[str, Any], mounts: Path = Path("/proc/moun
     return int(limit * RESERVE) + 1 if _has_quotas(engine, mounts) else 0
 
 
+def may_have_quotas(mounts: Path = Path("/proc/mounts")) -> bool:
+    """Return whether it is worth asking the engine. It runs several programs for each GET /info."""
+    lines = (line.split() for line in mounts.read_text(errors="replace").splitlines())
+    return any(line[2] in WITH_QUOTAS or not XFS_QUOTAS.isdisjoint(line[3].split(",")) for line in lines)
+
+
 def folders(inspected: Mapping[str, Any]) -> tuple[Path, ...]:
     """Return where the engine keeps the files that a container writes: its own ones, and volumes that end with it."""
     upper = ((inspected.get("GraphDriver") or {}).get("Data") or {}).get("UpperDir")

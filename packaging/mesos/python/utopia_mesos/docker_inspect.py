@@ -8,18 +8,35 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
+from urllib.parse import quote
 
+from .docker_client import DockerClient
 from .values import Json
 
 
 def main() -> int:
     """Run the arguments, and print the completed output. Errors and the exit status are Docker's."""
+    if answer := _from_daemon(sys.argv[1:]):
+        print(json.dumps([_completed(json.loads(answer))]))
+        return 0
     done = subprocess.run(sys.argv[1:], stdout=subprocess.PIPE, check=False)
     if done.returncode:
         sys.stdout.buffer.write(done.stdout)
         return done.returncode
     print(json.dumps([_completed(each) for each in json.loads(done.stdout)]))
     return 0
+
+
+def _from_daemon(words: list[str]) -> bytes | None:
+    """Return the object without starting `docker`. None leaves everything else to that program, also the errors."""
+    match words:
+        case [program, "-H", host, "inspect", *kind, name] if host.startswith("unix://"):
+            path = f"/{'containers' if kind else 'images'}/{quote(name, safe='/:@')}/json"
+            try:
+                return DockerClient(program, host.removeprefix("unix://"), name).fetch("GET", path)
+            except OSError:
+                return None
+    return None
 
 
 def _completed(found: Json) -> Json:

@@ -1,6 +1,7 @@
 """Remove the container of a task when its log has been read.
 
 This file is also a program, because it outlives the executor: docker_log.py LOG COMMAND...
+Executors of older releases call it after an upgrade, so its path and its arguments must stay.
 """
 
 from __future__ import annotations

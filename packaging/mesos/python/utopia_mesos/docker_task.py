@@ -1,4 +1,4 @@
-"""Run Docker tasks: an attached `docker run` in the sandbox of this executor."""
+"""Run Docker tasks: a container whose output goes to the sandbox of this executor."""
 
 from __future__ import annotations
 
@@ -16,9 +16,20 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from . import docker_data, docker_files, docker_gate, docker_links, docker_log, docker_private, envelope, probes
+from . import (
+    docker_attach,
+    docker_check,
+    docker_data,
+    docker_files,
+    docker_gate,
+    docker_links,
+    docker_log,
+    docker_private,
+    envelope,
+    probes,
+)
 from .docker_client import CLIENT_FAILED, DockerClient, State
-from .docker_disk import folders, quota
+from .docker_disk import folders, may_have_quotas, quota
 from .docker_run import RunSettings, compose, network_of
 from .sent_limits import disk_limit
 from .survival import Guard
@@ -31,6 +42,7 @@ SLOW_POLL_SECONDS = 1.0
 # How long the daemon may stay silent after the container's first process exited.
 SILENT_DAEMON_SECONDS = 60.0
 _NAMING = ("MESOS_TASK_ID", "MESOS_CONTAINER_NAME", "MESOS_SANDBOX", "MARATHON_APP_ID", "MARATHON_APP_VERSION")
+_Client = subprocess.Popen[bytes] | docker_attach.Started
 
 
 class DockerTask(Task):
@@ -41,7 +53,9 @@ class DockerTask(Task):
         self._docker = docker
         self._settings = settings
         limit = disk_limit(info)
-        limited = replace(settings, disk_quota=quota(limit, docker.engine())) if limit else settings
+        limited = (
+            replace(settings, disk_quota=quota(limit, docker.engine())) if limit and may_have_quotas() else settings
+        )
         sealed = envelope.opened(info)
         compose(info, limited, sealed)  # an impossible task creates no folder
         setup = sealed.setup if sealed else {}
@@ -90,11 +104,10 @@ class DockerTask(Task):
             guard.dismiss()
 
     def stop(self, grace: float) -> None:
-        """Repeat until it works: the container may not exist yet, or the daemon may be restarting."""
+        """Repeat until the end: the container may not have started yet, or the daemon may be restarting."""
         self._stopping.set()
         while not self._ended.is_set():
-            if self._docker.stop(math.ceil(grace)) and not self._is_gated:  # which may be about to start
-                return
+            self._docker.stop(math.ceil(grace))
             self._ended.wait(POLL_SECONDS * 2)
 
     def discard(self) -> None:
@@ -110,16 +123,29 @@ class DockerTask(Task):
             start_new_session=True,
         )
 
-    def _start(self, options: list[str]) -> subprocess.Popen[bytes]:
+    def _start(self, options: list[str]) -> _Client:
         program, environment = self._line.program, os.environ | self._line.environment
         options = docker_links.linked(options, network_of(self._info["container"]), self._stopping)
         arguments = [*options, *program]
         if self._is_gated:
             arguments = docker_gate.prepare(self._docker, options, program, environment, self._stopping)
+        elif self._docker.direct and not docker_attach.needs_client(options):
+            container = self._docker.create(arguments[1:], environment)
+            if not container:
+                raise TaskError(self._outcome(CLIENT_FAILED, started=False).message)
+            if self._stopping.is_set():
+                raise TaskError("killed before it was started")
+            return docker_attach.Started(self._docker.socket_path, container)
         return self._docker.start(arguments, environment)
 
-    def _watch_start(self, client: subprocess.Popen[bytes]) -> State | None:
+    def _watch_start(self, client: _Client) -> State | None:
         """Wait until the daemon reports the start. Return None if the container never started."""
+        if isinstance(client, docker_attach.Started):
+            state = self._docker.inspect()
+            while state is None and client.is_attached():  # it runs, and the daemon is slow
+                time.sleep(POLL_SECONDS)
+                state = self._docker.inspect()
+            return state if state is not None and state.started else None
         while True:
             over = client.poll() is not None  # before the query to the daemon, because a short task has started, too
             state = self._docker.inspect()
@@ -150,7 +176,7 @@ class DockerTask(Task):
             details["container_status"] = {"network_infos": [network]}
             first["labels"] = {"labels": [{"key": "Docker.NetworkSettings.IPAddress", "value": address}]}
         own_network = network_of(container) != "host"
-        prober = _Prober(self._docker, self._settings.container, state.pid if own_network else None)
+        prober = _Prober(self._docker, state.inspected[0]["Id"], state.pid if own_network else None)
         written = (Path(self._settings.sandbox), *folders(state.inspected[0]))
         return Running(prober, Traces(written, TaskGroup.of_process(state.pid)), details, first)
 
@@ -168,7 +194,11 @@ class DockerTask(Task):
                 time.sleep(SLOW_POLL_SECONDS)
             elif now.running:
                 silent_since = None
-                self._docker.attach()
+                try:
+                    docker_attach.follow(self._docker, self._settings.container)
+                except OSError as error:
+                    log(f"cannot read the container's output: {error}")
+                    time.sleep(SLOW_POLL_SECONDS)
                 time.sleep(POLL_SECONDS)  # the output ends a moment before the state changes
             else:
                 return now.exit_code
@@ -209,7 +239,7 @@ class _Prober:
         inside = ["sh", "-c", command.get("value", "")]
         if not command.get("shell", True):
             inside = [command["value"], *command.get("arguments", [])[1:]]
-        return probes.exit_status(self._docker.command("exec", self._container, *inside), timeout)
+        return docker_check.exit_status(self._docker.socket_path, self._container, inside, timeout)
 
     def _enter(self) -> None:
         """Enter the container's network. Every check has its own thread."""

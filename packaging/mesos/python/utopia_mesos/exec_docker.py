@@ -26,7 +26,7 @@ POLL_SECONDS = 0.005
 MOST_BUFFERED = 32 * 1024 * 1024  # of output, at the start and after the exit of the command
 # Docker always has such keys, and holds back the first one until the next. Its default starts with Ctrl-P.
 DETACH_KEYS = ",".join(["ctrl-^", "ctrl-@", "ctrl-_", "ctrl-]"] * 4)
-_HEAD = struct.Struct(">BxxxI")  # of a piece of output without a terminal: 1 or 2, and its size
+PIECE_HEAD = struct.Struct(">BxxxI")  # of a piece of output without a terminal: 1 or 2, and its size
 _MISSING = ("executable file not found", "no such file or directory")
 
 
@@ -70,9 +70,9 @@ class Command:
         """Remove up to `most` bytes of output from `buffered`. Return them with their stream: 1 or 2."""
         if self.terminal:
             self._piece = (1, most)
-        while not self._piece[1] and len(self.buffered) >= _HEAD.size:
-            self._piece = _HEAD.unpack_from(self.buffered)
-            del self.buffered[: _HEAD.size]
+        while not self._piece[1] and len(self.buffered) >= PIECE_HEAD.size:
+            self._piece = PIECE_HEAD.unpack_from(self.buffered)
+            del self.buffered[: PIECE_HEAD.size]
         number, left = self._piece
         data = bytes(self.buffered[: min(most, left)])
         del self.buffered[: len(data)]

@@ -12,6 +12,7 @@ from pathlib import Path
 PROC = Path("/proc")
 GRACE_SECONDS = 5.0
 POLL_SECONDS = 0.05
+_GENERATIONS = 10
 
 
 @dataclass(frozen=True)
@@ -32,6 +33,23 @@ class Processes:
         end = time.monotonic() + GRACE_SECONDS
         while self._members() and time.monotonic() < end:
             time.sleep(POLL_SECONDS)
+        self._kill_all()
+
+    def kill(self) -> None:
+        """Kill children before their parents, which then reap them.
+
+        Orphans go to the container's first process. It may keep them as zombies, or take their end for a crash.
+        """
+        for _ in range(_GENERATIONS):
+            if not (members := self._members()):
+                return
+            for pid in set(members) - set(map(_parent_of, members)):
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGKILL)
+            time.sleep(2 * POLL_SECONDS)  # a container at its CPU limit runs again within this time
+        self._kill_all()
+
+    def _kill_all(self) -> None:
         end = time.monotonic() + GRACE_SECONDS
         while self._send(signal.SIGKILL) and time.monotonic() < end:  # again, because they may fork meanwhile
             time.sleep(POLL_SECONDS)
@@ -56,3 +74,10 @@ class Processes:
             return self.container.encode() in (PROC / f"{pid}/cgroup").read_bytes()
         except (FileNotFoundError, ProcessLookupError):
             return False
+
+
+def _parent_of(pid: int) -> int:
+    try:
+        return int((PROC / f"{pid}/stat").read_bytes().rpartition(b")")[2].split()[1])
+    except (FileNotFoundError, ProcessLookupError):
+        return 0

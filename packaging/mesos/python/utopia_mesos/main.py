@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from .command import CommandTask
-from .docker_client import DockerClient
+from .docker_client import client_for
 from .docker_run import settings_of
 from .docker_task import DockerTask
 from .executor import Executor
@@ -42,9 +42,7 @@ def docker_executor() -> None:
     settings = from_environment(os.environ)
     run_settings = settings_of(flags)
     stop_timeout = parse_duration(flags.get("stop_timeout", "0ns"))
-    # That script is for the agent. Its shell would drop variables of the task whose names have a dot.
-    program = "/usr/bin/docker" if Path(flags["docker"]).name == "agent-docker" else flags["docker"]
-    docker = DockerClient(program, flags.get("docker_socket", "/var/run/docker.sock"), run_settings.container)
+    docker = client_for(flags["docker"], flags.get("docker_socket", "/var/run/docker.sock"), run_settings.container)
     if settings.checkpoint:
         announce(settings.agent_host, pid_file(Path(run_settings.sandbox)))
     Executor(settings, lambda info: DockerTask(info, docker, run_settings, stop_timeout)).run()

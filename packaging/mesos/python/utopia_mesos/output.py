@@ -65,7 +65,7 @@ class Output:
     def _copy(self, source: int, target: int, stream: str) -> None:
         rest = b""
         while data := os.read(source, 65536):
-            _write(target, data)
+            write_what_fits(target, data)
             *whole, rest = (rest + data).split(b"\n")
             pieces = [piece for line in whole for piece in _pieces(line + b"\n")]
             while len(rest) >= PIECE:
@@ -141,7 +141,7 @@ def _has_no_writer(source: int) -> bool:
     return any(event & select.POLLHUP for _, event in pipe.poll(0))
 
 
-def _write(target: int, data: bytes) -> None:
+def write_what_fits(target: int, data: bytes) -> None:
     """Write as much as fits."""
     while data:
         try:
