@@ -87,9 +87,22 @@ def build_programs(root: Path, work: Path) -> None:
             ],
             work,
         )
-        needed = newer(run(["nm", "--dynamic", "--undefined-only", str(target / name)], work))
-        if needed:
-            raise BuildError(f"{name} would not start on Debian 12: write {', '.join(needed)} in {ALWAYS}")
+        _require_debian_12(target / name, work)
+    build_fork_clients(root / "usr/lib/utopia-mesos/libexec", work)
+
+
+def build_fork_clients(target: Path, work: Path, *options: str) -> None:
+    """Compile the programs that the fork server runs for the agent. They do not load the library."""
+    executor, source = target / "mesos-docker-executor", SOURCES / "fork-client.c"
+    run(["gcc", "-O1", "-Wall", "-Wextra", "-Wl,--build-id=none", *options, "-o", str(executor), str(source)], work)
+    _require_debian_12(executor, work)
+    shutil.copy(executor, target / "agent-inspect")
+
+
+def _require_debian_12(program: Path, work: Path) -> None:
+    needed = newer(run(["nm", "--dynamic", "--undefined-only", str(program)], work))
+    if needed:
+        raise BuildError(f"{program.name} would not start on Debian 12: write {', '.join(needed)} in {ALWAYS}")
 
 
 def newer(undefined: str) -> list[str]:

@@ -273,6 +273,7 @@ def test_a_task_has_no_client_and_notices_a_removal(framework: MesosFramework, i
     task = _launch(framework, image, "sleep 600")
     container = container_of(framework.wait(task, "TASK_RUNNING"))
     assert not _processes(f"--label=MESOS_TASK_ID={task}")
+    assert not _is_python(_process(f"--container={container}")), "the fork server was not used"
     docker("rm", "--force", container)
     assert framework.wait(task, "TASK_FAILED")["message"] == "Container exited with status 137"
 

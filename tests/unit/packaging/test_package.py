@@ -27,6 +27,8 @@ def no_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
         for name, (folder, _, _) in binaries.PROGRAMS.items():
             (root / folder).mkdir(parents=True, exist_ok=True)
             (root / folder / name).write_bytes(b"program")
+        for name in ("mesos-docker-executor", "agent-inspect"):
+            (root / package.HOME / "libexec" / name).write_bytes(b"program")
 
     monkeypatch.setattr(source, "extract_library", library)
     monkeypatch.setattr(binaries, "build_stubs", stubs)

@@ -26,7 +26,10 @@ LAST_WORD_SECONDS = 0.5
 class Executor:
     """Connect one task to the agent. `run` does not return: the process exits with the task."""
 
-    def __init__(self, settings: Settings, make_task: Callable[[Json], Task]) -> None:
+    def __init__(
+        self, settings: Settings, make_task: Callable[[Json], Task], leave: Callable[[int], object] = os._exit
+    ) -> None:
+        self._leave = leave
         self._settings = settings
         self._make_task = make_task
         self._api = AgentApi(settings)
@@ -122,6 +125,5 @@ class Executor:
         timer.start()
         self._lifecycle.kill(max(0.0, self._settings.shutdown_grace - SHUTDOWN_RESERVE), announce=False)
 
-    @staticmethod
-    def _exit() -> None:
-        os._exit(0)  # other threads still wait for the network, and their results do not matter
+    def _exit(self) -> None:
+        self._leave(0)  # other threads still wait for the network, and their results do not matter

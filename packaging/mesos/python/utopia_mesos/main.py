@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import importlib
 import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from . import docker_inspect, fork_server
 from .command import CommandTask
 from .docker_client import client_for
 from .docker_run import settings_of
@@ -15,6 +18,12 @@ from .executor import Executor
 from .settings import from_environment
 from .survival import announce, pid_file
 from .values import parse_duration
+
+_LOADED_ON_DEMAND = (
+    "encodings.idna",
+    "cryptography.hazmat.primitives.ciphers.aead",
+    "cryptography.hazmat.backends.openssl.backend",
+)
 
 
 def parse_flags(arguments: Sequence[str]) -> dict[str, str]:
@@ -36,7 +45,27 @@ def command_executor() -> None:
     Executor(from_environment(os.environ), CommandTask).run()
 
 
-def docker_executor() -> None:
+def agent_programs() -> None:
+    """Run the fork server, or the program that the first argument names (agent-programs)."""
+    del sys.argv[0]
+    if sys.argv != ["fork-server"]:
+        _named_program(os._exit)
+        return
+    for name in _LOADED_ON_DEMAND:
+        with contextlib.suppress(ImportError):  # a task that needs it reports this
+            importlib.import_module(name)
+    fork_server.serve(_named_program)
+
+
+def _named_program(leave: fork_server.Leave) -> None:
+    if Path(sys.argv[0]).name == "agent-inspect":
+        status = docker_inspect.main()
+        sys.stdout.flush()
+        leave(status)
+    docker_executor(leave)
+
+
+def docker_executor(leave: fork_server.Leave = os._exit) -> None:
     """Run one Docker task (mesos-docker-executor)."""
     flags = parse_flags(sys.argv[1:])
     settings = from_environment(os.environ)
@@ -45,4 +74,4 @@ def docker_executor() -> None:
     docker = client_for(flags["docker"], flags.get("docker_socket", "/var/run/docker.sock"), run_settings.container)
     if settings.checkpoint:
         announce(settings.agent_host, pid_file(Path(run_settings.sandbox)))
-    Executor(settings, lambda info: DockerTask(info, docker, run_settings, stop_timeout)).run()
+    Executor(settings, lambda info: DockerTask(info, docker, run_settings, stop_timeout), leave).run()
