@@ -53,6 +53,7 @@ def processes() -> list[dict[str, Any]]:
     for folder in Path("/proc").glob("[0-9]*"):
         try:
             groups, stat, memory = ((folder / name).read_text() for name in ("cgroup", "stat", "smaps_rollup"))
+            forks = b"fork-server" in (folder / "cmdline").read_bytes() and (folder / "cwd").readlink() == Path("/")
         except (FileNotFoundError, ProcessLookupError):
             continue  # it has ended
         unit = re.search(r"(?:name=systemd|^0:):.*/([^/\n]+)\.service", groups, re.M)
@@ -60,7 +61,7 @@ def processes() -> list[dict[str, Any]]:
         if unit and size:
             ticks = sum(map(int, stat.rpartition(")")[2].split()[11:15]))
             figures = {"pss": int(size[1]) / 1024, "cpu": ticks / os.sysconf("SC_CLK_TCK")}
-            found.append({"unit": unit[1], "pid": int(folder.name), **figures})
+            found.append({"unit": unit[1], "pid": int(folder.name), "fork_server": forks, **figures})
     return found
 
 

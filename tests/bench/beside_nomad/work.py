@@ -95,12 +95,12 @@ class Turn:
 
 
 def _usage(machines: Machines, figure: str) -> Counter[str]:
-    """Sum a figure by unit. In the unit of an agent, all but the main process are helpers of tasks."""
+    """Sum a figure by unit. An agent is its main process and our fork server. The rest are helpers of tasks."""
     mains = machines.agent.sh(f"systemctl show --value -p MainPID mesos-agent {UNIT}").split()
     sums: Counter[str] = Counter()
     for machine in {machines.control, machines.agent}:
         for process in machine.ask("processes"):
             unit = process["unit"]
-            helps = unit in _AGENTS and str(process["pid"]) not in mains
+            helps = unit in _AGENTS and str(process["pid"]) not in mains and not process["fork_server"]
             sums[f"helpers of {_AGENTS[unit]}" if helps else unit] += process[figure]
     return sums
