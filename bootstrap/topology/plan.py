@@ -27,6 +27,7 @@ from bootstrap.topology import (
     sites,
     trees,
     wireguard,
+    zookeeper_size,
 )
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, OWN_STATES, Cluster, Node, Role
 from bootstrap.topology.older import names as older_names
@@ -382,6 +383,8 @@ def _node_pillar(
     for node in cluster.nodes:
         if node.compact:
             pillars[node.name]["compact"] = compact.pillar(cluster, node)
+        if zookeeper_size.is_small(cluster, node):
+            pillars[node.name]["small_zookeeper"] = True
         if "host-name" in cluster.waivers:  # the owner's consent
             pillars[node.name]["rename"] = True
         if exporters[node.name]:

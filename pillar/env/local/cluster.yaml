@@ -33,7 +33,6 @@ settings:
   utopia-router: {config: {api_plain_http: true}}
   prometheus: {lab_alert_after: 10s}  # so that tests need not wait for long
   haproxy: {max_connections: 4000}  # what the limit of open files of a laptop or a CI machine carries
-  zookeeper: {java_options: ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]}  # less than half of the CPU time
   elasticsearch:
     heap: 512m  # of the host's memory, which its machines share
     java_options: ["-XX:TieredStopAtLevel=1"]  # starts with half of the CPU time; slower where much is indexed
