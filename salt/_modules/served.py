@@ -23,7 +23,10 @@ def highstate(sums, test, pillar=None):
     opts["test"] = test
     client = _KnowingClient(opts, sums)
     try:
-        with salt.state.HighState(opts, pillar, context=dict(__context__), file_client=client) as run:
+        with (
+            __salt__["shortcuts.taken"](sums, test),
+            salt.state.HighState(opts, pillar, context=dict(__context__), file_client=client) as run,
+        ):
             run.push_active()
             try:
                 yield run
