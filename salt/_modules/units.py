@@ -3,6 +3,7 @@
 from pathlib import Path
 
 LINKS = Path("/etc/systemd/system")  # a unit that starts at boot has a link below
+_AHEAD = "utopia_units"  # key in the context of a run
 _KEYS = (
     "ActiveState",
     "LoadState",
@@ -42,7 +43,15 @@ def stale(names):
     return [name for name, unit in _show(names).items() if unit["NeedDaemonReload"] == "yes"]
 
 
+def read_ahead(names):
+    """Read these units in one call, and answer from that for the rest of this run. Only for a dry run."""
+    __context__[_AHEAD] = _show(names)
+
+
 def _show(names):
+    known = __context__.get(_AHEAD, {})
+    if known.keys() >= set(names):
+        return {name: known[name] for name in names}
     command = ["systemctl", "show", "--property", ",".join(("Id", *_KEYS)), *names]
     blocks = __salt__["cmd.run_stdout"](command, python_shell=False).strip().split("\n\n")
     return {

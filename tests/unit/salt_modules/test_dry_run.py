@@ -7,6 +7,13 @@ import contextlib
 import pytest
 
 HOLDS = {"result": True, "changes": {}, "comment": "", "duration": 3}
+HIGH = {
+    "start a": {"units": [{"name": "a"}, "running", {"order": 1}], "__sls__": "base"},
+    "mark b": {"restart": [{"name": "b"}, {"files": []}, "marked"]},
+    "read c": {"units": [{"name": "c"}, {"units": ["a", "c.timer"]}, "reread"]},
+    "stop d": {"units": [{"name": "d"}, "stopped"]},
+    "__extend__": [],
+}
 
 
 class HighState:
@@ -16,14 +23,17 @@ class HighState:
         self.opts = {"pillar": {"components": ["base", "java"], **pillar}}
         self.state = self
         self.called = False
+        self.units = []
+        self.functions = {"units.read_ahead": self.units.extend}
         self._found, self._errors = found, errors
 
     def render_highstate(self, matches):
         assert matches == {"base": ["base", "java"]}
-        return {"high": "data"}, self._errors
+        return HIGH, self._errors
 
     def call_high(self, high):
-        assert high == {"high": "data"}
+        assert high == HIGH
+        assert self.units == ["a", "b", "c.timer"]
         self.called = True
         return self._found
 

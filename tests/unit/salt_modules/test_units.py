@@ -33,6 +33,14 @@ def test_one_unit_is_asked_for_each_time(make):
     assert units.show("zookeeper")["ActiveState"] == "failed"
 
 
+def test_a_dry_run_reads_its_units_in_one_question(make):
+    systemd = Systemd(a=WELL, b={**WELL, "ActiveState": "failed"}, c=WELL)
+    units = make(systemd)
+    units.read_ahead(["a", "b"])
+    assert (units.show("b")["ActiveState"], units.stale(["a", "b"]), systemd.questions) == ("failed", [], ["show"])
+    assert units.show("c") == WELL
+
+
 def test_units_whose_files_are_not_what_systemd_has_read_are_reported_in_one_question(make):
     systemd = Systemd(a=dict(WELL), b={**WELL, "NeedDaemonReload": "yes"})
     assert make(systemd).stale(["a", "b"]) == ["b"]
