@@ -15,12 +15,31 @@ import json
 import threading
 import time
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self
 from urllib.parse import urlsplit
 
 Json = dict[str, Any]
 TERMINAL = {"TASK_FINISHED", "TASK_FAILED", "TASK_KILLED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE"}
+_CPUS, _MEM = 0.1, 64  # of a task
+
+
+def command_task(command: str) -> Json:
+    """Return the TaskInfo of a shell command, without name, ids and resources."""
+    return {"command": {"shell": True, "value": command}}
+
+
+def docker_task(image: str, command: str = "", ports: Mapping[int, int] | None = None) -> Json:
+    """Return the same for a bridged container."""
+    mappings = [{"host_port": host, "container_port": inside} for host, inside in (ports or {}).items()]
+    docker = {"image": image, "network": "BRIDGE", "port_mappings": mappings}
+    wanted = command_task(command) if command else {"command": {"shell": False}}
+    return {**wanted, "container": {"type": "DOCKER", "docker": docker}}
+
+
+def _fits(offer: Json, cpus: float, mem: float) -> bool:
+    has = {r["name"]: r["scalar"]["value"] for r in offer["resources"] if r["type"] == "SCALAR"}
+    return bool(has.get("cpus", 0) >= cpus and has.get("mem", 0) >= mem)
 
 
 class MesosFramework:
@@ -57,30 +76,63 @@ class MesosFramework:
 
     def launch_command(self, agent: str, command: str, **task: Any) -> str:
         """Launch a shell command on the agent with this hostname; returns the task id. See `launch`."""
-        return self.launch(agent, {"command": {"shell": True, "value": command}, **task})
+        return self.launch(agent, command_task(command) | task)
 
     def launch_docker(
         self, agent: str, image: str, command: str = "", *, ports: dict[int, int] | None = None, **task: Any
     ) -> str:
         """Launch a bridged container; `ports`: host port -> container port. Without a command the image's runs."""
-        mappings = [{"host_port": host, "container_port": inside} for host, inside in (ports or {}).items()]
-        docker = {"image": image, "network": "BRIDGE", "port_mappings": mappings}
-        wanted = {"shell": True, "value": command} if command else {"shell": False}
-        container = {"type": "DOCKER", "docker": docker}
-        return self.launch(agent, {"command": wanted, "container": container, **task}, ports=tuple(ports or ()))
+        return self.launch(agent, docker_task(image, command, ports) | task, ports=tuple(ports or ()))
 
-    def launch(self, agent: str, task: Json, *, cpus: float = 0.1, mem: float = 64, ports: tuple[int, ...] = ()) -> str:
+    def launch(
+        self, agent: str, task: Json, *, cpus: float = _CPUS, mem: float = _MEM, ports: tuple[int, ...] = ()
+    ) -> str:
         """Launch a TaskInfo (name, ids and resources are added) on the next offer of `agent`."""
-        offer = self._take_offer(agent, cpus, mem)
-        name = f"test-{uuid.uuid4().hex[:12]}"
+        return self._accept(self._take_offer(agent, cpus, mem), [task], cpus, mem, ports)[0]
+
+    def launch_all(
+        self, tasks: Mapping[str, Sequence[Json]], seconds: float, on_launched: Callable[[str], object]
+    ) -> dict[str, list[str]]:
+        """Launch the tasks of each agent as its offers come, and pass its name to `on_launched` after the last.
+
+        Return the ids by agent. They are fewer than its tasks if it offered too little in time.
+        """
+        launched: dict[str, list[str]] = {agent: [] for agent in tasks}
+        waiting = {agent: list(own) for agent, own in tasks.items() if own}
+        deadline = time.monotonic() + seconds
+        self._wants_offers = True
+        self._call({"type": "REVIVE"})
+        while waiting and time.monotonic() < deadline:
+            with self._changed:
+                self._changed.wait_for(lambda: self._offers, deadline - time.monotonic())
+                offers, self._offers = self._offers, {}
+            unused = []
+            for offer in offers.values():
+                agent = offer["hostname"]
+                some = [task for n, task in enumerate(waiting.get(agent, ()), 1) if _fits(offer, n * _CPUS, n * _MEM)]
+                if not some:
+                    unused.append(offer["id"])
+                    continue
+                launched[agent] += self._accept(offer, some, _CPUS, _MEM, ())
+                del waiting[agent][: len(some)]
+                if not waiting[agent]:
+                    del waiting[agent]
+                    on_launched(agent)
+            self._decline(unused)
+        self._suppress()
+        return launched
+
+    def _accept(self, offer: Json, tasks: Sequence[Json], cpus: float, mem: float, ports: Sequence[int]) -> list[str]:
+        named = {f"test-{uuid.uuid4().hex[:12]}": task for task in tasks}
         scalars = [{"name": k, "type": "SCALAR", "scalar": {"value": v}} for k, v in (("cpus", cpus), ("mem", mem))]
         ranges = {"name": "ports", "type": "RANGES", "ranges": {"range": [{"begin": p, "end": p} for p in ports]}}
         resources = [{**r, "allocation_info": {"role": "*"}} for r in [*scalars, *([ranges] if ports else [])]]
-        info = {"name": name, "task_id": {"value": name}, "agent_id": offer["agent_id"], "resources": resources, **task}
-        operation = {"type": "LAUNCH", "launch": {"task_infos": [info]}}
+        common = {"agent_id": offer["agent_id"], "resources": resources}
+        infos = [{"name": name, "task_id": {"value": name}, **common, **task} for name, task in named.items()]
+        operation = {"type": "LAUNCH", "launch": {"task_infos": infos}}
         accept = {"offer_ids": [offer["id"]], "operations": [operation], "filters": {"refuse_seconds": 0}}
         self._call({"type": "ACCEPT", "accept": accept})
-        return name
+        return list(named)
 
     def kill(self, task: str, grace_seconds: float | None = None) -> None:
         """Kill a task."""
@@ -113,8 +165,7 @@ class MesosFramework:
 
     def _take_offer(self, agent: str, cpus: float, mem: float) -> Json:
         def fits(offer: Json) -> bool:
-            has = {r["name"]: r["scalar"]["value"] for r in offer["resources"] if r["type"] == "SCALAR"}
-            return bool(offer["hostname"] == agent and has.get("cpus", 0) >= cpus and has.get("mem", 0) >= mem)
+            return offer["hostname"] == agent and _fits(offer, cpus, mem)
 
         def found() -> Json | None:
             return next((offer for offer in self._offers.values() if fits(offer)), None)
@@ -125,11 +176,16 @@ class MesosFramework:
         with self._changed:
             offer = found()
             assert offer is not None, "the offer was rescinded"
-            others = [other["id"] for other in self._offers.values() if other is not offer]
+            del self._offers[offer["id"]["value"]]
+        self._suppress()
+        return offer
+
+    def _suppress(self) -> None:
+        with self._changed:
+            others = [other["id"] for other in self._offers.values()]
             self._offers, self._wants_offers = {}, False
         self._call({"type": "SUPPRESS"})  # what is not used stays with the other frameworks
         self._decline(others)
-        return offer
 
     def _decline(self, offers: list[Json]) -> None:
         if offers:

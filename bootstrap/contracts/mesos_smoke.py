@@ -6,15 +6,17 @@ Run beside other checks: most of its time is waiting.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack
 from dataclasses import dataclass
 
 from bootstrap.contracts.delays import DELAYS
-from bootstrap.contracts.mesos_framework import MesosFramework
+from bootstrap.contracts.mesos_framework import Json, MesosFramework, command_task, docker_task
 
 LAUNCH_SECONDS = 60.0  # for the offers of all agents
 END_SECONDS = 180.0  # for all tasks, after the last launch; more than 60 s were seen on a slow host
 PRINCIPAL = "marathon"
+_KINDS = ("command", "docker")
 # Exit statuses of a container: it cannot resolve a name, or it reaches a port of the platform.
 NO_NAMES, REACHES = 53, 54
 # The sandbox of the task is mounted, and is a folder of its own.
@@ -44,21 +46,17 @@ def run(masters: str, secret: str, closed: Mapping[str, Sequence[str]], image: s
 
     `closed`: node -> ADDRESS:PORT that its containers may not reach. `names`: host names that they must resolve.
     """
-    launched: dict[tuple[str, str], str] = {}
-    ends: dict[tuple[str, str], str] = {}
-    launched_by = time.monotonic() + LAUNCH_SECONDS
+    tasks = {
+        node: [command_task(f'test "$(hostname)" = {node} && pwd'), docker_task(image, _in_container(names, ports))]
+        for node, ports in closed.items()
+    }
+    ends = {
+        (node, kind): f"after {LAUNCH_SECONDS:g} s: no offer of {node} with room for a task"
+        for node in tasks
+        for kind in _KINDS
+    }
     with MesosFramework(masters, PRINCIPAL, secret) as framework:
-        launch: dict[str, Callable[[str], str]] = {
-            "command": lambda node: framework.launch_command(node, f'test "$(hostname)" = {node} && pwd'),
-            "docker": lambda node: framework.launch_docker(node, image, _in_container(names, closed[node])),
-        }
-        for key in ((node, kind) for kind in launch for node in closed):
-            try:
-                assert time.monotonic() < launched_by, "not tried: the agents before it took all the time"
-                with DELAYS.awaiting(key[0]):
-                    launched[key] = launch[key[1]](key[0])
-            except AssertionError as error:
-                ends[key] = _first_line(error)
+        launched = _launch(framework, tasks)
         ended_by = time.monotonic() + END_SECONDS
         for key, task in launched.items():
             try:
@@ -68,6 +66,15 @@ def run(masters: str, secret: str, closed: Mapping[str, Sequence[str]], image: s
             except AssertionError as error:
                 ends[key] = f"{_first_line(error)}; see its sandbox under /var/lib/mesos/agent/slaves"
     return Smoke(ends, frozenset(launched.values()))
+
+
+def _launch(framework: MesosFramework, tasks: Mapping[str, Sequence[Json]]) -> dict[tuple[str, str], str]:
+    with ExitStack() as stack:
+        awaited = {node: stack.enter_context(ExitStack()) for node in tasks}
+        for node, own in awaited.items():
+            own.enter_context(DELAYS.awaiting(node))
+        found = framework.launch_all(tasks, LAUNCH_SECONDS, lambda node: awaited[node].close())
+    return {(node, kind): task for node, ids in found.items() for kind, task in zip(_KINDS, ids, strict=False)}
 
 
 def _in_container(names: Sequence[str], closed: Sequence[str]) -> str:
