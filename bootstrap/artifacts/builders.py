@@ -38,12 +38,14 @@ class Builder:
 def source_files(folder: Path) -> list[Path]:
     """Return the files below `folder` that a build can use, sorted."""
 
-    def ours(path: Path) -> bool:
-        names = path.relative_to(folder).parts
-        strange = {"__pycache__", "tests"} & set(names) or any(name.startswith(".") for name in names)
-        return path.is_file() and not strange and path.suffix != ".md"
+    def ours(names: list[str]) -> list[str]:
+        return [name for name in names if name not in ("__pycache__", "tests") and not name.startswith(".")]
 
-    return sorted(path for path in folder.rglob("*") if ours(path))
+    found: list[Path] = []
+    for parent, folders, files in os.walk(folder):
+        folders[:] = ours(folders)
+        found += [Path(parent, name) for name in ours(files) if not name.endswith(".md")]
+    return sorted(filter(Path.is_file, found))
 
 
 def manual_files(docs: Path) -> list[Path]:

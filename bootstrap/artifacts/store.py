@@ -14,6 +14,7 @@ import hashlib
 import os
 import shutil
 import tempfile
+import time
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -29,6 +30,8 @@ from bootstrap.topology import catalogue
 from bootstrap.topology.catalogue import Entry, Source
 from utopia import atomic
 
+_DAY = 86400
+_QUIET_SECONDS = 2  # a second write within one tick of the file system's clock would leave the same times
 _FULL = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 
 
@@ -141,14 +144,29 @@ class Store:
         found = self.find(name)
         if found is None:
             return "missing"
-        return "ok" if file_sha256(found.path) == found.sha256 else "damaged"
+        if file_sha256(found.path) == found.sha256:
+            return "ok"
+        (self.folder / "checked" / name).unlink(missing_ok=True)
+        return "damaged"
+
+    def _is_whole(self, artifact: Artifact) -> bool:
+        """Read the file if the kernel has recorded a change, and once a day: a failing disk records none."""
+        found, now, record = artifact.path.stat(), time.time(), self._folder("checked") / artifact.name
+        version = f"{artifact.sha256} {found.st_ino} {found.st_size} {found.st_ctime_ns} {now // _DAY:.0f}\n"
+        if record.is_file() and record.read_bytes() == version.encode():
+            return True
+        is_whole = file_sha256(artifact.path) == artifact.sha256
+        if is_whole and now - found.st_ctime > _QUIET_SECONDS:
+            atomic.write(record, version, mode=0o644)
+        return is_whole
 
     def _one(self, entry: Entry, progress: Progress) -> Artifact:
         with _disk_full_reported(self.folder), file_lock.exclusive(self.folder / "lock" / entry.name):
-            if self.verify(entry.name) != "ok":
+            found = self.find(entry.name)
+            if found is None or not self._is_whole(found):
                 self._obtain(entry, progress)
                 progress(entry.name, READY)
-            found = self.find(entry.name)
+                found = self.find(entry.name)
         if found is None:
             raise ArtifactError(
                 f"{entry.name} was removed during the build", where=str(self.folder), next_step="run it again"

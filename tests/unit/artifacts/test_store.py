@@ -2,17 +2,20 @@
 
 import errno
 import hashlib
+import os
 import sys
 import threading
+import time
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from bootstrap.artifacts import builders, fetching, pip_fetch
 from bootstrap.artifacts import store as artifacts
-from bootstrap.artifacts.store import Store
+from bootstrap.artifacts.store import Store, file_sha256
 from bootstrap.base.errors import ArtifactError, DiskFullError, UsageError
 from bootstrap.topology.catalogue import Entry, Source
 
@@ -164,6 +167,22 @@ def test_damage_is_found_and_repaired(make):
     assert store.verify("tool") == "ok"
     path.unlink()
     assert store.verify("tool") == "missing"
+
+
+def test_a_checked_file_is_read_again_only_after_a_write_or_a_day(make, monkeypatch):
+    store, read, now = make("/good"), [], [time.time() + 60]
+    path = store.ensure(["tool"], quiet)["tool"].path
+    monkeypatch.setattr("bootstrap.artifacts.store.time", SimpleNamespace(time=lambda: now[0]))
+    monkeypatch.setattr("bootstrap.artifacts.store.file_sha256", lambda file: read.append(file) or file_sha256(file))
+    for days, times in ((0, 1), (0, 1), (1, 2)):
+        now[0] += days * 86400
+        store.ensure(["tool"], quiet)
+        assert len(read) == times
+    before = path.stat()
+    while path.stat().st_ctime_ns == before.st_ctime_ns:
+        path.write_bytes(bytes(len(CONTENT)))
+    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+    assert store.ensure(["tool"], quiet)["tool"].path.read_bytes() == CONTENT
 
 
 def test_mirror_of_the_operator(make, server, tmp_path, monkeypatch):
