@@ -6,7 +6,9 @@ Heavy imports belong into `run`, so that `bootstrap --help` stays fast.
 
 from __future__ import annotations
 
+import atexit
 import errno
+import gc
 import importlib
 import os
 import signal
@@ -60,6 +62,9 @@ def parsers(only: str = "") -> tuple[Parser, dict[str, Parser]]:
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one command. An expected error becomes a message and an exit status."""
     words = sys.argv[1:] if argv is None else list(argv)
+    if argv is None:  # the process is ours, and most of its objects are modules, which never become garbage
+        gc.set_threshold(100_000)
+        atexit.register(gc.freeze)
     with streams.lasting() as results:
         status = _reported(words)
         results.flush()

@@ -6,6 +6,7 @@ import argparse
 import os
 import shutil
 import sys
+from contextlib import nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -57,6 +58,14 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Execute the plan that `bootstrap plan` prints."""
+    from bootstrap.contracts import verification
+
+    has_checks = "verify" in (args.only or ["verify"]) and "verify" not in args.skip
+    with verification.prepared() if has_checks else nullcontext():
+        return _run(args, report)
+
+
+def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.cli import _chosen_nodes, _login
     from bootstrap.cli.verify import known
     from bootstrap.phases import Context, pinned, switch

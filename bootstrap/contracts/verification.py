@@ -15,7 +15,7 @@ import sys
 import threading
 import time
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import IO
@@ -36,6 +36,29 @@ _LONGEST = 400  # characters of a line of progress
 _PASSED, _FAILED = 0, 1  # the only exit statuses with which pytest reports that it ran everything
 
 Progress = Callable[[str, str], None]
+
+
+@dataclass(frozen=True, slots=True)
+class _Runner:
+    """A process of `runner.py` that waits for its arguments. `end`: its file descriptor that leads to `events`."""
+
+    process: subprocess.Popen[str]
+    events: int
+    end: int
+
+
+_waiting: list[_Runner] = []
+
+
+@contextlib.contextmanager
+def prepared() -> Iterator[None]:
+    """Let pytest load now, beside other work, for the first `verify` inside the block."""
+    with _started(()) as runner:
+        _waiting.append(runner)
+        try:
+            yield
+        finally:
+            _waiting.clear()
 
 
 def verify(
@@ -110,13 +133,12 @@ def _run(cluster: Cluster, command: list[str], results: _Results, progress: Prog
     # sudo may ask for a password only on hosts that we did not create.
     sources = {machine.sudo_password for machine in drivers.get(parts.existing(cluster)).machines()}
     seconds = SECONDS * engines.slowness(cluster)
-    events, end = os.pipe()
-    with sudo_password.handed_over(sources) as pipes, _started(command, end, pipes) as process:
-        os.close(end)
-        reader = threading.Thread(target=results.read, args=(os.fdopen(events), progress), daemon=True)
+    with sudo_password.handed_over(sources) as pipes, _runner(pipes) as runner:
+        process, events = runner.process, os.fdopen(os.dup(runner.events))
+        reader = threading.Thread(target=results.read, args=(events, progress), daemon=True)
         reader.start()
         try:
-            output, _ = process.communicate(timeout=seconds)
+            output, _ = process.communicate(json.dumps([*command, f"--utopia-events={runner.end}"]), seconds)
         except subprocess.TimeoutExpired:
             process.kill()
             output = process.communicate()[0] + f"\nended after {seconds} s"
@@ -134,8 +156,7 @@ def expected_nodes(cluster: Cluster, roles: Collection[str], nodes: Collection[s
 
 
 def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests: Path) -> list[str]:
-    # It runs in the operator's folder, where relative paths start. -P: nothing is imported from there.
-    command = [sys.executable, "-P", "-m", "pytest", str(tests), "-q", "--tb=short", "--show-capture=no", "--color=no"]
+    command = [str(tests), "-q", "--tb=short", "--show-capture=no", "--color=no"]
     command += ["-c", os.devnull, f"--rootdir={tests}", "--import-mode=importlib", "-p", "no:cacheprovider"]
     command += ["-p", "no:unraisableexception"]  # it collects garbage five times, for warnings that are not shown
     command += [f"--confcutdir={tests}"]  # else it reads all folders above, and runs the conftest.py of other projects
@@ -144,9 +165,15 @@ def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests
     return command + [f"--utopia-node={node}" for node in nodes]
 
 
-def _started(
-    command: list[str], events: int, sudo: Sequence[int]
-) -> contextlib.AbstractContextManager[subprocess.Popen[str]]:
+def _runner(sudo: Sequence[int]) -> contextlib.AbstractContextManager[_Runner]:
+    """Return the prepared runner if it can be used: a process inherits a typed password only at its start."""
+    if _waiting and not sudo and (runner := _waiting.pop()).process.poll() is None:
+        return contextlib.nullcontext(runner)
+    return _started(sudo)
+
+
+@contextlib.contextmanager
+def _started(sudo: Sequence[int]) -> Iterator[_Runner]:
     """Start pytest, which writes its results to a file descriptor. Keep what it compiles."""
     environment = {
         # What a pipeline sets for its own tests, such as PYTEST_ADDOPTS, would leave out checks or stop them all.
@@ -158,15 +185,13 @@ def _started(
         environment["PYTHONPYCACHEPREFIX"] = str(paths.cache_dir() / "bytecode")
     if sudo:
         environment[sudo_password.PIPE_VARIABLE] = str(sudo[0])
-    return started(
-        [*command, f"--utopia-events={events}"],
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        pass_fds=(events, *sudo),
-        env=environment,
-    )
+    # It runs in the operator's folder, where relative paths start. -P: nothing is imported from there.
+    command = [sys.executable, "-P", "-m", "bootstrap.contracts.runner"]
+    streams = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    events, end = os.pipe()
+    with os.fdopen(events), started(command, **streams, text=True, pass_fds=(end, *sudo), env=environment) as process:
+        os.close(end)
+        yield _Runner(process, events, end)
 
 
 def _hider(env: str) -> Callable[[str], str]:

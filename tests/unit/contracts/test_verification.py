@@ -246,3 +246,21 @@ def test_slow_roles_run_first_and_keep_their_place_in_the_verdict(small: Cluster
     verdict, messages = run(small, contracts(base=GOOD, marathon=GOOD), nodes=["control-1"])
     assert [text.partition(":")[0] for _, text in messages if "passed" in text] == ["marathon", "base"]
     assert [check.role for check in verdict.checks] == ["base", "marathon"]
+
+
+@pytest.mark.parametrize("dies", [False, True])
+def test_a_prepared_process_runs_the_checks_unless_it_has_died(small: Cluster, contracts: Any, dies: bool) -> None:
+    with verify.prepared():
+        process = verify._waiting[0].process
+        if dies:
+            process.kill()
+            process.wait()
+        assert run(small, contracts(base=GOOD))[0].ok
+        assert process.returncode == (-9 if dies else 0)
+
+
+def test_a_prepared_process_ends_with_a_run_that_reaches_no_check() -> None:
+    with verify.prepared():
+        process = verify._waiting[0].process
+    assert process.returncode is not None
+    assert not verify._waiting
