@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from waiting import eventually
 
-from bootstrap.contracts.mesos_framework import MesosFramework
+from bootstrap.contracts.mesos_framework import MesosFramework, command_task
 
 AGENT = "127.0.0.1"
 SECRET = "c2VjcmV0LXZhbHVl"  # "secret-value"
@@ -33,6 +33,12 @@ def test_success_and_its_updates(framework: MesosFramework) -> None:
     task = framework.launch_command(AGENT, "echo hello")
     framework.wait(task, "TASK_FINISHED")
     assert [update["state"] for update in framework.of(task)] == ["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"]
+
+
+def test_two_tasks_on_one_offer(framework: MesosFramework) -> None:
+    good, bad = framework.launch_all({AGENT: [command_task("true"), command_task("false")]}, 60, print)[AGENT]
+    framework.wait(good, "TASK_FINISHED")
+    framework.wait(bad, "TASK_FAILED")
 
 
 def test_failure_names_the_exit_status(framework: MesosFramework) -> None:
