@@ -37,6 +37,7 @@ def main() -> int:
     program = None if args.alone else nomad.install()
     results, load = Results(), os.getloadavg()[0]
     with ExitStack() as stack:
+        stack.callback(lambda: print(results.report()))  # also after a failure
         if not on_host("docker", "ps", "--all", "--quiet", "--filter", f"label=utopia.env={cluster.env}"):
             stack.callback(subprocess.run, [*lab.BOOTSTRAP, "destroy", "--env", args.env], check=True)
             subprocess.run([*lab.BOOTSTRAP, "cluster", "--env", args.env], check=True)
@@ -54,7 +55,6 @@ def main() -> int:
             work.idle(machines, results, args.idle)
             for tool in tools[:: -1 if number % 2 else 1]:
                 work.Turn(tool, machines, results, journal=args.journal).run()
-    print(results.report())
     print(f"{cluster.env}, {os.cpu_count()} cores, load {load:.1f} before; {time.monotonic() - began:.0f} s in all")
     return int(not results.passed())
 

@@ -72,7 +72,7 @@ class Utopia:
 
     def client(self) -> SteadyClient:
         """Return a client that sends some 20 requests a second through the edge."""
-        return SteadyClient(self._cluster.with_role("ingress")[0].address, 80, "peer.localhost", pause=0.2)
+        return SteadyClient(str(self._cluster.with_role("ingress")[0].address), 80, "peer.localhost", pause=0.2)
 
     def remove(self) -> None:
         """Remove the application."""
