@@ -57,6 +57,7 @@ class Accounts:
 
     def __init__(self, documents: Documents, operator_password: str = "") -> None:
         self._documents, self._operator_password = documents, operator_password
+        self._operator_hash: str | None = None  # a stored hash that is known to be of that password
 
     async def login(self, name: str, password: str, seconds: float = TOKEN_SECONDS) -> Login | None:
         """Return a new token, or None if the name or the password is wrong."""
@@ -151,12 +152,17 @@ class Accounts:
         expected = self._operator_password
         if not expected or not hmac.compare_digest(password.encode(), expected.encode()):
             return None
-        if account and await hashes.matches(password, account.password):
+        stored = account.password if account else None
+        if stored and (stored == self._operator_hash or await hashes.matches(password, stored)):
+            self._operator_hash = stored
             return await self.new_token(OPERATOR, seconds=seconds)
         fresh = Account(OPERATOR, operator=True, password=await hashes.of_password(password))
-        if not await self.create(fresh):
-            return await self.new_token(OPERATOR, lambda _: fresh, seconds=seconds)
-        return await self.new_token(OPERATOR, seconds=seconds)
+        self._operator_hash = fresh.password
+        if await self.create(fresh):
+            return await self.new_token(OPERATOR, seconds=seconds)
+        login = await self.new_token(OPERATOR, lambda now: fresh if now.password == stored else None, seconds=seconds)
+        # Else another login has just stored a hash. If that is of the same password, its token must stay valid.
+        return login or await self._operator_login(await self.read(OPERATOR, newest=True), password, seconds)
 
     async def new_token(
         self,

@@ -155,6 +155,19 @@ def test_the_operator(run: Run) -> None:
     run(story)
 
 
+def test_first_logins_of_the_operator_at_once_are_all_valid(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    async def story(here: Setting) -> None:
+        for password in ("the first", "after a rotation"):
+            consoles = [Accounts(here.documents, password) for _ in range(2)]
+            logins = await asyncio.gather(*(console.login("operator", password) for console in consoles))
+            assert all([await here.owner(login) for login in logins])
+        monkeypatch.delattr(hashes, "matches")  # later logins need no hash
+        assert all([await console.login("operator", password) for console in consoles])
+        assert await consoles[0].login("operator", "the first") is None
+
+    run(story)
+
+
 def test_two_logins_at_once_are_both_valid(run: Run) -> None:
     async def story(here: Setting) -> None:
         await here.person()
