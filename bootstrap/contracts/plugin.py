@@ -21,14 +21,13 @@ from typing import Any
 import pytest
 
 from bootstrap.contracts.delays import DELAYS
+from bootstrap.contracts.side_by_side import SideBySide
 from bootstrap.contracts.verdict import Check
 from bootstrap.topology import config as topology
 from bootstrap.topology.model import Node, Role
 
 pytest_plugins = ["bootstrap.contracts.fixtures"]
 ANY_ROLE = "any-role"
-# The checks of these roles are slow, and need little of `under_way.py`. So they run while that is unfinished.
-_FIRST = ("console", "marathon", "elasticsearch")
 REASON = 400  # characters of the reason that are kept
 
 
@@ -79,6 +78,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     """Read the environment before the first file is collected."""
     config.stash[SELECTION] = Selection(config)
+    config.pluginmanager.register(SideBySide())
     events = config.getoption("--utopia-events")
     if events is not None:
         config.pluginmanager.register(Results(events))
@@ -91,14 +91,6 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     selection, role = config.stash[SELECTION], role_of(collection_path)
     chosen = selection.services() if role == ANY_ROLE else selection.nodes(role)
     return None if chosen else True
-
-
-@pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Run the files of some roles first. Each check keeps its place in the verdict."""
-    for place, item in enumerate(items):
-        item.user_properties.append(("place", place))
-    items.sort(key=lambda item: _FIRST.index(role) if (role := role_of(item.path)) in _FIRST else len(_FIRST))
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

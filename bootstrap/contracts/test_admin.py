@@ -13,8 +13,9 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
-from bootstrap.contracts.node_facts import Facts, closed, missing, not_running
+from bootstrap.contracts.node_facts import SECONDS, Facts, closed, missing, not_running
 from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.side_by_side import early
 from bootstrap.health.net import UnansweredError, get, send
 from bootstrap.salt import api as salt_api
 from bootstrap.salt.api import SaltApi
@@ -29,24 +30,24 @@ UNITS = ("salt-master", "salt-api", "nginx")
 PILLAR = "/srv/utopia/pillar/cluster.sls"  # data for all nodes; its first line is #!json
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def port(cluster: Cluster) -> Callable[[str], int]:
     return partial(cluster.port, ADMIN_ROLE)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def authority(cluster: Cluster) -> Authority:
     return Authority(cluster.env)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def salt(cluster: Cluster, secrets: Secrets, authority: Authority) -> Iterator[SaltApi]:
     api = salt_api.connect(cluster, secrets, authority)
     yield api
     api.close()
 
 
-@pytest.fixture(scope="module", autouse=True)
+@pytest.fixture(scope="session", autouse=True)
 def under_way_here(
     cluster: Cluster,
     salt: SaltApi,
@@ -54,7 +55,7 @@ def under_way_here(
     authority: Authority,
     hosts: Callable[[str], Host],
 ) -> Iterator[dict[str, Future[Any]]]:
-    """Start slow requests at once: a wrong password takes up to a second."""
+    """Start slow requests with the early check of this file: a wrong password takes up to a second."""
     admin, names = cluster.with_role(ADMIN_ROLE)[0], [node.name for node in cluster.nodes]
     address, host = str(admin.address), hosts(admin.name)
     with ThreadPoolExecutor(3) as pool:
@@ -75,7 +76,7 @@ def _artifacts(host: Host, address: str, port: int, authority: Authority) -> tup
     sums = {name.removeprefix("*./"): digest for digest, name in (line.split(maxsplit=1) for line in found)}
     wrong = []
     for artifact in files.values():
-        answer = send("HEAD", address, port, f"/{artifact['file']}", ca=authority.ca_path, seconds=10)
+        answer = send("HEAD", address, port, f"/{artifact['file']}", ca=authority.ca_path, seconds=SECONDS)
         if answer.status != 200:
             wrong.append(f"{artifact['file']} is answered with {answer.status}")
         elif sums.get(artifact["file"]) != artifact["sha256"]:
@@ -112,7 +113,7 @@ def test_tls(node: Node, port: Callable[[str], int], authority: Authority) -> No
     wrong = []
     for name in ("salt-api", "artifacts"):
         try:
-            get(str(node.address), port(name), "/", ca=authority.ca_path)
+            get(str(node.address), port(name), "/", ca=authority.ca_path, seconds=SECONDS)
         except UnansweredError as error:
             wrong.append(f"{name} {error}")
         with pytest.raises((UnansweredError, AssertionError)):
@@ -121,6 +122,7 @@ def test_tls(node: Node, port: Callable[[str], int], authority: Authority) -> No
     assert not wrong, "; ".join(wrong)
 
 
+@early
 def test_certificate_of_others_is_refused(node: Node, port: Callable[[str], int]) -> None:
     """Clients that trust only public authorities reject these certificates"""
     public = ssl.create_default_context()
@@ -141,7 +143,7 @@ def test_artifacts(under_way_here: dict[str, Future[Any]], made: Plan) -> None:
 def test_no_listing(node: Node, port: Callable[[str], int], authority: Authority) -> None:
     """The artifact server lists no files and accepts no uploads"""
     where = str(node.address), port("artifacts")
-    assert get(*where, "/", ca=authority.ca_path).status in (403, 404)
+    assert get(*where, "/", ca=authority.ca_path, seconds=SECONDS).status in (403, 404)
     assert send("PUT", *where, "/anything", body="x", ca=authority.ca_path, seconds=30).status in (403, 405)
 
 

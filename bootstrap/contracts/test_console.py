@@ -14,6 +14,7 @@ from bootstrap.contracts import credential_helpers, sites
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health.net import send
 from bootstrap.state.secrets import Secrets
@@ -23,6 +24,7 @@ ROLE = "console"
 OPERATOR = "operator"
 
 
+@early
 def test_login(node: Node, cluster: Cluster, secrets: Secrets) -> None:
     """The environment's operator can log in. Nothing about applications is visible without a login"""
     ca = paths.state_dir(cluster.env) / "ca" / "ca.crt"
@@ -51,6 +53,7 @@ def test_edges(cluster: Cluster) -> None:
     assert not wrong, "; ".join(wrong)
 
 
+@early
 @formerly("cluster", "secrets")
 def test_state_is_closed(cluster: Cluster) -> None:
     """Only the console's login reads people and tokens in ZooKeeper, or changes anything"""

@@ -11,6 +11,7 @@ from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, not_running
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import Sample, settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.health import elasticsearch
 from bootstrap.health.elasticsearch import Member
 from bootstrap.health.net import Login, UnansweredError, get, send
@@ -64,6 +65,7 @@ def test_one_cluster(cluster: Cluster, made: Plan, members: Sample[dict[str, Mem
     assert {member.status for member in members().values()} <= ({"green"} if whole else {"green", "yellow"})
 
 
+@early
 def test_authentication(node: Node, port: int, ca: Path) -> None:
     """Nothing is answered without the right password"""
     for login in (None, Login("operator", "wrong"), Login("elastic", "changeme")):
@@ -94,6 +96,7 @@ def test_old_indices_are_looked_for(facts: Facts) -> None:
     assert not wrong, "; ".join(wrong)
 
 
+@early
 def test_a_shipper_adds_and_reads_nothing(
     cluster: Cluster, port: int, ca: Path, login: Login, secrets: Secrets
 ) -> None:

@@ -17,6 +17,7 @@ from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health import ingress, marathon
 from bootstrap.health.net import Login, get, send
@@ -147,6 +148,7 @@ def test_view(
     assert state["zookeeper"]["connected"], "has no connection to ZooKeeper"
 
 
+@early
 def test_rules_are_not_for_everybody_to_write(cluster: Cluster, made: Plan, login: Login | None) -> None:
     """If the provider has a login for ZooKeeper, rules cannot be written without it"""
     if not login:

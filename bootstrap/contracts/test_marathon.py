@@ -13,6 +13,7 @@ from kazoo.exceptions import NoAuthError
 
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.settling import Sample, settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health import marathon, mesos
 from bootstrap.health.marathon import Instance
@@ -52,6 +53,7 @@ def instances(cluster: Cluster, port: int, login: Login, ca: Path | None) -> Sam
     )
 
 
+@early
 def test_authentication(node: Node, port: int, ca: Path | None) -> None:
     """Without the right password, applications can be neither read nor changed"""
     address = str(node.address)
@@ -111,6 +113,7 @@ def test_configuration_in_force(
     assert zk.netloc.rpartition("@")[2] in (members["secure"], members["connect"])  # Marathon has no TLS there
 
 
+@early
 def test_state_is_its_own(cluster: Cluster, made: Plan) -> None:
     """Without the password, its state in ZooKeeper can be neither changed nor read"""
     path = made.pillar["marathon"]["zk_path"]

@@ -14,6 +14,7 @@ from bootstrap.contracts.mesos_smoke import NO_NAMES, REACHES, Smoke
 from bootstrap.contracts.node_facts import SECONDS, Facts
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import Sample, settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get, send
 from bootstrap.health.proof import STALE_FEED
@@ -63,7 +64,7 @@ def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry
     """The installed and the running version are those of the artifact"""
     version = artifacts["mesos"].version
     assert facts.packages["utopia-mesos"].partition("-")[0] == version
-    assert get(str(node.address), port, "/version").json()["version"] == version
+    assert get(str(node.address), port, "/version", seconds=SECONDS).json()["version"] == version
 
 
 @formerly("node", "port", "reader", "component_settings")
@@ -91,12 +92,13 @@ def test_authentication(node: Node, port: int) -> None:
         path
         for path in ("/state", "/metrics/snapshot", "/flags", "/containers", "/api/v1")
         for login in (None, Login("operator", "wrong"))
-        if get(address, port, path, login=login).status != 401
+        if get(address, port, path, login=login, seconds=SECONDS).status != 401
     ]
     assert not open_to_all, f"answered without a login: {', '.join(open_to_all)}"
-    assert get(address, port, "/health").status == 200
+    assert get(address, port, "/health", seconds=SECONDS).status == 200
 
 
+@early
 def test_data_folders(node: Node, cluster: Cluster) -> None:
     """Requests about data folders need the certificate of a console"""
     ca = Authority(cluster.env).ca_path
@@ -104,6 +106,7 @@ def test_data_folders(node: Node, cluster: Cluster) -> None:
     assert answer.status == 403, f"a request without a certificate is answered with {answer.status}"
 
 
+@early
 def test_exec(node: Node, cluster: Cluster) -> None:
     """A command in a container needs the certificate of a console"""
     ca = Authority(cluster.env).ca_path

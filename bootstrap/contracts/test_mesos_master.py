@@ -42,7 +42,7 @@ def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry
     """The installed and the running version are those of the artifact"""
     version = artifacts["mesos"].version
     assert facts.packages["utopia-mesos"].partition("-")[0] == version.partition("-")[0]
-    assert get(str(node.address), port, "/version").json()["version"] == version.partition("-")[0]
+    assert get(str(node.address), port, "/version", seconds=SECONDS).json()["version"] == version.partition("-")[0]
 
 
 def test_configuration_in_force(
@@ -62,10 +62,10 @@ def test_authentication(node: Node, port: int) -> None:
         path
         for path in ("/state", "/metrics/snapshot", "/flags", "/slaves", "/api/v1/scheduler", "/api/v1")
         for login in (None, Login("operator", "wrong"))
-        if get(address, port, path, login=login).status != 401
+        if get(address, port, path, login=login, seconds=SECONDS).status != 401
     ]
     assert not open_to_all, f"answered without a login: {', '.join(open_to_all)}"
-    assert get(address, port, "/health").status == 200
+    assert get(address, port, "/health", seconds=SECONDS).status == 200
 
 
 def test_forged_messages(node: Node, port: int) -> None:
@@ -88,7 +88,9 @@ def test_agreement(cluster: Cluster, port: int, operator: Login, metrics: Sample
     leader = next((nodes[name] for name, values in metrics().items() if values["master/elected"] == 1), None)
     assert leader, "no master leads"
     named = {
-        name: urlsplit(get(address, port, "/master/redirect", login=operator).headers.get("location", "")).hostname
+        name: urlsplit(
+            get(address, port, "/master/redirect", login=operator, seconds=SECONDS).headers.get("location", "")
+        ).hostname
         for name, address in nodes.items()
     }
     assert set(named.values()) == {leader}, f"leader is {leader}, named are: {named}"

@@ -11,6 +11,7 @@ from bootstrap.base import paths
 from bootstrap.contracts import sites
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.settling import settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.health.net import Login, get
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster, Node
@@ -26,6 +27,7 @@ docker --config "$folder" pull --quiet {image}
 """
 
 
+@early
 def test_login(node: Node, cluster: Cluster, made: Plan, secrets: Secrets) -> None:
     """The agents' login can read images. Nothing is visible without a login"""
     where = str(node.address), cluster.port(ROLE, "https")

@@ -12,6 +12,7 @@ from kazoo.security import make_digest_acl
 
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
 from bootstrap.contracts.settling import Sample, settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import ROLE, may_write, session
 from bootstrap.health import zookeeper
 from bootstrap.health.net import ask
@@ -84,6 +85,7 @@ def test_configuration_in_force(
     assert not wrong, "; ".join(wrong)
 
 
+@early
 def test_words(node: Node, ports: dict[str, Port], component_settings: Callable[[str], dict[str, Any]]) -> None:
     """It answers the commands for health checks, and no others"""
     allowed = component_settings("zookeeper")["config"]["4lw.commands.whitelist"].split(",")
@@ -109,6 +111,7 @@ def test_ensemble(cluster: Cluster, monitors: Sample[dict[str, dict[str, str]]])
     assert int(float(monitors()[leaders[0]]["zk_synced_followers"])) == members - 1
 
 
+@early
 def test_written_here_read_there(cluster: Cluster, repair: str) -> None:
     """A write on one member can be read on all others with the password, and not without it"""
     writer, *others = cluster.with_role(ROLE)
@@ -125,6 +128,7 @@ def test_written_here_read_there(cluster: Cluster, repair: str) -> None:
                 assert found == text, f"{member.name} has another text"
 
 
+@early
 def test_closed_trees(cluster: Cluster, made: Plan, repair: str) -> None:
     """Only the repair login writes at the top, and only its owner into the tree of a service"""
     with session(cluster) as client:

@@ -6,7 +6,6 @@ counts as green unless every collected check has a result, every node has a chec
 
 from __future__ import annotations
 
-import bisect
 import contextlib
 import json
 import os
@@ -97,7 +96,6 @@ class _Results:
         """Read until pytest ends. Report each failed check at once, and each role when all its checks have run."""
         done: Counter[str] = Counter()
         passed: Counter[str] = Counter()
-        places: list[int] = []
         with events:
             self.awaited.update(json.loads(events.readline() or "{}"))
             for line in events:
@@ -105,10 +103,8 @@ class _Results:
                 if "delay" in event:
                     progress("", event["delay"])
                     continue
-                place = event.pop("place", len(places))
                 check = Check(**event)
-                self.checks.insert(bisect.bisect(places, place), check)
-                bisect.insort(places, place)
+                self.checks.append(check)
                 done[check.role] += 1
                 passed[check.role] += not check.why
                 if check.why:

@@ -47,6 +47,33 @@ def test_follows(node):
     """It follows"""
     assert answers.pop(), "no leader takes SECRET"
 '''
+EARLY = """
+import threading, pytest
+from bootstrap.contracts.side_by_side import early
+
+together = threading.Barrier(3, timeout=30)
+
+@pytest.fixture(scope="module")
+def needed():
+    pytest.fail("is away")
+
+def test_in_turn(node):
+    together.wait()
+
+@early
+def test_fails(node):
+    together.wait()
+    pytest.fail(f"{node.name} is open")
+
+@early
+def test_asserts(cluster):
+    together.wait()
+    assert not cluster, "is wrong"
+
+@early
+def test_setup(needed):
+    pass
+"""
 FAILING = '''
 import pytest
 
@@ -242,10 +269,10 @@ def test_one_reason_for_many_failures_is_reported_once() -> None:
     assert error.lines == ("agent-1: 14 checks: no answer", "agent-2: check 1 (base): no answer")
 
 
-def test_slow_roles_run_first_and_keep_their_place_in_the_verdict(small: Cluster, contracts: Any) -> None:
-    verdict, messages = run(small, contracts(base=GOOD, marathon=GOOD), nodes=["control-1"])
-    assert [text.partition(":")[0] for _, text in messages if "passed" in text] == ["marathon", "base"]
-    assert [check.role for check in verdict.checks] == ["base", "marathon"]
+def test_early_checks_run_once_and_together_and_fail_at_their_place(small: Cluster, contracts: Any) -> None:
+    verdict, _ = run(small, contracts(base=GOOD, marathon=EARLY), nodes=["control-1"])
+    assert not verdict.broken
+    assert [check.why for check in verdict.checks] == ["", "", "control-1 is open", "is wrong", "is away"]
 
 
 @pytest.mark.parametrize("dies", [False, True])
