@@ -278,12 +278,13 @@ def test_a_task_has_no_client_and_notices_a_removal(framework: MesosFramework, i
     assert framework.wait(task, "TASK_FAILED")["message"] == "Container exited with status 137"
 
 
-def test_a_health_command_ends_at_its_timeout(framework: MesosFramework, image: str) -> None:
+@pytest.mark.parametrize("seconds", [0.001, 1], ids=["before its start", "while it runs"])
+def test_a_health_command_ends_at_its_timeout(framework: MesosFramework, image: str, seconds: float) -> None:
     check = health("COMMAND", shell=True, value="sleep 777 | cat; true")
-    check |= {"timeout_seconds": 1, "interval_seconds": 600, "grace_period_seconds": 0}
+    check |= {"timeout_seconds": seconds, "interval_seconds": 600, "grace_period_seconds": 0}
     task = framework.launch_docker(AGENT, image, "exec sleep 600", health_check=check)
     sick = framework.wait(task, "TASK_RUNNING", healthy=False)
-    assert sick["message"] == "the command: no answer within 1 s"
+    assert sick["message"] == f"the command: no answer within {seconds} s"
     assert "777" not in docker("top", container_of(sick), "-o", "pid,args").split()
     framework.kill(task, grace_seconds=0)
     framework.wait(task, "TASK_KILLED")

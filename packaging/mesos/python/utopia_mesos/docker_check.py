@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from .docker_attach import copy_output
-from .exec_docker import POLL_SECONDS, attached, call
+from .exec_docker import POLL_SECONDS, attached, call, pid_of
 from .exec_processes import Processes
 
 
@@ -18,7 +18,7 @@ def exit_status(docker_socket: str, container: str, words: list[str], timeout: f
         copy_output(attached(docker_socket, f"{path}/start", {"Detach": False, "Tty": False}), deadline=deadline)
         return _ended(docker_socket, path, deadline)
     except TimeoutError:  # Docker would let it run on, and each check would add another
-        if pid := call(docker_socket, "GET", f"{path}/json")["Pid"]:
+        if pid := pid_of(docker_socket, path):
             Processes(pid, container).kill()
         raise
 

@@ -121,7 +121,7 @@ class Command:
         Read meanwhile. If a quick command has exited, Docker answers only after its output is read, or dropped.
         """
         with ThreadPoolExecutor(1) as pool:
-            asking = pool.submit(self._pid)
+            asking = pool.submit(pid_of, self._docker, self._path)
             while not asking.done() and not self.output_ended and len(self.buffered) < MOST_BUFFERED:
                 self._wait_for_output(POLL_SECONDS)
             if pid := asking.result():
@@ -137,15 +137,16 @@ class Command:
         if select.select([self.stream], [], [], seconds)[0]:
             self.read()
 
-    def _pid(self) -> int:
-        """Wait for the start. Return 0 if it has failed."""
-        end = time.monotonic() + START_SECONDS
-        while time.monotonic() < end:
-            state = call(self._docker, "GET", f"{self._path}/json")
-            if state["Pid"] or state["ExitCode"] is not None:
-                return int(state["Pid"])
-            time.sleep(POLL_SECONDS)
-        raise DockerError(f"Docker has not started the command within {START_SECONDS:g} s")
+
+def pid_of(docker_socket: str, path: str) -> int:
+    """Wait for the start of an exec instance. Return 0 if it has failed. Raise DockerError."""
+    end = time.monotonic() + START_SECONDS
+    while time.monotonic() < end:
+        state = call(docker_socket, "GET", f"{path}/json")
+        if state["Pid"] or state["ExitCode"] is not None:
+            return int(state["Pid"])
+        time.sleep(POLL_SECONDS)
+    raise DockerError(f"Docker has not started the command within {START_SECONDS:g} s")
 
 
 def start(docker_socket: str, request: Request) -> Command:
