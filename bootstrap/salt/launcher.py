@@ -5,8 +5,10 @@ A node has this file under the name of each program.
 
 from __future__ import annotations
 
+import copy
 import ctypes
 import functools
+import gc
 import importlib
 import os
 import ssl
@@ -18,6 +20,8 @@ from typing import Any
 
 _SCAN_OPTIONS = ("cython_enable", "enable_zip_modules", "optimization_order")
 _SCAN_RESULTS = ("file_mapping", "suffix_map", "suffix_order")
+_OF_JOBS = ("salt.state", "salt.utils.state", "salt.utils.systemd", "salt.utils.pkg.deb", "salt.modules.file")
+_NEW_OBJECTS = 5000  # between two collections
 
 
 def clear_errors_before_io() -> None:
@@ -45,11 +49,12 @@ def _remember_modules() -> None:
     loaders = importlib.import_module("salt.loader.lazy").LazyLoader
     scan = loaders._refresh_file_mapping
     known: dict[str, tuple[list[set[str]], list[Any]]] = {}
+    own, fixed = f"{sysconfig.get_path('purelib')}/salt/", set[str]()  # a new Salt is restarted
 
     def refresh(loader: Any) -> None:
         options = [loader.opts.get(name) for name in _SCAN_OPTIONS]
         kind = repr((loader.module_dirs, sorted(loader.disabled), loader.static_modules, options))
-        files = [_names(folder) for folder in loader.module_dirs]
+        files = [fixed if folder.startswith(own) else _names(folder) for folder in loader.module_dirs]
         if (before := known.get(kind)) and before[0] == files:
             for name, result in zip(_SCAN_RESULTS, before[1], strict=True):
                 setattr(loader, name, result.copy())
@@ -75,10 +80,77 @@ def _remember_extensions() -> None:
     points.iter_entry_points = lambda group, name=None: known(packages.stat().st_mtime_ns, group, name)
 
 
-def _main(program: str) -> Any:
+def _remember_keys() -> None:
+    """Let Salt check the primes of a private key once. It does so for each connection, which takes 80 ms."""
+    keys = importlib.import_module("salt.crypt").PrivateKey
+    load = keys.__init__
+
+    @functools.lru_cache(maxsize=8)
+    def loaded(*args: Any, **options: Any) -> Any:
+        key = object.__new__(keys)
+        load(key, *args, **options)
+        return vars(key)
+
+    keys.__init__ = lambda key, *args, **options: vars(key).update(loaded(*args, **options))
+
+
+def _remember_grains() -> None:
+    """Let the master collect the facts of its machine once, not several times in each process. No state sees them."""
+    loader: Any = importlib.import_module("salt.loader")
+    collect, known = loader.grains, {}
+
+    def grains(opts: Any, *args: Any, **options: Any) -> Any:
+        if (name := opts.get("id")) not in known or args or options:
+            known[name] = collect(opts, *args, **options)
+        return copy.deepcopy(known[name])
+
+    loader.grains = grains
+
+
+def _count_no_options() -> None:
+    """For each `if opts:`, Salt would look up all of its 350 options."""
+    importlib.import_module("salt.utils.optsdict").OptsDict.__bool__ = lambda opts: "id" in opts or len(opts) > 0
+
+
+def _prepare_jobs() -> None:
+    """Let the minion import and search once what each job, a copy of its process, would need."""
+    minions, loader = importlib.import_module("salt.minion").Minion, importlib.import_module("salt.loader")
+    set_up = minions._setup_core
+
+    def set_up_more(minion: Any) -> None:
+        set_up(minion)
+        for name in _OF_JOBS:
+            importlib.import_module(name)
+        loader.states(minion.opts, minion.functions, minion.utils, loader.serializers(minion.opts))
+        loader.render(minion.opts, minion.functions)
+        loader.proxy(minion.opts)
+
+    minions._setup_core = set_up_more
+
+
+def _import_salt() -> Any:
+    """Return Salt's programs. The garbage collector leaves modules alone, and in a job all that it has inherited."""
+    gc.disable()
+    sys.modules["git"] = None  # type: ignore[assignment]  # only for gitfs, and its import starts a program
     scripts = importlib.import_module("salt.scripts")
+    importlib.import_module("salt.minion")
+    gc.freeze()
+    gc.set_threshold(_NEW_OBJECTS)
+    gc.enable()
+    os.register_at_fork(after_in_child=gc.freeze)
+    return scripts
+
+
+def _main(program: str) -> Any:
+    scripts = _import_salt()
     _remember_modules()
     _remember_extensions()
+    _remember_keys()
+    _count_no_options()
+    if program == "salt-minion":
+        _prepare_jobs()
+    else:
+        _remember_grains()
     if program == "salt-api":
         clear_errors_before_io()
     return getattr(scripts, program.replace("-", "_"))()

@@ -44,3 +44,24 @@ def test_added_removed_and_disabled_modules_are_noticed_and_nothing_else_is_sear
     assert remembered == plain
     assert [seen[-1] for seen in plain] == [False, False, True, True, False]
     assert scans == 0
+
+
+KEYS = """
+import runpy, sys
+import salt.crypt, salt.exceptions
+
+runpy.run_path(sys.argv[1])["_remember_keys"]()
+(one, public), (other, _) = salt.crypt.gen_keys(2048), salt.crypt.gen_keys(2048)
+first, again, rotated = map(salt.crypt.PrivateKey.from_str, (one, one, other))
+verify = salt.crypt.PublicKey.from_str(public).verify
+print(first.key is again.key, verify(b"job", again.sign(b"job")), verify(b"job", rotated.sign(b"job")))
+try:
+    salt.crypt.PrivateKey.from_str(one[:200])
+except salt.exceptions.InvalidKeyError:
+    print("rejected")
+"""
+
+
+def test_a_key_is_loaded_once_and_never_stands_for_another():
+    command = [salt_venv.ensure() / "bin" / "python", "-BP", "-c", KEYS, launcher.__file__]
+    assert subprocess.check_output(command, text=True).split() == ["True", "True", "False", "rejected"]
