@@ -77,6 +77,8 @@ class _Bootstrap:
         # Minions start together with the master: they retry until it answers.
         with ThreadPoolExecutor(max_workers=2) as pool:
             master = pool.submit(self._serve, wanted, seen)
+            if prints:  # a master that stops would lose the first request of a minion, which then waits for a minute
+                master.result()
             minions = pool.submit(self._visit, wanted, wrong)
             master.result()
             minions.result()

@@ -172,6 +172,17 @@ def test_when_all_is_right_nobody_is_visited_and_nothing_changes(lab: Any) -> No
     assert set(lab.hosts.puts) | {node for node, _command in lab.hosts.ran} == {"admin-1"}
 
 
+def test_minions_restart_only_after_a_master_that_was_running(lab: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    def serve(*_arguments: Any) -> None:
+        raise SaltError("not restarted")
+
+    monkeypatch.setattr(phase_salt._Bootstrap, "_serve", serve)
+    del lab.salt.prints["agent-1"]
+    with pytest.raises(SaltError, match="not restarted"):
+        run(lab)
+    assert lab.hosts.puts == []
+
+
 def test_states_are_not_checked_if_no_role_follows(lab: Any) -> None:
     lab.context.applies_roles = False
     assert not any(run(lab).changes.values())
