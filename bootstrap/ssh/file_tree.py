@@ -16,21 +16,25 @@ _PATH = re.compile(r"(/[A-Za-z0-9@_+][A-Za-z0-9@._+-]*|/\.[a-z][A-Za-z0-9._-]*)+
 # Read the archive, then rename. A file is always complete: the old one or the new one. Equal files stay.
 # The others are printed as "changed PATH" and collected in $changed.
 # Times are not kept: Salt's file server treats a file with the old time as unchanged.
+# Every Debian has Perl. The shell would start up to four programs for each of hundreds of files.
+_RENAME = f"""
+sub held {{
+  open(my $file, "<:raw", $_[0]) or die "cannot read $_[0]: $!\\n";
+  local $/;
+  (stat $file)[2] . " " . <$file>;
+}}
+while (<STDIN>) {{
+  m{{^(.*)\\Q{_SUFFIX}\\E$}} or next;
+  my ($new, $old) = ("/$1{_SUFFIX}", "/$1");
+  if (-f $old && held($new) eq held($old)) {{ unlink $new or die "cannot remove $new: $!\\n"; next }}
+  rename $new, $old or die "cannot replace $old: $!\\n";
+  print " $old";
+}}"""
 UNPACK = f"""\
 umask 022
-changed=
 names=$(tar --extract --verbose --preserve-permissions --no-same-owner --touch --directory=/ --file=-)
-for name in $names; do
-  case $name in *{_SUFFIX}) ;; *) continue ;; esac
-  new=/$name old=/${{name%{_SUFFIX}}}
-  if [ -f "$old" ] && cmp -s -- "$new" "$old" && [ "$(stat -c %a -- "$new")" = "$(stat -c %a -- "$old")" ]; then
-    rm -f -- "$new"
-  else
-    mv -fT -- "$new" "$old"
-    changed="$changed $old"
-    echo "changed $old"
-  fi
-done
+changed=$(echo "$names" | LC_ALL=C perl -e '{_RENAME}')
+for name in $changed; do echo "changed $name"; done
 """
 
 
