@@ -3,6 +3,7 @@
 from pathlib import Path
 
 OURS = Path("/etc/systemd/system")
+PACKAGED = Path("/lib/systemd/system")
 
 
 def running(name):
@@ -14,10 +15,32 @@ def running(name):
         return _result(name, True, "runs, and starts at boot")
     if __opts__["test"]:
         return _result(name, None, "would be started")
-    done = __salt__["cmd.run_all"](["systemctl", "enable", "--quiet", "--now", name], python_shell=False)
+    done = _start(name)
     if done["retcode"]:
         return _result(name, False, f"systemd could not start {name}: {done['stderr'] or done['stdout']}")
     return _result(name, True, "started", {name: "started"})
+
+
+def _start(name):
+    """Enable and start a unit. `enable` makes systemd read all units again, which costs more than many a start."""
+    file = OURS / (name if "." in name else f"{name}.service")
+    known = _systemctl("show", "--property=FragmentPath,NeedDaemonReload", name)["stdout"].split()
+    # With --root, systemctl only creates the links.
+    if {*known} == {f"FragmentPath={file}", "NeedDaemonReload=no"} and not _enable("--root=/", name)["retcode"]:
+        done = _systemctl("start", name)
+        if done["retcode"] or __salt__["units.runs"](name):  # else systemd remembers it as disabled
+            return done
+    return _enable("--now", name)
+
+
+def _enable(*words):
+    # The links of a package's init script mean nothing beside its unit, and updating them takes two more reloads.
+    has_unit = (PACKAGED / f"{words[-1]}.service").exists()
+    return _systemctl("enable", "--quiet", *words, env={"SYSTEMCTL_SKIP_SYSV": str(int(has_unit))})
+
+
+def _systemctl(*words, **options):
+    return __salt__["cmd.run_all"](["systemctl", *words], python_shell=False, **options)
 
 
 def stopped(name):

@@ -81,15 +81,36 @@ def test_a_unit_that_runs_and_starts_at_boot_needs_one_question(make, tmp_path, 
 def test_a_unit_is_started_in_one_call_if_it_does_not_run(load, runs, test, status, result, changes):
     did = []
 
-    def run(command, python_shell):
+    def run(command, **_):
         did.append(" ".join(command))
         return {"retcode": status, "stdout": "", "stderr": "Job for nginx.service failed" if status else ""}
 
     units = load("_states/units", salt={"units.runs": lambda _: runs, "cmd.run_all": run}, test=test)
     answer = units.running("nginx")
     assert (answer["result"], answer["changes"]) == (result, changes)
-    assert did == ([] if runs or test else ["systemctl enable --quiet --now nginx"])
+    assert did[1:] == ([] if runs or test else ["systemctl enable --quiet --now nginx"])
     assert ("Job for nginx.service failed" in answer["comment"]) is bool(status)
+
+
+@pytest.mark.parametrize(
+    ("folder", "stale", "noticed", "calls"),
+    [
+        ("etc", "no", True, ["enable --quiet --root=/", "start"]),
+        ("etc", "no", False, ["enable --quiet --root=/", "start", "enable --quiet --now"]),
+        ("etc", "yes", True, ["enable --quiet --now"]),
+        ("lib", "no", True, ["enable --quiet --now"]),  # our file may have replaced the one that systemd knows
+    ],
+)
+def test_systemd_reads_all_units_again_only_if_it_knows_something_old(load, folder, stale, noticed, calls):
+    did = []
+
+    def run(command, **_):
+        did.append(" ".join(command[1:-1]))
+        return {"retcode": 0, "stdout": f"FragmentPath=/{folder}/systemd/system/x.timer\nNeedDaemonReload={stale}"}
+
+    units = load("_states/units", salt={"units.runs": lambda _: noticed and "start" in did, "cmd.run_all": run})
+    assert units.running("x.timer")["changes"] == {"x.timer": "started"}
+    assert did[1:] == calls
 
 
 def test_a_unit_is_restarted_when_what_it_watches_has_changed(load):
