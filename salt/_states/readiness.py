@@ -9,8 +9,10 @@ The pillar's `step` is set by the phase of the role:
 
 import time
 
-FIRST_PAUSE = 0.1  # seconds; doubled up to LONGEST_PAUSE
+FIRST_PAUSE = 0.1  # seconds
 LONGEST_PAUSE = 1.0
+PAUSE_SHARE = 0.03  # of the time waited so far
+PAUSES_PER_LOOK = 2  # longest ones between two looks for crashes and for another process on the port, which cost more
 CRASHES = 8  # restarts by systemd during the wait; a few are normal while other nodes are still being set up
 CRASHES_IN_ROLL = 3  # all that it needs is running
 MARKED_SECONDS = 10  # for a process that waits for its restart: enough for an election
@@ -42,26 +44,35 @@ def _wait(name, answer, timeout, unit):
     began, pause, step = time.monotonic(), FIRST_PAUSE, __pillar__.get("step")
     restarts = __salt__["readiness.restarts"](unit)
     patience = _patience(unit, answer, timeout) if step == "apply" else float("inf")
+    look = 0
     while not answer["ready"]:
         # The pillar may have another password than the previous files, or more members.
         if step == "undo" and ((problem := answer.get("problem")) or answer["mode"] == "standalone"):
             return _result(name, problem != "expired", f"{unit} answers with its previous files: {answer['detail']}")
-        squatter = __salt__["readiness.squatter"](name, unit)
-        if squatter:
-            return _result(name, False, f"{squatter}, not {name}: stop that, or move it elsewhere")
-        crashes = __salt__["readiness.restarts"](unit) - restarts
-        if crashes >= (CRASHES_IN_ROLL if step in ("restart", "undo") else CRASHES):
-            return _failure(name, f"crashed {crashes} times", answer, unit)
         waited = time.monotonic() - began
+        if waited >= min(look, patience, timeout - pause):
+            look = waited + PAUSES_PER_LOOK * LONGEST_PAUSE
+            if failure := _hopeless(name, unit, answer, restarts):
+                return failure
         if waited >= patience:
             return _deferred(name, unit, answer)
         if waited + pause > timeout:
             return _failure(name, f"was not ready within {timeout} s", answer, unit)
         __salt__["waits.note"](f"waiting for {unit}: {answer['detail']}")
         time.sleep(pause)
-        pause = min(2 * pause, LONGEST_PAUSE)
+        pause = LONGEST_PAUSE if answer.get("problem") else min(FIRST_PAUSE + waited * PAUSE_SHARE, LONGEST_PAUSE)
         answer = __salt__["readiness.probe"](name)
     return _ready(name, unit, answer)
+
+
+def _hopeless(name, unit, answer, restarts):
+    """Return the failure if waiting is of no use. `restarts`: those before the wait."""
+    if squatter := __salt__["readiness.squatter"](name, unit):
+        return _result(name, False, f"{squatter}, not {name}: stop that, or move it elsewhere")
+    crashes = __salt__["readiness.restarts"](unit) - restarts
+    if crashes >= (CRASHES_IN_ROLL if __pillar__.get("step") in ("restart", "undo") else CRASHES):
+        return _failure(name, f"crashed {crashes} times", answer, unit)
+    return None
 
 
 def _patience(unit, answer, timeout):
