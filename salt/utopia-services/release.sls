@@ -1,6 +1,8 @@
 {%- set utopia_services = pillar.settings['utopia-services'] %}
 {%- set services = pillar.artifacts.files.services %}
 {%- set release = utopia_services.folder ~ '/releases/' ~ services.sha256[:16] %}
+{%- set parts = pillar.components | select('match', 'utopia-') | reject('eq', 'utopia-services') | list %}
+{%- set folders = ['common'] + parts | map('replace', 'utopia-', '') | sort %}
 
 fetch the services:
   file.managed:
@@ -14,22 +16,32 @@ unpack the services:
     - name: >-
         set -e; rm -rf {{ release }}.new; mkdir {{ release }}.new;
         tar -xf /var/cache/utopia/artifacts/{{ services.file }} -C {{ release }}.new;
-        {{ utopia_services.folder }}/python/bin/python -m compileall -q {{ release }}.new/services;
         mv -T {{ release }}.new {{ release }}
     - mark: {{ release }}/.whole
     - require:
       - file: fetch the services
       - once: create the python environment of the services
 
+# Services cannot write their bytecode. All of it would cost each node seconds.
+compile the services of this node:
+  once.run:
+    - name: >-
+        {{ utopia_services.folder }}/python/bin/python -m compileall -q
+        {%- for folder in folders %} {{ release }}/services/{{ folder }}{% endfor %}
+        {%- if folders | intersect(['backup', 'console', 'router', 'scheduler']) %} {{ release }}/utopia/definition{% endif %}
+    - mark: {{ release }}/.compiled-{{ folders | join('-') }}
+    - require:
+      - once: unpack the services
+
 activate the release of the services:
   file.symlink:
     - name: {{ utopia_services.folder }}/current
     - target: {{ release }}
     - require:
-      - once: unpack the services
+      - once: compile the services of this node
 
 # A service restarts if this file is newer than its process. So it keeps running if its own code did not change.
-{%- for part in pillar.components if part.startswith('utopia-') and part != 'utopia-services' %}
+{%- for part in parts %}
 
 record the version of {{ part }}:
   file.managed:
