@@ -67,9 +67,9 @@ def _pack(root: Path, target: Path) -> Path:
     for path in [root, *root.rglob("*")]:
         path.chmod(0o755 if path.is_dir() or _is_program(root, path) else 0o644)
         os.utime(path, (int(epoch), int(epoch)))
-    # gzip: its result does not depend on the number of processors, and unpacking is quick. Level 9, the default, takes
-    # three times as long as level 6, for a package that is 1 % smaller.
-    binaries.run(["dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", str(root), str(target)], root)
+    # A first run waits for this package. gzip needs several times as long to pack and to unpack it.
+    compression = ("-Zzstd", "-z3", "--threads-max=1")
+    binaries.run(["dpkg-deb", "--root-owner-group", *compression, "--build", str(root), str(target)], root)
     return target
 
 
