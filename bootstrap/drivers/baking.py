@@ -11,6 +11,7 @@ import os
 import shutil
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -34,6 +35,7 @@ WORK = "/var/tmp/utopia-bake"  # noqa: S108 - a folder of root inside the contai
 _PREFIX = "utopia-bake-"  # of containers, and of their folders with inputs; then comes the key
 _CALL = ("/opt/saltstack/salt/bin/salt-call", "--local", f"--config-dir={INPUTS}/config", "--retcode-passthrough")
 _STEP_SECONDS = 1800.0
+_APART = "utopia-services"  # the longest install step. It adds no user and no package, so it runs beside the others
 
 
 def bake(
@@ -82,7 +84,10 @@ def finish(
     for artifact in artifacts.values():
         _link(artifact.path, inputs / "artifacts" / artifact.file)
     _run_script(name, "artifacts.sh", progress)
-    _apply(name, steps, progress)
+    with Steps() as both:
+        for group in ([step for step in steps if step != _APART], [step for step in steps if step == _APART]):
+            if group:
+                both.start(partial(_apply, name, group, progress))
     _run_script(name, "clean.sh", progress)
     progress("", "saving the image")
     changes = [f"CMD {json.dumps([BOOT])}", f"LABEL utopia.image={reference} {BAKE_LABEL}="]
@@ -236,9 +241,10 @@ def _install_salt(name: str, progress: Progress) -> None:
 
 
 def _apply(name: str, components: list[str], progress: Progress) -> None:
-    out = f"{WORK}/result.json"
+    out = f"{WORK}/{components[0]}.json"
     targets = ",".join(f"{component}.install" for component in components)
     command = [*_CALL, "--log-level=info", "--out=json", f"--out-file={out}", "state.apply", targets]
+    command.append("concurrent=True")
     status, tail = _execute(name, command, lambda node, text: progress(node, _step(text)), "Executing state ")
     text = attempt("exec", name, "cat", out).out
     try:

@@ -3,5 +3,8 @@
 set -eu
 bake=/run/utopia-bake
 nice sh "$bake/salt-venv/install.sh" "$bake/wheelhouse"
-# Once here, not on every machine. Python compiles what is left out if it is ever imported.
-nice /opt/saltstack/salt/bin/python -m compileall -q -x '/(libcloud|virtualenv|pygments|tests?)/' /opt/saltstack/salt/lib
+# Once here, not on every machine. Salt never imports most of its dependencies, so those get bytecode by being imported.
+python=/opt/saltstack/salt/bin/python
+packages=$(echo /opt/saltstack/salt/lib/*/site-packages)
+nice $python -m compileall -q -x '/(cloud|ssh/wrapper|tests?)/' "$packages/salt" "$packages/tornado" "$packages/zmq"
+nice $python -c 'import cheroot.ssl.builtin, cherrypy._cpwsgi_server, salt.master, salt.netapi.rest_cherrypy.app'
