@@ -205,7 +205,7 @@ bench-proof: .venv/ready  ## the CPU time of an agent's proof, on the running cl
 bench-node: .venv/ready  ## one setting of one agent against a second run, on the running cluster local
 	@$(BIN)/python tests/bench/bench_one_node.py
 
-bench-first-run: .venv/ready  ## `make cluster` from nothing, against 0.2.0; REMOVE=yes first removes ALL local machines and images
+bench-first-run: .venv/ready  ## `make cluster` from nothing, against the last release; REMOVE=yes first removes ALL local machines and images
 	@$(BIN)/python tests/bench/bench_first_run.py $(if $(filter yes,$(REMOVE)),--remove)
 
 destroy: .venv/ready  ## remove the machines of ENV

@@ -1,4 +1,4 @@
-"""Time `make cluster` on a fresh machine: the last commit against release 0.2.0, one after the other.
+"""Time `make cluster` on a fresh machine, and its second run: the last commit against the last release, in turn.
 
 Each run gets a new checkout without `.venv`, and empty caches: ours, and those of pip, Maven and npm. Docker and the
 build tools are installed before, and are not timed. The engine must have no machines or images of ours.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -20,23 +21,26 @@ sys.path.insert(0, str(Path(__file__).parents[1]))
 import clean_machine
 from older_release import COMMITS
 
+from bootstrap import __version__
 from bootstrap.base import engine, paths
 from bootstrap.drivers import image
 from bootstrap.drivers.docker_cli import docker
 
-OLDER = COMMITS["0.2.0"]
-GOAL = 0.7
+OLDER = [commit for version, commit in COMMITS.items() if version != __version__][-1]
+GOAL, GOAL_AGAIN = 0.7, 0.4
+REPEATS = 3
 COMMAND = ("make", "cluster")
 _OF_THE_CALLER = ("ENV", "MAKEFLAGS", "MAKELEVEL", "MFLAGS", "PYTHONPATH", "VIRTUAL_ENV")
 
 
 class Timing(NamedTuple):
-    """One run. `cpu`: seconds of the whole machine."""
+    """One run. `cpu`: seconds of the whole machine. `again`: median seconds of the runs that follow it."""
 
     commit: str
     status: int
     seconds: float
     cpu: float
+    again: float = 0
 
 
 def ours() -> list[str]:
@@ -76,6 +80,13 @@ def busy_seconds() -> float:
     return (user + nice + system + hard + soft) / os.sysconf("SC_CLK_TCK")
 
 
+def timed(commit: str, checkout: Path, variables: dict[str, str]) -> Timing:
+    """Run the command once."""
+    began, cpu = time.monotonic(), busy_seconds()
+    done = subprocess.run(COMMAND, cwd=checkout, env=variables, stdin=subprocess.DEVNULL, check=False)
+    return Timing(commit, done.returncode, time.monotonic() - began, busy_seconds() - cpu)
+
+
 def measure(commit: str) -> Timing:
     """Run the command in a new checkout of `commit`, and remove what it has made."""
     print(f"--- {' '.join(COMMAND)} of {commit}, at a load of {os.getloadavg()[0]:.1f}", flush=True)
@@ -86,10 +97,12 @@ def measure(commit: str) -> Timing:
         subprocess.run(["tar", "-x"], input=files, cwd=checkout, check=True)
         os.sync()
         try:
-            began, cpu = time.monotonic(), busy_seconds()
             variables = environment(Path(scratch))
-            done = subprocess.run(COMMAND, cwd=checkout, env=variables, stdin=subprocess.DEVNULL, check=False)
-            timing = Timing(commit, done.returncode, time.monotonic() - began, busy_seconds() - cpu)
+            timing = timed(commit, checkout, variables)
+            if not timing.status:
+                later = [timed(commit, checkout, variables) for _ in range(REPEATS)]
+                status = next((each.status for each in later if each.status), 0)
+                timing = timing._replace(status=status, again=statistics.median(each.seconds for each in later))
             print(f"--- {line(timing)}", flush=True)
         finally:
             clean()
@@ -99,7 +112,8 @@ def measure(commit: str) -> Timing:
 def line(timing: Timing) -> str:
     """Return the result of a run."""
     failed = f", FAILED with status {timing.status}" if timing.status else ""
-    return f"{timing.commit}: {timing.seconds:.0f} s, {timing.cpu:.0f} CPU seconds{failed}"
+    again = f", second run {timing.again:.1f} s" if timing.again else ""
+    return f"{timing.commit}: {timing.seconds:.0f} s, {timing.cpu:.0f} CPU seconds{again}{failed}"
 
 
 def main() -> int:
@@ -121,6 +135,7 @@ def main() -> int:
     if new.status or old.status:
         return 1
     print(f"{new.seconds / old.seconds:.2f} times as long; the goal is {GOAL}")
+    print(f"the second run: {new.again / old.again:.2f} times as long; the goal is {GOAL_AGAIN}")
     return 0
 
 
