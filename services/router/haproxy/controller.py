@@ -99,10 +99,13 @@ class Controller:
         return [(section, slot.name, slot.server) for section, slot in slots if slot.server]
 
     async def idle(self, stopping: Collection[str]) -> frozenset[str]:
-        """Return the stopping tasks that no process of HAProxy uses, or can still use."""
+        """Return the stopping tasks that no process of HAProxy uses, or can still use.
+
+        Return none while a reload is due, so that a deployment does not end before its settings apply.
+        """
         pid, found = self._pid, self._finished.in_present(stopping, self._told)
         workers = await old_processes.workers(self._settings.master_socket) if found else set()
-        if pid not in workers or pid != self._pid:
+        if pid not in workers or pid != self._pid or self.status.pending:
             return frozenset()
         return frozenset(self._finished.in_others(found, workers - {pid}))
 
