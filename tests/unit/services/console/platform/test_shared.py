@@ -57,3 +57,13 @@ def test_everyone_sees_the_error() -> None:
         assert source.requests == 1
 
     asyncio.run(body())
+
+
+def test_only_answers_that_are_kept_for_longer_outlast_an_expiry() -> None:
+    async def body() -> None:
+        shared, source = Shared(60), Source()
+        for expected in ([1, 2], [1, 3]):
+            assert [await shared.get("long", source.ask, 600), await shared.get("short", source.ask)] == expected
+            shared.expire()
+
+    asyncio.run(body())

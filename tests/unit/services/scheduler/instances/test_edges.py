@@ -61,3 +61,20 @@ def test_an_edge_that_never_removes_a_task_does_not_block():
             await cluster.until(stopped, "the end of the task")
 
     scenario(play, edge_patience_seconds=0.2)
+
+
+def test_a_first_deployment_ends_when_the_edges_reach_it(monkeypatch):
+    monkeypatch.setattr("services.scheduler.deployments.executor._ROUTE_SECONDS", 3600)
+
+    async def play(cluster):
+        async with cluster.leading() as leader:
+            leader.engine.edges.take(Report("edge"))
+            deployment = await cluster.deploy(one := app(**ROUTED, labels={"UTOPIA_AWAIT_EDGES": "true"}), wait=False)
+            await cluster.until(lambda: cluster.healthy(one.id) == 1, "the instance")
+            await asyncio.sleep(0.15)  # time to do the wrong thing
+            assert leader.deployments.is_locked(one.id)
+            leader.engine.edges.take(Report("edge", reached=frozenset(cluster.mesos.tasks)))
+            leader.deployments.wake(one.id)
+            await cluster.finished(deployment)
+
+    scenario(play)

@@ -25,7 +25,7 @@ from services.scheduler.mesos.client import MesosError
 
 
 class Parts:
-    def __init__(self, *instances: Instance, app: App | None = None) -> None:
+    def __init__(self, *instances: Instance, app: App | None = None, excuses: bool = False) -> None:
         self.store, self.mesos, self.published = MemoryStore(), RecordingMesos(), PublishedEvents()
         self.registry = Registry(self.store, self.published.bus, instances)
         self.failures = Failures(self.store)
@@ -40,6 +40,7 @@ class Parts:
             app_of={wanted.id: wanted}.get,
             failed=lambda some, ran: self.failed.append((some.id, ran)),
             asked=self.asked.__contains__,
+            excused=lambda _: excuses,
         )
 
     @contextlib.asynccontextmanager
@@ -228,3 +229,12 @@ def test_a_failed_acknowledgement_stops_nothing() -> None:
             assert await parts.acknowledged(1) == ["u2"]
 
     asyncio.run(run())
+
+
+@pytest.mark.parametrize("healthy", [True, False])
+def test_only_a_task_that_had_worked_is_excused(healthy: bool) -> None:
+    one = make_instance(healthy=None)
+    parts = Parts(one, excuses=True)
+    parts.statuses.handle(status(one, "TASK_RUNNING", healthy=healthy))
+    parts.statuses.handle(status(one, "TASK_FAILED"))
+    assert len(parts.failed) == (0 if healthy else 1)
