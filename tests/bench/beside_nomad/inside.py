@@ -57,10 +57,10 @@ def processes() -> list[dict[str, Any]]:
         except (FileNotFoundError, ProcessLookupError):
             continue  # it has ended
         unit = re.search(r"(?:name=systemd|^0:):.*/([^/\n]+)\.service", groups, re.M)
-        size = re.search(r"^Pss: +(\d+)", memory, re.M)
+        size = re.search(r"^Pss: +(\d+).*^Pss_Anon: +(\d+)", memory, re.M | re.S)
         if unit and size:
             ticks = sum(map(int, stat.rpartition(")")[2].split()[11:15]))
-            figures = {"pss": int(size[1]) / 1024, "cpu": ticks / os.sysconf("SC_CLK_TCK")}
+            figures = {"pss": int(size[1]) / 1024, "anon": int(size[2]) / 1024, "cpu": ticks / os.sysconf("SC_CLK_TCK")}
             found.append({"unit": unit[1], "pid": int(folder.name), "fork_server": forks, **figures})
     return found
 

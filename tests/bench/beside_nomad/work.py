@@ -20,6 +20,7 @@ _ROLLS = {1: Row("replace ten; Nomad with one canary, s", 0.9), 10: Row("replace
 _KILLED = Row("a killed container is healthy again, s", 0.9)
 _HELPERS = Row("processes beside each task, MiB of PSS", 0.4)
 _MEMORY = Row("idle control plane and agent, MiB of PSS", 3)
+_ANONYMOUS = Row("the same, without pages of files")
 _CPU = Row("the same, CPU seconds a minute")
 _CORE = ("zookeeper", "mesos-master", "utopia-scheduler", "utopia-console", "mesos-agent")
 _AGENTS = {"mesos-agent": "utopia", "mesos-tasks": "utopia", UNIT: "nomad"}
@@ -33,7 +34,8 @@ def idle(machines: Machines, results: Results, seconds: float) -> None:
     time.sleep(seconds)
     after, minutes = _usage(machines, "cpu"), (time.monotonic() - began) / 60
     cpu = {unit: (after[unit] - before[unit]) / minutes for unit in after}
-    for row, figures in ((_MEMORY, dict(_usage(machines, "pss"))), (_CPU, cpu)):
+    rows = {_MEMORY: dict(_usage(machines, "pss")), _ANONYMOUS: dict(_usage(machines, "anon")), _CPU: cpu}
+    for row, figures in rows.items():
         results.note(row, "utopia", sum(figures[unit] for unit in _CORE))
         for unit in _CORE:
             results.note(row.part(unit), "utopia", figures[unit])
