@@ -24,7 +24,7 @@ from bootstrap.base import paths
 from bootstrap.base.process import Result
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.ssh.hosts import Hosts
-from bootstrap.topology import config, plan, wireguard
+from bootstrap.topology import config, peers, plan, wireguard
 from bootstrap.topology.model import Machine
 
 COMMON = "172.30.10.30"
@@ -90,7 +90,8 @@ class Site:
     def render(self, node: str, template: str) -> str:
         pillar = {**self.plan.pillar, **self.plan.node_pillar[node]}
         loaded = jinja2.Template((paths.SALT / template).read_text(), extensions=["jinja2.ext.do"])
-        return loaded.render(pillar=pillar, firewall=pillar["settings"]["firewall"]) + "\n"
+        salt = {"peers.read": lambda: peers.of(self.plan)}
+        return loaded.render(pillar=pillar, salt=salt, firewall=pillar["settings"]["firewall"]) + "\n"
 
     def run(self, step: Callable[..., PhaseResult], *dead: str) -> set[str]:
         """Run a function of bootstrap.phases.wireguard. Return the nodes that changed."""

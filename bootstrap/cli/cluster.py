@@ -111,6 +111,7 @@ def _execute(context: Context, phases: tuple[Phase, ...], report: Report) -> Out
     from bootstrap.state import placement, state_folder
 
     if not state_folder.belongs_to(context.cluster) or not placement.due(context.cluster, context.accept_change):
+        context.may_spare = True
         return run_operation(context, phases, report, sets_up=True)
     from bootstrap.cli import _fresh
     from bootstrap.operations.growth import start

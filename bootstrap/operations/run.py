@@ -12,7 +12,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, ReleaseError
 from bootstrap.base.report import Report
 from bootstrap.operations import LOG, address
-from bootstrap.phases import Context, custody, machines, pinned, state_copy, upgrade
+from bootstrap.phases import Context, custody, machines, peers, pinned, state_copy, upgrade
 from bootstrap.phases.execute import Outcome, exclusive, execute
 from bootstrap.state import placement, state_folder
 from bootstrap.state.journal import Journal
@@ -30,6 +30,7 @@ def run_operation(
     plan = context.plan if sets_up else replace(context.plan, phases=tuple(phases))
     if not (sets_up or context.restores):
         _require_this_release(plan)
+    context.may_spare = context.may_spare and peers.are_complete(context, phases)
     folder = paths.state_dir(plan.env)
     with exclusive(folder), closing(context), custody.held(context, report.warning, now=False):
         if context.restores:  # it replaces the folder, and phase machines guards the new machines
@@ -47,6 +48,8 @@ def run_operation(
             upgrade.finish(context, {phase.name for phase in outcome.phases if not phase.error})
         if sets_up or context.leaving or context.restores:
             _record_roles(context, phases, outcome)
+        if not any(phase.error for phase in outcome.phases):
+            peers.keep_marks(context)
     return outcome
 
 

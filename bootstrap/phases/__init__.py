@@ -100,6 +100,9 @@ class Context:
         self.progress = progress
         self.applies_roles = True  # whether phases of roles follow
         self.settled = False  # phase salt found that all states hold: phases of roles have nothing to do
+        self.may_spare = False  # whether this run applies all states, and needs nothing else of them (peers.py)
+        self.spared: frozenset[str] = frozenset()  # nodes that only needed the new lists of nodes
+        self.marks: Mapping[str, str] = {}  # node -> what it has applied, if this run succeeds
         self._lock = threading.RLock()
         self._machines: tuple[Machine, ...] | None = None
         self._hosts: Hosts | None = None
@@ -239,8 +242,10 @@ class Context:
         """Return our states and the operator's. They are read once, so an edit during a run has no effect."""
         from bootstrap.base import paths
         from bootstrap.salt import files as salt_files
+        from bootstrap.topology import peers
 
-        return salt_files.states(paths.SALT) | salt_files.own_states(self.cluster.state_files)
+        ours = salt_files.states(paths.SALT) | salt_files.peers(peers.of(self.plan))
+        return ours | salt_files.own_states(self.cluster.state_files)
 
     @cached_property
     def state_sums(self) -> Mapping[str, str]:

@@ -24,6 +24,7 @@ from bootstrap.phases import (
     firewall,
     focus,
     machines,
+    peers,
     preflight,
     role,
     salt,
@@ -195,6 +196,8 @@ def _run(phase: Phase, context: Context, journal: Journal) -> PhaseOutcome:
     if phase.kind in _ON_PRESENT_NODES:
         needless = context.focus is not None and phase.kind in focus.KINDS and phase.name not in context.focus
         phase = replace(phase, nodes=() if needless else context.present(phase.nodes))
+    if phase.kind in peers.KINDS:
+        phase = replace(phase, nodes=tuple(node for node in phase.nodes if node not in context.spared))
     context.progress(phase.name, f"on {amount(len(phase.nodes), 'node')}", kind=Kind.START)
     journal.write("phase-start", phase=phase.name)
     started = time.monotonic()

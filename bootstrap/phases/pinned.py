@@ -16,7 +16,7 @@ from bootstrap.base.errors import MachinesError, OperatorError, RefusedError, Un
 from bootstrap.base.events import amount
 from bootstrap.phases import Context, state_copy
 from bootstrap.phases.live.scheduler import Scheduler
-from bootstrap.salt.files import BIN, PILLAR
+from bootstrap.salt.files import BIN, PEERS, PILLAR
 from bootstrap.ssh import known_hosts
 from bootstrap.state import node_records, pinned_values, placement
 from bootstrap.topology import ensemble_record
@@ -36,7 +36,8 @@ def read(path):
 folder = pathlib.Path(sys.argv[1])
 try:
     pillar = read(folder / "cluster.sls")
-    nodes = {host["name"]: read(folder / "nodes" / (host["name"] + ".sls"))["node"] for host in pillar["hosts"]}
+    hosts = pillar.get("hosts") or json.loads(pathlib.Path(sys.argv[2]).read_bytes())["hosts"]
+    nodes = {host["name"]: read(folder / "nodes" / (host["name"] + ".sls"))["node"] for host in hosts}
     print(json.dumps({**pillar, "nodes": nodes}))
 except (FileNotFoundError, ValueError, KeyError):
     pass
@@ -73,7 +74,7 @@ def _served(context: Context) -> Given | None:
     """Return what the admin node gives to the nodes that were set up, or None if it has no pillar."""
     if state_copy.admin_of(context.cluster) not in context.hosts.nodes:
         return None
-    reader = shlex.join([f"{BIN}/python", "-I", "-c", _READER, PILLAR])
+    reader = shlex.join([f"{BIN}/python", "-I", "-c", _READER, PILLAR, PEERS])
     text = state_copy.on_admin(context, f"[ ! -x {BIN}/python ] || {reader}")
     if not text.strip():
         return None

@@ -17,7 +17,7 @@ from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError, all_or_raise
 from bootstrap.base.events import READY, brief
 from bootstrap.base.process import Result
-from bootstrap.phases import Context, PhaseResult, focus, key_record, salt_wanted, switch, upgrade, wireguard
+from bootstrap.phases import Context, PhaseResult, focus, key_record, peers, salt_wanted, switch, upgrade, wireguard
 from bootstrap.phases.salt_wanted import Wanted
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import install as salt_install
@@ -67,11 +67,13 @@ class _Bootstrap:
             found = pool.submit(self._look_at_master, wanted)
             prints, seen = asked.result(), found.result()
         self._refuse_other_state(wanted, seen)
-        if any(path.startswith(salt_files.PILLAR) for path in salt_master.difference(wanted.served, seen).files):
+        new = salt_master.difference(wanted.served, seen).files
+        if any(path.startswith(salt_files.PILLAR) for path in new):
             self.warnings += switch.begin(self.context)  # no provider changes without a new pillar
         pinned_values.keep(self.context.cluster)
         self.context.share_state()  # first, so that no interruption loses a secret that a node has
         upgrade.begin(self.context)
+        converged = peers.take_marks(self.context, wanted.served)
         upgrading = bool(self.context.cluster.upgrade_from)  # a fingerprint does not show an older Salt
         wrong = [node for node in self.nodes if upgrading or not _right(prints.get(node), wanted, node)]
         # Minions start together with the master: they retry until it answers.
@@ -85,6 +87,9 @@ class _Bootstrap:
         if wrong or self.restarted:
             prints |= self._await(self.nodes if self.restarted else wrong, wanted)
         self._sync([node for node in self.nodes if prints[node]["modules"] != wanted.modules], wanted)
+        if salt_files.PEERS in new:
+            untouched = [node for node in converged if node not in wrong and not self.changes.get(node)]
+            self.changes |= peers.update(self.context, self.progress, untouched)
         if self.context.applies_roles and self.context.has_few_nodes:
             self.context.focus = focus.find(self.context, self.nodes)
         elif self.context.applies_roles and not any(self.changes.values()):

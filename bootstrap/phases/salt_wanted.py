@@ -14,8 +14,8 @@ from bootstrap.salt import files as salt_files
 from bootstrap.salt import keys as salt_keys
 from bootstrap.salt.files import Files
 from bootstrap.state import lineage, rotation, secrets_key
-from bootstrap.topology import backup, edge_address
-from bootstrap.topology.model import ADMIN_ROLE
+from bootstrap.topology import backup, edge_address, peers
+from bootstrap.topology.model import ADMIN_ROLE, OWN_STATES
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +77,9 @@ def derive(context: Context, nodes: Sequence[str], repository: Repository | None
 def _pillar(context: Context, repository: Repository | None) -> dict[str, tuple[bytes, int]]:
     plan, ring = context.plan, secrets_key.read(context.cluster.env)
     files = {name: artifact.as_pillar() for name, artifact in context.artifacts.items()}
-    cluster = {**plan.pillar, "artifacts": {**plan.pillar["artifacts"], "files": files}}
+    folder = f"{salt_files.STATES}/{OWN_STATES}/"
+    own = (text for path, (text, _mode) in context.state_files.items() if path.startswith(folder))
+    cluster = {**peers.pillar_without(plan, own), "artifacts": {**plan.pillar["artifacts"], "files": files}}
     if repository is not None:
         cluster["packages"] = repository.as_pillar(plan.pillar["artifacts"]["url"])
     others = rotation.other_passwords(plan.env)

@@ -22,6 +22,8 @@ Files = Mapping[str, tuple[bytes, int]]
 BIN = "/opt/saltstack/salt/bin"
 STATES = "/srv/utopia/salt"
 PILLAR = "/srv/utopia/pillar"
+PEERS = f"{STATES}/peers.json"  # see topology/peers.py
+CONVERGED = "/srv/utopia/converged"  # see phases/peers.py
 ARTIFACTS = "/srv/utopia/artifacts"
 ACCEPTED = "/etc/salt/pki/master/minions"
 TLS = "/etc/utopia/tls"
@@ -73,6 +75,11 @@ def states(folder: Path) -> dict[str, tuple[bytes, int]]:
 def own_states(found: Mapping[str, Path]) -> dict[str, tuple[bytes, int]]:
     """Return the operator's states as the master serves them. `found`: `Cluster.state_files`."""
     return {f"{STATES}/{OWN_STATES}/{name}": (path.read_bytes(), 0o600) for name, path in found.items()}
+
+
+def peers(lists: Mapping[str, Any]) -> dict[str, tuple[bytes, int]]:
+    """Return the lists of nodes as a file beside the states, which a node fetches only when it has changed."""
+    return {PEERS: (json.dumps(lists, separators=(",", ":")).encode(), 0o644)}
 
 
 def state_sums(folder: Path) -> dict[str, str]:

@@ -23,7 +23,8 @@ _FIXED = (
 def others():
     """Return their lines. One that gives a name of ours another address becomes a comment; its other names stay."""
     domain, registry = __pillar__["domain"], __pillar__["registry"]
-    ours = {host["name"] + end: host["address"] for host in __pillar__["hosts"] for end in ("", f".{domain}")}
+    hosts = __salt__["peers.read"]()["hosts"]
+    ours = {host["name"] + end: host["address"] for host in hosts for end in ("", f".{domain}")}
     if registry:
         ours[registry["host"]] = registry["address"]
     return _others(ours, domain)

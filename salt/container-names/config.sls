@@ -1,5 +1,12 @@
 {%- set names = pillar.settings['container-names'] %}
 
+list the nodes for containers:
+  file.managed:
+    - name: /etc/utopia/container-hosts
+    - source: salt://container-names/files/container-hosts
+    - template: jinja
+    - mode: '0644'
+
 configure the name server for containers:
   file.managed:
     - name: /etc/utopia/container-names.conf

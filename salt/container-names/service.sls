@@ -39,6 +39,13 @@ start {{ unit }}:
       - file: {{ file }}
 {%- endfor %}
 
+reload container-names when the nodes have changed:
+  restart.reloaded:
+    - name: container-names
+    - files: [/etc/utopia/container-hosts]
+    - require:
+      - units: start container-names
+
 wait until container-names is ready:
   readiness.wait:
     - name: container-names

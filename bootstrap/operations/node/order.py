@@ -38,6 +38,7 @@ class Operation(Context):
         self.order = order
         self.leaving = order.nodes if order.action in DESTRUCTIVE else ()
         self.skips_dead = bool(self.leaving)
+        self.may_spare = order.action == "remove"
         self.changes_nodes = bool(self.leaving)  # a drain applies no states, and may prepare a pinned change
         self.accept_downtime = (*order.accepted, *(name for name in order.lost if name not in order.after.roles))
 

@@ -21,7 +21,7 @@ from bootstrap.topology.plan import Plan
 
 OF_ADMIN = (
     *("/var/lib/utopia/shared-state", "/srv/utopia/pillar", "/etc/salt/pki/master", "/etc/salt/api-users"),
-    "/etc/utopia/tls",
+    *("/etc/utopia/tls", "/srv/utopia/converged"),
 )
 # Of every node: the key of its minion, and what Salt keeps of the pillar and of replaced files.
 _EVERYWHERE = (

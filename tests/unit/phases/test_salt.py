@@ -126,6 +126,7 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
     context = SimpleNamespace(
         applies_roles=True,
         settled=False,
+        may_spare=False,
         has_few_nodes=False,
         present=tuple,
         share_state=lambda: None,

@@ -25,9 +25,10 @@ def written(load, tmp_path):
 
     def write(text, nodes=2):
         hosts = [{"name": f"n{n}", "address": f"10.0.0.{n}"} for n in range(1, nodes + 1)]
-        module.__pillar__.update(domain="lab", hosts=hosts, registry={"host": "registry.lab", "address": "10.0.0.1"})
+        module.__pillar__.update(domain="lab", registry={"host": "registry.lab", "address": "10.0.0.1"})
+        module.__salt__.update({"peers.read": lambda: {"hosts": hosts}, "hosts_file.others": module.others})
         module.FILE.write_text(text)
-        return TEMPLATE.render(pillar=module.__pillar__, salt={"hosts_file.others": module.others}, shared=True)
+        return TEMPLATE.render(pillar=module.__pillar__, salt=module.__salt__, shared=True)
 
     return write
 

@@ -1,0 +1,65 @@
+"""Spare nodes their states if only agents have come or gone. One job gives them the new lists instead.
+
+After a complete run, the admin node has a mark for each node: a hash of its pillar data and the states. Phase `salt`
+takes the marks away. So after a failure or an interruption, the next run spares no node.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import zlib
+from collections.abc import Callable, Collection, Sequence
+
+from bootstrap.base.events import amount
+from bootstrap.phases import Context, state_copy
+from bootstrap.phases.upgrade import CHANGING
+from bootstrap.salt.files import CONVERGED, PEERS, PILLAR, STATES, Files, files_hash
+from bootstrap.topology import peers
+from bootstrap.topology.plan import Phase
+
+KINDS = ("role", "firewall")  # of the phases that leave spared nodes out
+_TAKE = f"if [ -e {CONVERGED} ]; then cat {CONVERGED} && rm {CONVERGED}; fi"
+_KEEP = f"umask 077; cat >{CONVERGED}"
+_SECONDS = 120.0
+_NODES_PER_JOB = 200  # each agent connects to the scheduler again
+
+
+def are_complete(context: Context, phases: Sequence[Phase]) -> bool:
+    """Return whether the phases apply all states of the plan."""
+    return {each.name for each in context.plan.phases if each.kind in CHANGING} <= {each.name for each in phases}
+
+
+def take_marks(context: Context, served: Files) -> list[str]:
+    """Return the nodes that have applied all these files, apart from the lists. Call this before they are served."""
+    before = set(state_copy.on_admin(context, _TAKE).split())
+    if not context.may_spare:
+        return []
+    paths = [path for path in served if path.startswith((f"{STATES}/", f"{PILLAR}/cluster.sls")) and path != PEERS]
+    shared = files_hash({path: served[path] for path in paths})
+    marks = {node: files_hash({shared: served[f"{PILLAR}/nodes/{node}.sls"]}) for node in context.plan.node_pillar}
+    context.marks = {node: mark for node, mark in marks.items() if mark in before or node not in context.left_out}
+    return [node for node, mark in marks.items() if mark in before]
+
+
+def keep_marks(context: Context) -> None:
+    """Record the marks after a run without errors. A dead node gets none, so it runs its states when it is back."""
+    if marks := [mark for node, mark in context.marks.items() if node not in context.dead]:
+        state_copy.on_admin(context, _KEEP, "\n".join(marks))
+
+
+def update(context: Context, progress: Callable[[str, str], None], converged: Collection[str]) -> dict[str, int]:
+    """Send the lists. Return the changes of the nodes that have put them in force; all others run their states."""
+    nodes = () if context.left_out else context.present(converged)
+    cluster, changes = context.cluster, dict[str, int]()
+    order = {**peers.of(context.plan), "domain": cluster.domain, "data_port": cluster.port("mesos-agent", "data")}
+    packed = base64.b64encode(zlib.compress(json.dumps(order).encode())).decode()  # each return repeats the argument
+    for start in range(0, len(nodes), _NODES_PER_JOB):
+        some = nodes[start : start + _NODES_PER_JOB]
+        progress("", f"sending the new list of nodes to {amount(len(some), 'node')}")
+        answers = context.salt.ask(some, "peers.update", {"packed": packed}, timeout=_SECONDS)
+        changes |= {node: len(files) for node, files in answers.values.items()}
+        for node, why in {**answers.failed, **dict.fromkeys(answers.silent, "it does not answer")}.items():
+            progress(node, "runs its states instead: " + why.rpartition("\n")[2])
+    context.spared = frozenset(changes)
+    return changes
