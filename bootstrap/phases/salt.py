@@ -20,9 +20,9 @@ from bootstrap.base.process import Result
 from bootstrap.phases import Context, PhaseResult, focus, key_record, peers, salt_wanted, switch, upgrade, wireguard
 from bootstrap.phases.salt_wanted import Wanted
 from bootstrap.salt import files as salt_files
+from bootstrap.salt import first_cache, units
 from bootstrap.salt import install as salt_install
 from bootstrap.salt import master as salt_master
-from bootstrap.salt import units
 from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
 from bootstrap.ssh import file_tree, packet_filter
@@ -163,9 +163,12 @@ class _Bootstrap:
         self.changes[admin] += len(absent) + len(script.splitlines())
 
     def _visit(self, wanted: Wanted, nodes: Sequence[str]) -> None:
+        states = first_cache.archive(self.context.state_files) if nodes else {}
+
         def put(node: str) -> int:
-            result = self._put(node, wanted.minions[node], units.ensure({"salt-minion": wanted.marks[node]}))
-            changed = len(file_tree.changed_of(result.out))
+            start = units.ensure({"salt-minion": wanted.marks[node]})
+            result = self._put(node, {**wanted.minions[node], **states}, first_cache.UNPACK + start)
+            changed = len(set(file_tree.changed_of(result.out)) - states.keys())
             return changed or len(units.started_of(result.out))
 
         failures = []
