@@ -10,6 +10,7 @@ import ctypes
 import functools
 import gc
 import importlib
+import json
 import os
 import ssl
 import sys
@@ -18,6 +19,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+_PILLAR_OPTIONS = ("ext_pillar", "decrypt_pillar", "minion_data_cache", "pillar_opts", "pillar_merge_lists")
 _SCAN_OPTIONS = ("cython_enable", "enable_zip_modules", "optimization_order")
 _SCAN_RESULTS = ("file_mapping", "suffix_map", "suffix_order")
 _OF_JOBS = ("salt.state", "salt.utils.state", "salt.utils.systemd", "salt.utils.pkg.deb", "salt.modules.file")
@@ -63,6 +65,31 @@ def _remember_modules() -> None:
             known[kind] = files, [getattr(loader, name).copy() for name in _SCAN_RESULTS]
 
     loaders._refresh_file_mapping = refresh
+
+
+def _read_pillars_directly(root: str = "/srv/utopia/pillar") -> None:
+    """Let the master merge a node's two JSON files itself. For each job of each node, Salt would set up its loaders.
+
+    With other options or a damaged file, Salt still does the work. It has verified the id against the minion's key.
+    """
+    master, verify, merging = map(
+        importlib.import_module, ("salt.master", "salt.utils.verify", "salt.utils.dictupdate")
+    )
+    compiled = master.AESFuncs._sync_pillar
+
+    def pillar(functions: Any, load: dict[str, Any]) -> Any:
+        opts, found = functions.opts, dict[str, Any]()
+        special = any(map(opts.get, _PILLAR_OPTIONS)) or load.get("ext") or load.get("pillarenv")
+        if special or opts["pillar_roots"] != {"base": [root]} or not verify.valid_id(opts, load.get("id")):
+            return compiled(functions, load)
+        try:
+            for name in ("cluster", f"nodes/{load['id']}"):
+                merging.update(found, json.loads(Path(root, f"{name}.sls").read_bytes().removeprefix(b"#!json")))
+        except (OSError, ValueError, TypeError):
+            return compiled(functions, load)
+        return merging.update(found, load.get("pillar_override") or {})
+
+    master.AESFuncs._sync_pillar = pillar
 
 
 def _names(folder: str) -> set[str]:
@@ -151,6 +178,8 @@ def _main(program: str) -> Any:
         _prepare_jobs()
     else:
         _remember_grains()
+    if program == "salt-master":
+        _read_pillars_directly()
     if program == "salt-api":
         clear_errors_before_io()
     return getattr(scripts, program.replace("-", "_"))()
