@@ -36,6 +36,7 @@ _MINION_SECONDS = 120.0  # from a minion's start to its answer; more for many no
 _ASK_SECONDS = 3.0
 _PATIENT_SECONDS = 8.0  # for the first question: a node that does not answer is visited over SSH, which takes longer
 _FIRST_ASK_SECONDS = 0.8
+_ANSWERS_PER_SECOND = 25  # of a busy master; a late answer would cost a visit or another job
 _AGAIN_SECONDS = 0.2  # between two checks of a starting service
 _JOURNAL_LINES = 12
 _OUTPUT_LINES = 30  # of a failed script: its last lines, and the journal of up to two services
@@ -99,6 +100,7 @@ class _Bootstrap:
 
     def _ask(self, nodes: Sequence[str], seconds: float = _ASK_SECONDS) -> dict[str, Any]:
         """Return the fingerprints of the nodes that answer, or nothing without an API."""
+        seconds += len(nodes) // _ANSWERS_PER_SECOND
         try:
             return dict(self.context.salt.ask(nodes, "bootstrap.fingerprint", timeout=seconds).values)
         except SaltError:
