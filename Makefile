@@ -5,7 +5,7 @@ QUICK  := not release and not nightly
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-nomad bench-ansible bench-roll bench-database bench-proof bench-node bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-nomad bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -204,6 +204,9 @@ bench-proof: .venv/ready  ## the CPU time of an agent's proof, on the running cl
 
 bench-node: .venv/ready  ## one setting of one agent against a second run, on the running cluster local
 	@$(BIN)/python tests/bench/bench_one_node.py
+
+bench-nodes: .venv/ready  ## the admin node's CPU time with 100 and 1,000 simulated nodes; needs root
+	@$(BIN)/python tests/bench/bench_nodes.py
 
 bench-first-run: .venv/ready  ## `make cluster` from nothing, against the last release; REMOVE=yes first removes ALL local machines and images
 	@$(BIN)/python tests/bench/bench_first_run.py $(if $(filter yes,$(REMOVE)),--remove)
