@@ -15,6 +15,7 @@ import os
 import ssl
 import sys
 import sysconfig
+import threading
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -90,6 +91,18 @@ def _read_pillars_directly(root: str = "/srv/utopia/pillar") -> None:
         return merging.update(found, load.get("pillar_override") or {})
 
     master.AESFuncs._sync_pillar = pillar
+
+
+def _read_tokens_directly(config: str = "/etc/salt/master") -> None:
+    """Let the API check a token with the master's function and store. For each event, it would connect and ask."""
+    auth, configs = map(importlib.import_module, ("salt.auth", "salt.config"))
+    store, lock = functools.cache(lambda: auth.LoadAuth(configs.master_config(config))), threading.Lock()
+
+    def token(_resolver: Any, name: str) -> Any:
+        with lock:  # Salt's loaders are not safe for threads
+            return store().get_tok(name)
+
+    auth.Resolver.get_token = token
 
 
 def _names(folder: str) -> set[str]:
@@ -182,6 +195,7 @@ def _main(program: str) -> Any:
         _read_pillars_directly()
     if program == "salt-api":
         clear_errors_before_io()
+        _read_tokens_directly()
     return getattr(scripts, program.replace("-", "_"))()
 
 
