@@ -29,15 +29,19 @@ APART = ("unshare", "--net", "--mount", "--uts", "--pid", "--fork", "--kill-chil
 def measured(size, venv):
     """Print and return the admin node's seconds for both runs."""
     command = [*APART, sys.executable, Path(__file__).with_name("simulated_site.py"), str(size), venv]
-    runs = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
-    for name, run in zip(("first run", "one more agent"), runs, strict=True):
-        print(
-            f"{size} nodes, {name}: {run['admin']:.1f} processor seconds on the admin node and {run['operator']:.1f} "
-            f"on the operator's computer, in {run['wall']:.0f} s; {run['applying']} nodes ran states; "
-            f"an agent has {run['pillar']} bytes of pillar data",
-            flush=True,
-        )
-    return [run["admin"] for run in runs]
+    seconds = []
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as site:
+        for name, run in zip(("first run", "one more agent"), map(json.loads, site.stdout), strict=False):
+            seconds.append(run["admin"])
+            print(
+                f"{size} nodes, {name}: {run['admin']:.1f} processor seconds on the admin node and "
+                f"{run['operator']:.1f} on the operator's computer, in {run['wall']:.0f} s; "
+                f"{run['applying']} nodes ran states; an agent has {run['pillar']} bytes of pillar data",
+                flush=True,
+            )
+    if site.returncode:
+        sys.exit(f"the run with {size} nodes failed")
+    return seconds
 
 
 def main():

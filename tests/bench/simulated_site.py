@@ -159,7 +159,8 @@ def main(size, venv):
     described = runpy.run_path(str(TESTS / "states/conftest.py"))["ARTIFACTS"]
     artifacts = {name: SimpleNamespace(as_pillar=facts.copy) for name, facts in described.items()}
     machines = Machines()
-    print(json.dumps([measured(nodes, machines, artifacts) for nodes in (size, size + 1)]))
+    for nodes in (size, size + 1):
+        print(json.dumps(measured(nodes, machines, artifacts)), flush=True)
 
 
 if __name__ == "__main__":
