@@ -208,7 +208,7 @@ def _packet_filter(node: Node, _: State) -> Iterator[Task]:
 
 def _ready(_: Node, state: State) -> Iterator[Task]:
     for probe in _PROBES[state["name"]]:
-        yield probe | {"register": "answer", "changed_when": False, "retries": 60, "delay": 1}
+        yield probe | {"register": "answer", "changed_when": False, "retries": 240, "delay": 0.25}
 
 
 _TASKS: dict[str, Callable[[Node, State], Iterator[Task]]] = {
