@@ -59,6 +59,8 @@ def main() -> None:
                     costs += side()
         except tasks.UntranslatedError as error:
             raise SystemExit(str(error)) from None
+        except KeyboardInterrupt:
+            raise SystemExit(130) from None
         finally:
             sides.destroy("--state")
     report(costs)

@@ -28,6 +28,7 @@ from bootstrap.base import paths
 
 NETWORK = "172.30.40"
 CGROUPS = Path("/sys/fs/cgroup")
+V2 = (CGROUPS / "cgroup.controllers").exists()
 
 
 @dataclass(frozen=True)
@@ -119,25 +120,25 @@ def controller_cpu() -> float:
 
 def machines_cpu() -> float:
     """Return the CPU seconds of all machines since their creation."""
-    v1 = cgroup("cpuacct", "cpuacct.usage", "")
-    return sum(v1.values()) / 1e9 if v1 else sum(cgroup("", "", "cpu.stat").values()) / 1e6
+    return sum(cgroup("cpuacct", "cpuacct.usage", "cpu.stat").values()) / (1e6 if V2 else 1e9)
 
 
 def cgroup(controller: str, v1: str, v2: str) -> dict[str, int]:
-    """Return a number of every machine's control group, by container id (cgroup v1, else v2)."""
+    """Return a number of every machine's control group, by container id. `v1`, `v2`: its file in each version."""
     listed = subprocess.run(
         ["docker", "ps", "--quiet", "--no-trunc", "--filter", "label=utopia.env=bench"],
         capture_output=True,
         text=True,
         check=True,
     ).stdout.split()
+    root, file = (CGROUPS, v2) if V2 else (CGROUPS / controller, v1)
     found = {}
     for machine in listed:
-        for path in (CGROUPS / controller / "docker" / machine / v1, CGROUPS / "docker" / machine / v2):
-            if path.is_file():
-                words = path.read_text().split()
-                found[machine] = int(words[1] if path.name == "cpu.stat" else words[0])
-                break
+        # Its place depends on the engine's settings: ID, docker/ID or system.slice/docker-ID.scope.
+        places = [*root.glob(f"{machine}/{file}"), *root.glob(f"*/*{machine}*/{file}")]
+        if not places:
+            raise SystemExit(f"cannot measure the container {machine}: it has no {file} below {root}")
+        found[machine] = int(places[0].read_text().split()[1 if file == "cpu.stat" else 0])
     return found
 
 
