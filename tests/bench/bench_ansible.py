@@ -37,6 +37,7 @@ NEED_SALT = {
         "Clients that trust",
         "Every node's minion",
         "The master knows",
+        "Every artifact",  # reads the pillar
     ),
 }
 T = TypeVar("T")
