@@ -82,8 +82,13 @@ class Utopia:
 
     def close(self) -> None:
         """Remove the application and its image."""
-        if self._deployed:
-            self.remove()
+        try:
+            if self._deployed:
+                self.remove()
+        finally:
+            self._remove_images()
+
+    def _remove_images(self) -> None:
         images = f"docker images -q --filter label={LABEL} | sort -u | xargs -r docker rmi -f"
         self._agent.sh(f"docker container prune -f --filter label={LABEL}; {images}")
         on_host("sh", "-ec", images)
