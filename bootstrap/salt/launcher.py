@@ -131,7 +131,7 @@ def _remember_keys() -> None:
         load(key, *args, **options)
         return vars(key)
 
-    keys.__init__ = lambda key, *args, **options: vars(key).update(loaded(*args, **options))
+    keys.__init__ = lambda key, *args, **options: key.__dict__.update(loaded(*args, **options))
 
 
 def _remember_grains() -> None:
