@@ -24,7 +24,7 @@ ROLE = "console"
 OPERATOR = "operator"
 
 
-@early
+# Not early: beside the test containers, the hashes of a first login took longer than the console's limit of 10 s.
 def test_login(node: Node, cluster: Cluster, secrets: Secrets) -> None:
     """The environment's operator can log in. Nothing about applications is visible without a login"""
     ca = paths.state_dir(cluster.env) / "ca" / "ca.crt"

@@ -54,6 +54,36 @@ def ask(method: str, url: tuple[str, int, Path], path: str, login: Login, body: 
     return answer.status, answer.json() if answer.body else None
 
 
+# Before the check of health: the cluster is yellow while this index gets its copy.
+@early
+def test_a_shipper_adds_and_reads_nothing(
+    cluster: Cluster, port: int, ca: Path, login: Login, secrets: Secrets
+) -> None:
+    """The reader finds a shipper's line on another member; neither login may do more"""
+    nodes = [str(node.address) for node in cluster.with_role(ROLE)]
+    first, last = (nodes[0], port, ca), (nodes[-1], port, ca)
+    password = secrets.value("elasticsearch-shipper")
+    shipper = Login(user_of("shipper", password), password)
+    reader = Login("reader", secrets.value("elasticsearch-reader"))
+    # An interrupted check may have left it.
+    assert ask("DELETE", first, f"/{INDEX}?ignore_unavailable=true", login)[0] == 200
+    try:
+        line = {"@timestamp": "2020-01-01T00:00:00.000000Z", "message": "proof", "app": "/proof"}
+        status, answer = ask("POST", first, f"/{INDEX}/_create/1?refresh=true", shipper, line)
+        assert status == 201, answer
+        assert ask("POST", first, f"/{INDEX}/_create/1", shipper, line)[0] == 409, "a repeated line is doubled"
+        assert ask("GET", first, f"/{INDEX}/_search", shipper)[0] == 403, "the shipper may read"
+        assert ask("DELETE", first, f"/{INDEX}", shipper)[0] == 403, "the shipper may delete"
+        status, found = ask("GET", last, f"/{INDEX}/_search?q=app:%22/proof%22", reader)
+        assert (status, found["hits"]["total"]["value"]) == (200, 1)
+        assert ask("POST", last, f"/{INDEX}/_create/2", reader, line)[0] == 403, "the reader may write"
+        keeper = Login("retention", secrets.value("elasticsearch-retention"))
+        assert ask("GET", last, f"/{INDEX}/_search", keeper)[0] == 403, "who deletes old indices may read"
+        assert ask("GET", last, f"/_cat/indices/{INDEX}?format=json", keeper)[0] == 200
+    finally:
+        assert ask("DELETE", first, f"/{INDEX}", login)[0] == 200
+
+
 @settles
 @formerly("cluster", "members")
 def test_one_cluster(cluster: Cluster, made: Plan, members: Sample[dict[str, Member]]) -> None:
@@ -94,32 +124,3 @@ def test_old_indices_are_looked_for(facts: Facts) -> None:
     """The timer that deletes old indices is active"""
     wrong = not_running(facts, ["elasticsearch-retention.timer"])
     assert not wrong, "; ".join(wrong)
-
-
-@early
-def test_a_shipper_adds_and_reads_nothing(
-    cluster: Cluster, port: int, ca: Path, login: Login, secrets: Secrets
-) -> None:
-    """The reader finds a shipper's line on another member; neither login may do more"""
-    nodes = [str(node.address) for node in cluster.with_role(ROLE)]
-    first, last = (nodes[0], port, ca), (nodes[-1], port, ca)
-    password = secrets.value("elasticsearch-shipper")
-    shipper = Login(user_of("shipper", password), password)
-    reader = Login("reader", secrets.value("elasticsearch-reader"))
-    # An interrupted check may have left it.
-    assert ask("DELETE", first, f"/{INDEX}?ignore_unavailable=true", login)[0] == 200
-    try:
-        line = {"@timestamp": "2020-01-01T00:00:00.000000Z", "message": "proof", "app": "/proof"}
-        status, answer = ask("POST", first, f"/{INDEX}/_create/1?refresh=true", shipper, line)
-        assert status == 201, answer
-        assert ask("POST", first, f"/{INDEX}/_create/1", shipper, line)[0] == 409, "a repeated line is doubled"
-        assert ask("GET", first, f"/{INDEX}/_search", shipper)[0] == 403, "the shipper may read"
-        assert ask("DELETE", first, f"/{INDEX}", shipper)[0] == 403, "the shipper may delete"
-        status, found = ask("GET", last, f"/{INDEX}/_search?q=app:%22/proof%22", reader)
-        assert (status, found["hits"]["total"]["value"]) == (200, 1)
-        assert ask("POST", last, f"/{INDEX}/_create/2", reader, line)[0] == 403, "the reader may write"
-        keeper = Login("retention", secrets.value("elasticsearch-retention"))
-        assert ask("GET", last, f"/{INDEX}/_search", keeper)[0] == 403, "who deletes old indices may read"
-        assert ask("GET", last, f"/_cat/indices/{INDEX}?format=json", keeper)[0] == 200
-    finally:
-        assert ask("DELETE", first, f"/{INDEX}", login)[0] == 200
