@@ -18,8 +18,11 @@ def of(plan: Plan) -> dict[str, Any]:
 
 
 def pillar_without(plan: Plan, own_states: Iterable[bytes]) -> dict[str, Any]:
-    """Return the shared pillar data. It keeps the lists if a file of the operator's states may read them there."""
-    if any(b"pillar" in text and _KEYS.search(text) for text in own_states):
+    """Return the shared pillar data. It keeps the lists if a file of the operator's states may read them.
+
+    Then a new agent changes the pillar of all nodes, and they run those states.
+    """
+    if any(b"peers.read" in text or (b"pillar" in text and _KEYS.search(text)) for text in own_states):
         return dict(plan.pillar)
     growing = {EVERY_NODE, *(role.name for role in plan.cluster.roles.values() if role.worker)}
     callers = {name: addresses for name, addresses in of(plan)["callers"].items() if name not in growing}

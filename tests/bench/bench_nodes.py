@@ -6,8 +6,8 @@ The goals: ten times the nodes cost at most 12 times as much, and one more agent
 The topology is that of `local` with more agents. Everything runs in namespaces of its own, without a network.
 
 Real: Salt's master and API with our files, the phase `salt` with its scripts on the admin node, and the jobs of all
-roles. Simulated: all minions, also that of the admin node (simulated_minions.py). They share one key and answer at
-once, so they are rarely asked what they wait for.
+roles. Simulated: all minions, also that of the admin node (simulated_minions.py). They share one key and run no state.
+Use an idle machine: minions that answer late are asked again, which costs the master time.
 Not measured: sshd, the copy of the state folder, downloads of artifacts, Prometheus, restarts, and the phases that do
 not use Salt. Of `verify`, only the ping of all minions runs.
 """

@@ -85,6 +85,7 @@ def test_only_a_run_with_all_states_counts(skip, complete):
     [
         (b"{% for host in pillar.hosts %}", True),
         (b"{{ salt['pillar.get']('firewall:callers:nodes') }}", True),
+        (b"{{ salt['peers.read']().hosts }}", True),
         (b"/etc/hosts.allow: {{ pillar.node.name }}", False),
     ],
 )
