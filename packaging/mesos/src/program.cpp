@@ -1,13 +1,9 @@
 #include "program.h"
 
-#include <link.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -21,23 +17,6 @@ const Duration kForever{-1000000000};
 std::string upper(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return std::toupper(c); });
   return text;
-}
-
-// Before its first code, the library has 33 MiB of symbols and relocations, which only the loader reads.
-// These pages are never written, so the kernel maps one again from the file if a later lookup needs it.
-int releaseLoaderTables(dl_phdr_info* library, size_t, void*) {
-  if (std::strstr(library->dlpi_name, "/_scheduler.so") == nullptr) {
-    return 0;
-  }
-  auto* base = reinterpret_cast<char*>(library->dlpi_addr);
-  const auto* dynamic = std::find_if(library->dlpi_phdr, library->dlpi_phdr + library->dlpi_phnum,
-                                     [](const auto& header) { return header.p_type == PT_DYNAMIC; });
-  for (auto* entry = reinterpret_cast<const ElfW(Dyn)*>(base + dynamic->p_vaddr); entry->d_tag != DT_NULL; ++entry) {
-    if (entry->d_tag == DT_INIT && madvise(base, entry->d_un.d_ptr, MADV_DONTNEED) != 0) {
-      std::perror("The tables of the loader stay in memory");
-    }
-  }
-  return 1;
 }
 
 }  // namespace
@@ -172,7 +151,6 @@ void Program::start(const std::string& delegate, const std::string& realmPrefix)
 
 void run(process::ProcessBase* process) {
   const process::UPID pid = process::spawn(process, false);
-  dl_iterate_phdr(releaseLoaderTables, nullptr);
   process::wait(pid, kForever);
   _exit(EXIT_SUCCESS);
 }

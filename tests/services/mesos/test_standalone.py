@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 import signal
 from pathlib import Path
 from typing import Any
@@ -48,14 +47,6 @@ def active_agents(master: Any) -> list[Any]:
         return [agent for agent in master.ask("/slaves").json()["slaves"] if agent["active"]]
     except (OSError, ValueError):
         return []
-
-
-def test_the_tables_of_the_loader_are_released(standalone: Any) -> None:
-    eventually(lambda: active_agents(standalone[0]), 60, standalone[0].tail)
-    for process in standalone:
-        maps = Path(f"/proc/{process.popen.pid}/smaps").read_text()
-        resident = re.search(r"_scheduler\.so\n.*?^Rss: +(\d+)", maps, re.M | re.S)
-        assert resident and int(resident[1]) < 45 * 1024  # with the tables, it is above 55 MiB
 
 
 def test_the_registry_is_kept_on_disk(standalone: Any) -> None:
