@@ -45,10 +45,17 @@ async def serve(settings: Settings) -> None:
             http_server.listening(application(console, operator_password), host, port, tls=tls)
         )
         log.info("listening at %s", settings.bind)
-        closing.callback(asyncio.create_task(_expire_answers(console)).cancel)
         own_name = f"{socket.gethostname()}:{port}"
-        await daemon.until_signal(sessions.keep(lambda connection: lead(console, connection, own_name)))
+        await daemon.until_signal(sessions.keep(lambda connection: _in_session(console, connection, own_name)))
         log.info("stopped")
+
+
+async def _in_session(console: Console, connection: Connection, own_name: str) -> None:
+    expiring = asyncio.create_task(_expire_answers(console))
+    try:
+        await lead(console, connection, own_name)
+    finally:
+        expiring.cancel()
 
 
 async def _expire_answers(console: Console) -> None:
@@ -59,9 +66,9 @@ async def _expire_answers(console: Console) -> None:
         except AwayError:  # the session reports that
             await asyncio.sleep(PAUSE)
             continue
-        await asyncio.wait([change], timeout=conductor.LIST_SECONDS)  # the session may be another one by then
-        if change.done():
-            console.shared.expire()
+        console.shared.expire()  # nothing was watched until now
+        await asyncio.wait([change])
+        console.shared.expire()
 
 
 async def lead(console: Console, connection: Connection, own_name: str) -> None:
