@@ -125,7 +125,8 @@ utopia-scheduler.config.zk_max_node_size: Most bytes in one node of ZooKeeper.
 utopia-scheduler.config.max_apps: Most applications.
 utopia-scheduler.config.max_instances_per_offer: Most instances that start on one offer of Mesos.
 utopia-scheduler.config.decline_offer_duration: Milliseconds for which Mesos does not repeat a declined offer.
-utopia-scheduler.config.min_revive_offers_interval: Least milliseconds between two requests for new offers, with 1,000 agents or more. With fewer, it is shorter in proportion.
+utopia-scheduler.config.min_revive_offers_interval: >-
+  Least milliseconds between two requests for new offers, with 1,000 agents or more. With fewer, it is shorter in proportion.
 utopia-scheduler.config.draining_seconds: How long before its maintenance an agent gets no new tasks.
 utopia-scheduler.config.task_launch_timeout: Milliseconds until a task must run.
 utopia-scheduler.config.task_launch_confirm_timeout: Milliseconds until Mesos must confirm a launch.
