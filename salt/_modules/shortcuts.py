@@ -19,7 +19,6 @@ import salt.state
 import salt.utils.args
 import salt.utils.atomicfile
 import salt.utils.hashutils
-import salt.utils.optsdict
 import salt.version
 
 ARTIFACTS = "/var/cache/utopia/artifacts/"
@@ -48,8 +47,6 @@ def taken(sums, test):
         replace(salt.utils.hashutils, "get_hash", _hashing_once, digests, test)
         replace(salt.utils.args, "get_function_argspec", _inspecting_once)
         replace(salt.state.State, "format_slots", _only_with_slots)
-        # For each `if opts:`, Salt would look up all of its 350 options.
-        salt.utils.optsdict.OptsDict.__bool__ = lambda opts: "id" in opts or len(opts) > 0
         yield
 
 
