@@ -18,7 +18,7 @@ _RESOURCES = {"cpus": "2", "mem": "1024", "disk": "8192", "ports": "[31000-31999
 def one_host(net: str) -> dict[str, Any]:
     """Return a topology in NET.0/24 with all roles on one local machine."""
     local = yaml.safe_load(config.locate("local").read_text())["settings"]
-    settings = {name: local[name] for name in ("haproxy", "zookeeper", "elasticsearch")}
+    settings = {name: local[name] for name in ("haproxy", "elasticsearch")}
     node = {"address": f"{net}.10", "roles": [*SINGLE, *CONTROL, *WORKER], "zookeeper_id": 1}
     return {
         "driver": {"name": "docker", "image_of": "local"},
