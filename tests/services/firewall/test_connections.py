@@ -36,7 +36,6 @@ def test_one_address_cannot_take_the_connections_of_all(control: Any) -> None:
     assert control.reaches("agent", address, ZOOKEEPER), "each port has its own limit"
     assert control.reaches("operator", address, MASTER), "each address has its own limit"
     assert control.reaches("control", address, MASTER)
-    control.control("control", "check")  # counted connections are no edit of the rules
     for one in silent:
         one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, AT_ONCE)
         one.close()

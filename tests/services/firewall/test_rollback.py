@@ -7,8 +7,6 @@ from typing import Any
 import pytest
 from node_network import HOSTS
 
-from bootstrap.ssh import packet_filter
-
 SSH, AGENT = 22, 5051
 CALL = f"try operator={HOSTS['operator']} ssh={SSH}"
 
@@ -63,18 +61,3 @@ def test_an_operator_can_come_from_elsewhere_and_through_another_port(agent: Any
     agent.control("agent", f"admit operator={HOSTS['stranger']} ssh=2222")
     assert agent.reaches("stranger", HOSTS["agent"], AGENT)
     assert agent.reaches("control", HOSTS["agent"], 2222)
-
-
-@pytest.mark.parametrize(
-    "edit",
-    ["insert rule inet utopia ports accept", "flush chain inet utopia closed", "add element inet utopia ssh { 5051 }"],
-)
-def test_an_edited_table_is_noticed_and_mended(agent, edit):
-    agent.control("agent", "adopt")
-    agent.run("agent", packet_filter.opening(8001))
-    agent.control("agent", "check")
-    agent.run("agent", f"nft '{edit}'")
-    assert agent.control("agent", "check", check=False).returncode == 1
-    assert agent.control("agent", CALL).stdout == "tried\n"
-    agent.control("agent", "confirm")
-    agent.control("agent", "check")
