@@ -9,6 +9,7 @@ from typing import Any
 import orjson
 
 PATH = "/v2/edges"
+CONSOLE_AGENT = "utopia-console"  # the User-Agent of a client that reads tasks, but routes no requests to them
 
 
 @dataclass(frozen=True, slots=True)

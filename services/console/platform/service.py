@@ -10,6 +10,7 @@ import aiohttp
 import orjson
 
 from services.common import marathon_status, sse
+from services.common.edge_report import CONSOLE_AGENT
 from services.common.streams import next_bytes
 from services.console.errors import AwayError
 
@@ -107,7 +108,7 @@ class Service:
 
     def _opened(self) -> aiohttp.ClientSession:
         if self._session is None:
-            self._session = aiohttp.ClientSession(auth=self._login)
+            self._session = aiohttp.ClientSession(auth=self._login, headers={"User-Agent": CONSOLE_AGENT})
         return self._session
 
     async def close(self) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from aiohttp import web
+from aiohttp import hdrs, web
 
 from services.common import edge_report
 from services.scheduler.api import answers, auth, queries
@@ -10,6 +10,17 @@ from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
 from services.scheduler.instances.instance import instance_of_task
 from services.scheduler.policy import access
+
+_WITH_TASKS = ("/v2/apps", "/v2/tasks", "/v2/groups")
+
+
+def note_reader(context: Context, request: web.Request) -> None:
+    """Keep whole drains while someone else reads tasks. It may be a load balancer that polls, and relies on them."""
+    if request.method != hdrs.METH_GET or not request.path.startswith(_WITH_TASKS) or not context.leads:
+        return
+    is_edge = request[auth.LOGIN].name == context.settings.edge_login
+    if not is_edge and request.headers.get(hdrs.USER_AGENT) != edge_report.CONSOLE_AGENT:
+        context.core.engine.edges.polled()
 
 
 async def post(context: Context, request: web.Request) -> web.StreamResponse:

@@ -17,6 +17,7 @@ from services.common.zookeeper.connection import SessionLostError
 from services.scheduler.api import answers, auth, checks, formats, links, measuring, recovery, routes, unsupported
 from services.scheduler.api.answers import COMPRESS, HEADERS, Refusal
 from services.scheduler.api.context import Context
+from services.scheduler.api.edges import note_reader
 from services.scheduler.api.proxy import LEADER, VIA, Proxy
 from services.scheduler.definitions.errors import InvalidDefinition
 from services.scheduler.deployments.refusals import DeploymentRefused, Locked, TooManyDeployments
@@ -115,6 +116,7 @@ class Server:
         if _changes(request) and not unsupported.is_missing(request.path):
             access.require_change(request.path)
         formats.check(request)
+        note_reader(context, request)
         return await self._at_leader(request)
 
     async def _at_leader(self, request: web.Request) -> web.StreamResponse:

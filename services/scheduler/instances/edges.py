@@ -14,6 +14,8 @@ from services.scheduler import clock
 
 log = logging.getLogger(__name__)
 
+_POLL_SECONDS = 6.0  # twice the usual drain time, which never protected a load balancer that polls less often
+
 
 @dataclass(frozen=True, slots=True)
 class _Edge:
@@ -34,6 +36,7 @@ class Edges:
         self.patience = patience
         self._now = now
         self._known_from = now() + unknown_for
+        self._polled_until = now()
         self._edges: dict[str, _Edge] = {}
 
     def take(self, report: Report) -> None:
@@ -41,6 +44,10 @@ class Edges:
         now = self._now()
         before = self._edges[report.edge].out_at if report.edge in self._edges else {}
         self._edges[report.edge] = _Edge(report, now, {task: before.get(task, now) for task in report.out})
+
+    def polled(self) -> None:
+        """Record that a client has read tasks which may be a load balancer without reports."""
+        self._polled_until = self._now() + _POLL_SECONDS
 
     def reach(self, task_id: str) -> bool:
         """Return whether all edges reach the task."""
@@ -66,7 +73,7 @@ class Edges:
     def have_finished(self, task_id: str, routers: int) -> bool:
         """Return whether no edge has a request to a task that is being killed, and so many routers are all edges."""
         edges = self._present()
-        all_report = self._now() >= self._known_from and len(edges) >= max(routers, 1)
+        all_report = self._now() >= max(self._known_from, self._polled_until) and len(edges) >= max(routers, 1)
         return all_report and all(task_id in edge.report.idle for edge in edges)
 
     def _present(self) -> Collection[_Edge]:

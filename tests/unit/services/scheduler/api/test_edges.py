@@ -1,9 +1,10 @@
 """The router's client sends reports to the scheduler's API."""
 
 import pytest
+from aiohttp import encode_basic_auth
 from unit.services.scheduler.api.api_lab import run
 
-from services.common.edge_report import Report
+from services.common.edge_report import CONSOLE_AGENT, Report
 from services.common.rights import Rights
 from services.router.marathon.client import MarathonClient
 
@@ -34,3 +35,29 @@ def test_a_task_shows_why_it_is_not_reached_and_wrong_reports_change_nothing():
         assert (await api.ask("GET", "/v2/tasks")).json()["tasks"][0]["unreached"] == "edge one cannot reach it"
 
     run(body)
+
+
+@pytest.mark.parametrize(
+    ("user", "program", "path", "early"),
+    [
+        ("reader", "curl", "/v2/tasks", False),
+        ("reader", "curl", "/v2/apps?embed=apps.tasks", False),
+        ("shop", "curl", "/v2/groups", False),
+        ("reader", "curl", "/v2/info", True),
+        ("reader", CONSOLE_AGENT, "/v2/tasks", True),
+        ("router", "Python", "/v2/tasks", True),
+    ],
+)
+def test_a_load_balancer_that_polls_keeps_the_whole_drain_time(user, program, path, early):
+    async def body(api):
+        edges = api.core.engine.edges
+        now = edges._now() + 100
+        edges._now = lambda: now
+        edges.take(Report("edge", out=frozenset({"task"}), idle=frozenset({"task"})))
+        headers = {"Authorization": encode_basic_auth(user, "word"), "User-Agent": program}
+        answer = await api.ask("GET", path, headers=headers)
+        assert (answer.status, edges.have_finished("task", 1)) == (200, early)
+        now += 7
+        assert edges.have_finished("task", 1)
+
+    run(body, logins=dict.fromkeys(RIGHTS, "word"), rights=RIGHTS)
