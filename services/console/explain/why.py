@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -25,6 +26,9 @@ from utopia.definition import Application
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
 _SILENT = "The connection was neither accepted nor refused."
+_HOST_LOST = (LOST, "TASK_LOST", "TASK_GONE", "TASK_GONE_BY_OPERATOR", "TASK_DROPPED", "TASK_UNKNOWN")
+# With more words, "Container terminated" is the executor's report about the application.
+_EXECUTOR_FAILED = re.compile(r"Container terminated$|(Abnormal )?executor\b", re.IGNORECASE)
 _LOST_IMAGE = Problem(
     "The registry lacks the image of the live release, so a host that must pull it cannot start an instance.",
     next=["ask an operator to run `bootstrap restore --part images`, or build and deploy it again"],
@@ -234,17 +238,30 @@ def _ended(situation: Situation) -> list[Problem]:
     left = (situation.queue or {}).get("delay", {}).get("timeLeftSeconds", 0)
     if left > 0:
         facts.append(("restart", f"delayed after repeated failures; next attempt in {duration(left)}"))
+    what = f"An instance {'ended and was replaced' if replaced else 'does not stay up'}"
+    if not cause.out_of_memory and (fault := _platform_fault(failure)):
+        text = f"{what}: {fault}. The cause is the platform, not a release."
+        steps = [f"if it happens again, ask an operator about {failure.host}"]
+        steps += _back(situation) if situation.failure else []  # a failed release still needs its rollback
+        return [Problem(text, facts=facts, lines=_observed(cause.lines), next=steps)]
     steps = [cause.advice] if cause.advice else []
     if not failure.message.startswith("Failed to launch"):  # otherwise there are no lines
         steps.append(f"utopia logs --instance {short_id(failure.task)}    show its last lines")
     return [
         Problem(
-            f"An instance {'ended and was replaced' if replaced else 'does not stay up'}: {cause.cause}.",
+            f"{what}: {cause.cause}.",
             facts=[*facts, *_changed(situation)],
             lines=_observed(cause.lines),
             next=[*steps, *_back(situation)],
         )
     ]
+
+
+def _platform_fault(failure: Failure) -> str:
+    """Return how the platform ended an instance, or "". A failed launch or pull can come from the release."""
+    if _EXECUTOR_FAILED.match(failure.message.strip()):
+        return f"the process that supervises it on {failure.host} (the executor) failed or was killed"
+    return f"{failure.host} was lost, restarted or removed, or dropped it" if failure.state in _HOST_LOST else ""
 
 
 def _ago(failure: Failure, now: float) -> str:

@@ -154,3 +154,28 @@ def test_a_plain_kill_is_not_blamed_on_the_limit():
     assert "SIGKILL" in problem["text"]
     assert "MiB" not in str(problem)
     assert "`memory`" not in str(problem)
+
+
+@pytest.mark.parametrize("tasks", [[], [{"host": "a", "healthy": True}]], ids=["missing", "replaced"])
+@pytest.mark.parametrize(
+    ("state", "message", "platform"),
+    [
+        ("FAILED", "Container terminated", True),
+        ("FAILED", "Executor terminated", True),
+        ("FAILED", "Abnormal executor termination: unknown container", True),
+        ("FAILED", "executor error: OSError: no space", True),
+        ("GONE", "", True),
+        ("LOST", "Agent a removed", True),
+        ("FAILED", "Container terminated with signal Aborted", False),
+        ("FAILED", "Container exited with status 1", False),
+        ("FAILED", "Executor terminated: Memory limit exceeded", False),
+        ("FAILED", "Failed to launch container: no such user", False),
+        ("KILLED", "health check failed: executor is busy", False),
+    ],
+)
+def test_a_fault_of_the_platform_is_not_blamed_on_a_release(state, message, platform, tasks):
+    failure = {"taskId": "t", "host": "a", "state": f"TASK_{state}", "message": message}
+    app = {"instances": 1, "tasks": tasks, "lastTaskFailure": {**failure, "timestamp": "2026-12-18T11:59:50.000Z"}}
+    [problem] = explain(situation({"app": app, "releases": [2, 1], "changes": ["config"]}))["problems"]
+    assert ("The cause is the platform" in problem["text"]) == platform
+    assert ["rollback" in str(problem), "changed config" in str(problem)] == [not platform] * 2
