@@ -88,4 +88,5 @@ def _text(total: int, failed: int) -> str:
 
 
 def _failed(number: int) -> str:
-    return f"{number:,} failed" if number else "none failed"
+    # Not "none failed": an answer that is cut after its headers keeps its status.
+    return f"{number:,} failed" if number else "no 5xx status"

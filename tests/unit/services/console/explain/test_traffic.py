@@ -15,9 +15,9 @@ BEGIN = 1797595200.0
 @pytest.mark.parametrize(
     ("statuses", "text"),
     [
-        ([200] * 1234, "1,234 requests during the deployment, none failed."),
+        ([200] * 1234, "1,234 requests during the deployment, no 5xx status."),
         ([200, 503, 404, 500], "4 requests during the deployment, 2 failed."),
-        ([200], "1 request during the deployment, none failed."),
+        ([200], "1 request during the deployment, no 5xx status."),
         ([], ""),
     ],
     ids=["many", "failures", "one", "none"],
@@ -43,5 +43,5 @@ def test_the_requests_of_all_applications() -> None:
     found = asyncio.run(of_all(replace(small_console(), index=index)))
     assert {name: text for name, text in found.items() if name} == {
         "shop/cart": "2, 1 failed",
-        "shop/mail": "1, none failed",
+        "shop/mail": "1, no 5xx status",
     }

@@ -48,8 +48,8 @@ def test_live(fields: dict[str, Any], text: str, undo: str) -> None:
 
 
 def test_requests_are_a_line_of_their_own() -> None:
-    end = ends.live(job(**NEXT), 41.2, "12,480 requests during the deployment, none failed.")
-    assert end["text"].splitlines()[1:] == ["12,480 requests during the deployment, none failed."]
+    end = ends.live(job(**NEXT), 41.2, "12,480 requests during the deployment, no 5xx status.")
+    assert end["text"].splitlines()[1:] == ["12,480 requests during the deployment, no 5xx status."]
 
 
 FAILED = [
