@@ -15,8 +15,9 @@ def in_explanation(document: Json, found: Running | None) -> Json:
         return document
     has_failed = canary["verdict"] == FAILED
     facts = {"verdict": canary["verdict"] or "none", "found": canary["text"], "testers": canary["url"]}
+    state = "failed as a canary and still gets" if has_failed else "is a canary with"
     entry = Problem(
-        f"Release {canary['release']} is a canary with {canary['share']}% of the requests.",
+        f"Release {canary['release']} {state} {canary['share']}% of the requests.",
         facts=[(name, text) for name, text in facts.items() if text],
         next=list(NEXT_STEPS[1:] if has_failed else NEXT_STEPS),
     )

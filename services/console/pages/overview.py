@@ -20,7 +20,8 @@ from services.console.pages.sections import SECONDS, SECTIONS, Sections
 from services.console.platform import drains, mesos
 from services.console.platform.alerts import alerts as read_alerts
 from services.console.platform.context import Console
-from services.console.records import running
+from services.console.records import canaries, running
+from services.console.records.documents import Json
 
 PROBLEMS = 100  # that are listed
 EXPLAINED = 10  # of them with their reason
@@ -55,7 +56,7 @@ async def overview(request: web.Request) -> web.StreamResponse:
         sections.get("capacity", lambda: _capacity(console), every=CAPACITY_EVERY),
         sections.get("alerts", lambda: read_alerts(console), every=ALERTS_EVERY, seconds=HALF),
     )
-    rows = apps.data or []
+    rows = [_with_canary(row) for row in apps.data or []]
     problems = [row for row in rows if row["problem"]]
     names = [f"{row['team']}/{row['name']}" for row in problems[:EXPLAINED]]
     teams = sorted({row["team"] for row in rows})
@@ -75,6 +76,7 @@ async def overview(request: web.Request) -> web.StreamResponse:
         "overview.html",
         refresh=5,
         apps=apps,
+        counted={"all": _count(rows), "problems": _count(problems), "found": _count(found)},
         healthy=all(row["healthy"] == row["instances"] > 0 and not row["failing"] for row in rows),
         requests=requests,
         minutes=traffic.MINUTES,
@@ -92,6 +94,18 @@ async def overview(request: web.Request) -> web.StreamResponse:
         alerts=alerts,
         instances=[sum(map(itemgetter(key), rows)) for key in ("healthy", "instances")],
     )
+
+
+def _with_canary(row: Json) -> Json:
+    """Return the row with a problem if its canary has failed and still serves."""
+    if row["problem"] or row.get("canary", {}).get("verdict") != canaries.FAILED:
+        return row
+    return {**row, "problem": "its canary failed"}
+
+
+def _count(rows: Sequence[Json]) -> int:
+    """Return the number of applications. Their canaries and workers have rows too, as NAME.PROCESS."""
+    return len({(row["team"], row["name"].partition(".")[0]) for row in rows})
 
 
 async def _capacity(console: Console) -> hosts.Capacity:

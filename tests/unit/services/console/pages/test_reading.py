@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 from browser import ask, login
-from shop_console import MAIL, NOW, TASK, V2, console, with_variables
+from shop_console import MAIL, NOW, TASK, V2, console, task, with_variables
 from small_console import serving, token_of
 
 from services.console.pages import overview
@@ -231,3 +231,31 @@ def test_a_slow_source_delays_only_its_own_section(shop: Console, monkeypatch: p
     page = ask(shop, "/apps/shop/cart", token=login(shop))
     assert "1 of 2 healthy" in page.text
     assert page.text.count("No answer within 2 s. Nothing is known now.") == 2  # requests, and log lines
+
+
+def test_canaries_and_workers_are_not_counted_as_applications(shop: Console) -> None:
+    apps = [{**MAIL, "id": f"/shop/{name}"} for name in ("mail", "mail.sender", "cart", "cart.canary")]
+    shop.marathon.documents = {"/v2/apps": {"apps": apps}}  # type: ignore[attr-defined]
+    text = ask(shop, "/", token=login(shop)).text
+    assert (text.count("2 applications"), "4 applications" in text) == (3, False)
+
+
+def test_a_failed_canary_is_the_state_of_an_application_with_healthy_instances(shop: Console) -> None:
+    async def deploy() -> None:
+        canary = {"share": 10, "promote": "manual", "compare": 60, "url": ""}
+        job = Job(id="j", app="shop/mail", do="deploy", release=3, by="dev2", at=NOW, canary=canary)
+        await running.start(shop.store, job)
+        state = {"stage": "waiting", "verdict": "failed"}
+        await journals.begin(shop.store, job, Journal(id="j", step="canary", canary=state))
+
+    asyncio.run(deploy())
+    shop.marathon.documents = {  # type: ignore[attr-defined]
+        "/v2/apps": {"apps": [MAIL, {**MAIL, "id": "/shop/mail.canary"}]},
+        "/v2/apps/shop/mail": {"app": {**MAIL, "tasks": [task("5d3e")]}},
+        "/v2/queue": {"queue": []},
+    }
+    token = login(shop)
+    text = ask(shop, "/", token=token).text
+    assert "1 application needs attention" in text
+    assert "shop/mail its canary failed Release 3 failed as a canary and still gets 10%" in text
+    assert "1 of 1 healthy, its canary failed" in ask(shop, "/apps/shop/mail", token=token).text
