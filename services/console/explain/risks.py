@@ -52,14 +52,18 @@ def random_name(app: App) -> list[Problem]:
     ]
 
 
-def one_host(app: App) -> list[Problem]:
-    """Explain that all of several instances depend on one host."""
+def one_host(app: App, *, alone: bool = False) -> list[Problem]:
+    """Explain that all of several instances depend on one host. `alone`: no other host is connected."""
     hosts = {each.host for each in app.instances}
     if len(hosts) != 1 or min(app.wanted, len(app.instances)) < 2 or app.deployments or has_data(app):
         return []
     return [
         Problem(
             f"All {len(app.instances)} instances run on {hosts.pop()}. If this host fails, the application is down.",
-            next=["utopia restart    spreads them, if `place` and free capacity allow another host"],
+            next=[
+                "ask an operator for a second host: no other one is connected"
+                if alone
+                else "utopia restart    spreads them, if `place` and free capacity allow another host"
+            ],
         )
     ]

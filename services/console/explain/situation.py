@@ -8,7 +8,7 @@ from collections.abc import Awaitable
 from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import evidence, lost_data, serving, usage
+from services.console.explain import evidence, lost_data, risks, serving, usage
 from services.console.explain.why import Situation
 from services.console.logs.attribution import Attribution
 from services.console.platform import drains, marathon_lists, mesos
@@ -87,7 +87,7 @@ async def gather(console: Console, name: str) -> Situation:
         settings=spec.application,
         now=time.time(),
         queue=queue,
-        agents=await _optional(mesos.usable(console, app.definition)) if queue else None,
+        agents=await _optional(mesos.usable(console, app.definition)) if queue else await _agents(console, app),
         release=live,
         previous=previous,
         changes=await _changes(console, spec, previous) if previous else (),
@@ -101,6 +101,17 @@ async def gather(console: Console, name: str) -> Situation:
         last_output=await evidence.last_output(console, app),
         lost_image=live is not None and await evidence.lost_image(console, spec.application.image),
     )
+
+
+async def _agents(console: Console, app: App) -> list[mesos.Agent] | None:
+    """Return the agents if the advice about a single host needs them. That is not worth waiting for Mesos."""
+    if not risks.one_host(app):
+        return None
+    try:
+        async with asyncio.timeout(evidence.SECONDS):
+            return await mesos.usable(console, app.definition)
+    except (AwayError, TimeoutError):
+        return None
 
 
 def live_release(app: App, releases: list[Release]) -> Release | None:

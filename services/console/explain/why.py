@@ -90,11 +90,12 @@ def explain(situation: Situation) -> Json:
         problems.insert(0, lost_data.problem(situation.lost_data_on))
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
     others = {host: why for host, why in situation.broken_hosts.items() if host not in harmful}
+    one_host = risks.one_host(app, alone=len(situation.agents or ()) == 1)
     of_hosts = [*failing_hosts.in_use(app, others), *drained.waiting(app, situation.drains)]
     return {
         "title": _title(situation, len(serving)),
         "problems": [problem.document() for problem in problems],
-        "risks": [risk.document() for risk in (*image, *of_hosts, *risks.random_name(app), *risks.one_host(app))],
+        "risks": [risk.document() for risk in (*image, *of_hosts, *risks.random_name(app), *one_host)],
         "notes": [note.document() for note in (*notes, *routing.restricted(situation.settings))],
     }
 

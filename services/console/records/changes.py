@@ -141,7 +141,7 @@ def change(path: Path, old: Any, new: Any) -> Change:
         return Change(name, f"{words[old]} -> {words[new]}", key, old, new)
     if key == "image":
         text = images(old, new)
-    elif key in ("hostname", "user"):
+    elif key in ("hostname", "user", "update.promote"):
         text = " -> ".join(_text(each) if each else "the default" for each in (old, new))
     elif key in ("routes", "uses", "callers", "edge.allow"):
         nothing = "all networks" if key == "edge.allow" else "none"

@@ -17,7 +17,7 @@ from utopia.screen import reports as screen
 SPREAD = ("agent-1", "agent-2")
 
 
-def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, last="", **more):
+def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, last="", mesos=None, **more):
     """Return the row in the list, the lines of `status`, and the document of `why`. Marathon reports no problem."""
     tasks = [task(f"000{number}", host=host) for number, host in enumerate(hosts)]
     app = {**CART, "instances": len(tasks), "tasksHealthy": len(tasks), **more}
@@ -28,7 +28,7 @@ def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, last="", **more
 
     async def ask():
         router = Answers({"/api/unreached": {"/shop/cart": down}})
-        console = replace(await shop_console.console(), marathon=Answers(marathon), router=router)
+        console = replace(await shop_console.console(), marathon=Answers(marathon), router=router, mesos=mesos)
         await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago)
         if last:
             job = Job(id="job", app="shop/cart", do=last, release=2, by="dev1", at=time.time() - 20)
@@ -71,6 +71,14 @@ def test_one_host_is_a_risk_and_no_problem():
     _, _, why = shown(["agent-2"] * 3)
     assert why["problems"] == []
     assert screen.why("shop/cart", "prod", why)[2].startswith("All 3 instances run on agent-2.")
+
+
+def test_spreading_is_advised_only_with_a_second_host(monkeypatch):
+    monkeypatch.setattr("services.console.explain.evidence.SECONDS", 30)
+    for hosts, advice in (("a", "ask an operator for a second host"), ("ab", "utopia restart")):
+        agents = [{"id": host, "hostname": host, "active": True} for host in hosts]
+        _, _, why = shown(["a"] * 2, mesos=Answers({"/master/slaves": {"slaves": agents}}))
+        assert why["risks"][0]["next"][0].startswith(advice)
 
 
 def test_several_instances_on_one_data_folder():

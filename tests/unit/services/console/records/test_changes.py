@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.console.records.changes import images
+from services.console.records.changes import change, images
 
 ONE, TWO = (f"sha256:{digit * 64}" for digit in "12")
 
@@ -18,3 +18,7 @@ ONE, TWO = (f"sha256:{digit * 64}" for digit in "12")
 )
 def test_an_image_is_told_apart_from_its_tag(before, after, text):
     assert images(before, after) == text
+
+
+def test_without_promote_the_default_applies():
+    assert change(("update", "promote"), "manual", None).text == "promote  manual -> the default"
