@@ -6,9 +6,11 @@ from collections.abc import Sequence
 
 from services.console.errors import Exit
 from services.console.phrases import joined
+from services.console.platform.marathon import App
 from services.console.records import failures
 from services.console.records.autoscaled import scale_command
 from services.console.records.documents import Job, Json
+from services.console.records.progress import serves
 
 JOBS_GO_ON = "Scheduled jobs keep running. To stop them, remove `jobs` from utopia.yaml."
 
@@ -104,6 +106,15 @@ def with_log(end: Json, log: list[str], instance: str) -> Json:
         cause, advice = shown
         error = {**error, "cause": "; ".join(filter(None, (error["cause"], cause))), "next": [advice, *error["next"]]}
     return {**end, "error": error, "log": log, "log_of": instance}
+
+
+def with_shortfall(end: Json, app: App | None) -> Json:
+    """Return the end of a rollback with the number of instances that serve, if some are missing."""
+    if app is None or (serving := sum(serves(app, each) for each in app.instances)) >= app.wanted:
+        return end
+    text = f"{end['text']}, but with {serving} of {app.wanted} {'healthy' if app.checked else 'running'}"
+    steps = ["utopia why   see the state of each instance", *end["error"]["next"]]
+    return {**end, "text": text, "error": {**end["error"], "next": steps}}
 
 
 def stayed(job: Job) -> str:

@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from shop_console import CART, task
 
+from services.console.platform import marathon
 from services.console.records.documents import Job
 from services.console.releases import ends
 
@@ -84,3 +86,11 @@ def test_the_cause_names_what_changed(changed: list[str], cause: str) -> None:
 def test_advice_replaces_guesses() -> None:
     error = ends.rolled_back(job(**NEXT, changed=["image"]), "no such image", "push the image")["error"]
     assert (error["cause"], error["next"]) == ("no such image", ["push the image"])
+
+
+@pytest.mark.parametrize(("healthy", "more"), [(3, ""), (1, ", but with 1 of 3 healthy")])
+def test_a_rollback_names_missing_instances(healthy, more):
+    tasks = [task(f"000{n}", healthCheckResults=[{"alive": n < healthy}]) for n in range(3)]
+    app = marathon.parse({**CART, "instances": 3, "tasks": tasks})
+    end = ends.with_shortfall(ends.rolled_back(job(**NEXT), "it crashed", ""), app)
+    assert end["text"] == f"rolled back, release 41 stayed live{more}"
