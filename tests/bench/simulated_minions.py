@@ -69,10 +69,10 @@ class Minion:
     async def serve(self, context, logins, decoded):
         """Log in, and answer jobs. `decoded`: the jobs that another minion has already decrypted."""
         async with logins:
-            await self._pillar({})
+            own = (await self._pillar({}))["node"]["address"]  # by this, `bootstrap` tells slow minions from dead ones
             jobs = context.socket(zmq.SUB)
             jobs.subscribe(b"")
-            jobs.connect(f"tcp://{self.opts['master']}:4505")
+            jobs.connect(f"tcp://{own}:0;{self.opts['master']}:4505")
         while message := await jobs.recv():
             if message[-200:] not in decoded:
                 decoded[message[-200:]] = self.channel.auth.crypticle.loads(salt.payload.loads(message)["load"])

@@ -35,7 +35,7 @@ TESTS = Path(__file__).resolve().parent.parent
 WORK = Path("/run/bench")
 ADMIN, ADDRESS = "admin-1", "172.30.10.10"
 ISOLATE = f"""
-ip link set lo up; ip address add {ADDRESS}/32 dev lo; hostname localhost
+ip link set lo up; ip address add {ADDRESS}/32 dev lo; ip route add local 172.30.0.0/16 dev lo; hostname localhost
 mount -t tmpfs none /run
 for folder in etc srv opt var/cache var/lib var/log; do
     own={WORK}/layers/$folder; mkdir -p $own/upper $own/work
