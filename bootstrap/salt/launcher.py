@@ -24,6 +24,7 @@ _PILLAR_OPTIONS = ("ext_pillar", "decrypt_pillar", "minion_data_cache", "pillar_
 _SCAN_OPTIONS = ("cython_enable", "enable_zip_modules", "optimization_order")
 _SCAN_RESULTS = ("file_mapping", "suffix_map", "suffix_order")
 _OF_JOBS = ("salt.state", "salt.utils.state", "salt.utils.systemd", "salt.utils.pkg.deb", "salt.modules.file")
+_LONG_ARGUMENTS = ("states.apply", "peers.update")
 _NEW_OBJECTS = 5000  # between two collections
 
 
@@ -91,6 +92,22 @@ def _read_pillars_directly(root: str = "/srv/utopia/pillar") -> None:
         return merging.update(found, load.get("pillar_override") or {})
 
     master.AESFuncs._sync_pillar = pillar
+
+
+def _shorten_returns() -> None:
+    """Let the master drop the arguments that a return repeats. Five processes would decode up to 40 kB for each node.
+
+    The job's own record and event have them. A job that a node has started itself has neither.
+    """
+    jobs: Any = importlib.import_module("salt.utils.job")
+    store = jobs.store_job
+
+    def store_shorter(opts: Any, load: dict[str, Any], *args: Any, **options: Any) -> Any:
+        if load.get("fun") in _LONG_ARGUMENTS and load.get("jid") != "req":
+            load["fun_args"] = [each for each in load.get("fun_args", ()) if isinstance(each, str)]
+        return store(opts, load, *args, **options)
+
+    jobs.store_job = store_shorter
 
 
 def _read_tokens_directly(config: str = "/etc/salt/master") -> None:
@@ -193,6 +210,7 @@ def _main(program: str) -> Any:
         _remember_grains()
     if program == "salt-master":
         _read_pillars_directly()
+        _shorten_returns()
     if program == "salt-api":
         clear_errors_before_io()
         _read_tokens_directly()

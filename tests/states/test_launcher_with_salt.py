@@ -65,3 +65,24 @@ except salt.exceptions.InvalidKeyError:
 def test_a_key_is_loaded_once_and_never_stands_for_another():
     command = [salt_venv.ensure() / "bin" / "python", "-BP", "-c", KEYS, launcher.__file__]
     assert subprocess.check_output(command, text=True).split() == ["True", "True", "False", "rejected"]
+
+
+RETURNS = """
+import json, runpy, sys, types
+import salt.config, salt.loader, salt.utils.job
+
+runpy.run_path(sys.argv[1])["_shorten_returns"]()
+opts, events = dict(salt.config.DEFAULT_MASTER_OPTS) | {"cachedir": sys.argv[2], "pki_dir": sys.argv[2]}, []
+bus = types.SimpleNamespace(fire_event=lambda load, tag: events.append(load["fun_args"]), fire_ret_load=len)
+master, jid = types.SimpleNamespace(returners=salt.loader.returners(opts, {})), "20260101000000000000"
+master.returners["local_cache.save_minions"](jid, ["one", "other"])
+for node, function in (("one", "states.apply"), ("other", "test.arg")):
+    load = {"id": node, "jid": jid, "fun": function, "fun_args": ["base", {"sums": 1}], "return": "done"}
+    salt.utils.job.store_job(opts, load, event=bus, mminion=master)
+print(json.dumps([events, master.returners["local_cache.get_jid"](jid)["one"]]))
+"""
+
+
+def test_a_return_loses_only_the_long_arguments_of_our_jobs(tmp_path):
+    command = [salt_venv.ensure() / "bin" / "python", "-BP", "-c", RETURNS, launcher.__file__, tmp_path]
+    assert json.loads(subprocess.check_output(command)) == [[["base"], ["base", {"sums": 1}]], {"return": "done"}]
