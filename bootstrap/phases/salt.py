@@ -36,7 +36,7 @@ _MINION_SECONDS = 120.0  # from a minion's start to its answer; more for many no
 _ASK_SECONDS = 3.0
 _PATIENT_SECONDS = 8.0  # for the first question: a node that does not answer is visited over SSH, which takes longer
 _FIRST_ASK_SECONDS = 0.8
-_ANSWERS_PER_SECOND = 25  # of a busy master; a late answer would cost a visit or another job
+_NODES_PER_SECOND = 200  # so many nodes add a second until the first answer
 _AGAIN_SECONDS = 0.2  # between two checks of a starting service
 _JOURNAL_LINES = 12
 _OUTPUT_LINES = 30  # of a failed script: its last lines, and the journal of up to two services
@@ -100,7 +100,6 @@ class _Bootstrap:
 
     def _ask(self, nodes: Sequence[str], seconds: float = _ASK_SECONDS) -> dict[str, Any]:
         """Return the fingerprints of the nodes that answer, or nothing without an API."""
-        seconds += len(nodes) // _ANSWERS_PER_SECOND
         try:
             return dict(self.context.salt.ask(nodes, "bootstrap.fingerprint", timeout=seconds).values)
         except SaltError:
@@ -206,7 +205,7 @@ class _Bootstrap:
             if missing != reported:
                 self.progress("", f"waiting for the minions of {brief(missing)}")
                 reported = missing
-            prints |= self._ask(missing, patience)
+            prints |= self._ask(missing, max(patience, min(len(missing) / _NODES_PER_SECOND, _PATIENT_SECONDS)))
             patience = min(1.5 * patience, 2 * _PATIENT_SECONDS)
             missing = [node for node in missing if not _right(prints.get(node), wanted, node)]
             if missing and time.monotonic() > revive:

@@ -40,6 +40,8 @@ _WAITS = "waits.of"  # like _CHECK, but returns what the job waits for
 _CHECK_SECONDS = 4.0  # time limit for that answer; doubled from the third time on, because the node may be slow
 _CHECKS = 2  # consecutive checks without a working node, then nodes without a connection to the master are silent
 _PATIENT_CHECKS = 6  # the same for connected nodes, 150 s in all: on a busy machine an answer took more than 16 s
+_ANSWERS_PER_SECOND = 25  # of a busy master
+_BUSY_RETURNS = 100  # of other jobs in one pause: then the master has a queue, and a check would only lengthen it
 
 OnReturn = Callable[[str, NodeReturn], None]
 _OnWait = Callable[[str, str], None]
@@ -123,7 +125,10 @@ class SaltApi:
         return returns
 
     def ask(self, nodes: Sequence[str], function: str, *args: Any, timeout: float) -> Answers:
-        """Run an execution function. Return failures and missing answers; do not raise them."""
+        """Run an execution function. Return failures and missing answers; do not raise them.
+
+        Many nodes get more time than `timeout` while their answers keep coming.
+        """
         values: dict[str, Any] = {}
         failed: dict[str, str] = {}
 
@@ -190,9 +195,10 @@ class SaltApi:
             return []
         started = time.monotonic()
 
-        def deadline(awaited: set[str]) -> float:
-            turns = [self._applied.get(node, started) for node in awaited] if function == _APPLY else []
-            return max([started, *turns]) + timeout
+        def deadline(awaited: set[str], heard_at: float) -> float:
+            if function == _APPLY:
+                return max([started, *(self._applied.get(node, started) for node in awaited)]) + timeout
+            return min(heard_at, started + len(nodes) // _ANSWERS_PER_SECOND) + timeout
 
         self.login()  # fails at once without an API; the stream would only retry
         self._mailbox.start(min(5.0, timeout))
@@ -222,7 +228,7 @@ class SaltApi:
         self,
         jid: str,
         awaited: set[str],
-        deadline: Callable[[set[str]], float],
+        deadline: Callable[[set[str], float], float],
         hear: Callable[[str, Mapping[str, Any]], None],
         *,
         thorough: bool,
@@ -230,19 +236,21 @@ class SaltApi:
         on_wait: _OnWait | None,
     ) -> set[str]:
         heard: set[str] = set()
-        checks, pause = 0, _QUIET_SECONDS
+        checks, pause, heard_at = 0, _QUIET_SECONDS, time.monotonic()
         while awaited - heard:
-            left = deadline(awaited - heard) - time.monotonic()
+            left = deadline(awaited - heard, heard_at) - time.monotonic()
+            received = self._mailbox.received
             returns = self._mailbox.wait(jid, len(heard), min(left, pause))
             news = returns.keys() - heard
             for node in news:
                 hear(node, returns[node])
+                heard_at = time.monotonic()
             heard |= news
             if left <= 0:
                 if thorough:
                     self._look_up(jid, heard, hear)
                 break
-            if not news and check:
+            if not news and check and self._mailbox.received - received < _BUSY_RETURNS:
                 quiet = self._not_working(jid, awaited - heard, _CHECK_SECONDS * 2 ** max(0, checks - 1), on_wait)
                 if quiet:  # the others have no return yet, and a runner costs the master more than a job
                     self._look_up(jid, heard, hear)

@@ -25,6 +25,7 @@ class Mailbox:
     """
 
     def __init__(self, open_stream: Callable[[], Iterable[bytes]]) -> None:
+        self.received = 0  # returns of all jobs
         self._open = open_stream
         self._news = threading.Condition()
         self._jobs: dict[str, dict[str, Mapping[str, Any]]] = {}
@@ -57,6 +58,7 @@ class Mailbox:
     def put(self, jid: str, node: str, data: Mapping[str, Any]) -> None:
         """Add a return, from the stream or from the job cache."""
         with self._news:
+            self.received += 1
             if jid in self._jobs:
                 self._jobs[jid].setdefault(node, data)
                 self._news.notify_all()

@@ -180,6 +180,36 @@ def test_a_connected_minion_that_hangs_is_named(server, api: SaltApi) -> None:
     assert checks(server) == 6
 
 
+def test_a_master_that_works_through_other_returns_gets_no_checks(server, api: SaltApi, monkeypatch) -> None:
+    server.minions = {"control-1": None}
+    pauses = iter([{}] * 10 + [{"control-1": FINE}])
+
+    def wait(*_):
+        for number in range(100):
+            api._mailbox.put("another job", f"agent-{number}", FINE)
+        return next(pauses)
+
+    monkeypatch.setattr(api._mailbox, "wait", wait)
+    assert api.apply(["control-1"], ["base"], timeout=LONG)["control-1"].ok
+    assert checks(server) == 0
+
+
+def test_a_question_to_many_nodes_lasts_while_answers_come_and_no_longer(server, api: SaltApi, monkeypatch) -> None:
+    nodes, returns, clock = [f"agent-{number}" for number in range(1000)], {}, SimpleNamespace(now=0.0)
+    server.minions = dict.fromkeys(nodes)
+
+    def wait(_jid, seen, seconds):
+        clock.now += 1 if seen < 900 else seconds
+        returns.update(dict.fromkeys(nodes[: min(seen + 100, 900)], FINE))
+        return returns
+
+    monkeypatch.setattr(salt_api, "time", SimpleNamespace(monotonic=lambda: clock.now))
+    monkeypatch.setattr(api._mailbox, "wait", wait)
+    monkeypatch.setattr(salt_api, "_QUIET_SECONDS", 5.0)
+    assert len(api.ask(nodes, "test.ping", timeout=3).values) == 900
+    assert (clock.now, checks(server)) == (pytest.approx(9 + 3), 0)
+
+
 @pytest.mark.parametrize("kind", ["working", "unrecorded"])
 def test_a_minion_still_at_work_is_waited_for(server, api: SaltApi, kind: str) -> None:
     server.minions = {"agent-1": None}
