@@ -352,16 +352,18 @@ class Deployment:
             await self._wait_for_marathon(worker, "the rollback")
             return
         await self._route_back()
+        app = await marathon.read(self._console.marathon, job.app_id)  # the rollback may have ended since it was read
         outage = time.time() - job.at if journal.outage else 0.0
         if journal.failure is None:
-            await self._record.end(documents.STOPPED, ends.stopped(job, replaced=journal.replaced, outage=outage))
+            end = ends.stopped(job, replaced=journal.replaced, outage=outage)
+            await self._record.end(documents.STOPPED, ends.with_shortfall(end, app))
         elif job.kind.restarts and job.secrets and await self._has_new_instances(app):
             await self._record.end(documents.FAILED, ends.half_restarted(job, journal.failure["cause"]))
         else:
             failure = journal.failure
             replaced = journal.replaced or bool(failure.get("replaced"))
             end = ends.rolled_back(job, failure["cause"], failure["advice"], replaced=replaced, outage=outage)
-            await self._record.end(documents.ROLLED_BACK, end)
+            await self._record.end(documents.ROLLED_BACK, ends.with_shortfall(end, app))
 
     async def _has_new_instances(self, app: App | None) -> bool:
         crew = await workers.read(self._console, self.job.app, self.job.workers)

@@ -336,7 +336,9 @@ def test_a_rollback_names_the_outage(versions, text, failure):
         await deployment.Deployment(platform.console, recorder).advance()
         return recorder.journal.end
 
-    assert asyncio.run(conduct())["text"].partition(" of up to ")[0] == f"rolled back, release 1 {text}"
+    result, _, left = asyncio.run(conduct())["text"].partition(", but with ")
+    assert result.partition(" of up to ")[0] == f"rolled back, release 1 {text}"
+    assert left == f"{len(versions)} of 3 healthy"
 
 
 def test_why_names_the_release_that_was_rolled_back():
