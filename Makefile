@@ -164,7 +164,7 @@ test-box: .venv/ready  ## `vagrant up` with libvirt boots our box; slow without 
 kvm-access:      ## on a throwaway CI machine: let this user open /dev/kvm, if it exists
 	@test ! -e /dev/kvm || sudo -n chown "$$(id -u)" /dev/kvm
 
-bench: .venv/ready  ## what a run, a launch and a route cost
+bench: programs  ## what a run, a launch and a route cost
 	@$(BIN)/python tests/bench/bench_cluster.py
 	@$(BIN)/python tests/bench/bench_plan.py
 	@$(BIN)/python tests/bench/bench_router.py
