@@ -35,6 +35,7 @@ path ticket: 16 random hexadecimal digits, chosen by the client.
 path team: The name of a team.
 path version: The rest of the wheel's name, which may be empty.
 query after: The number of events that the client has already.
+query behind: The length of the last `ahead` that the client got.
 query diff: Two releases to compare, such as `41,42`.
 query follow: "`1` keeps the stream open for new output."
 query grep: >-
@@ -50,6 +51,7 @@ query preview: Only the preview with this name.
 query reveal: "`true` shows values that look like secrets, to the team and to operators."
 query since: All lines of so many seconds, instead of the newest 100.
 query team: Only applications of this team.
+query wait: Delay the answer while `behind` clients are ahead, for so many seconds and at most 5.
 query why: The reason, for the team.
 GET /v1/apps/{team}/{name}/logs?after: The time of the newest line that the client has.
 GET /v1/apps/{team}/{name}/runs/{run}/output?after: The `after` of the last document that the client has.

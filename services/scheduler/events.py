@@ -17,6 +17,8 @@ import orjson
 from services.scheduler import clock
 
 DEFAULT_LIMIT = 10_000  # waiting events per subscriber
+# Not in Marathon. Its clients may fail on an unknown type, so a stream has these only if it names them.
+RELEASE_COMMAND, TASK_FAILURE = _OWN = ("utopia_release_command_event", "utopia_task_failure_event")
 
 
 class Event:
@@ -33,7 +35,7 @@ class Event:
 
 
 class Subscription:
-    """An async iterator over events. Empty `types` means all."""
+    """An async iterator over events. Empty `types` means all that Marathon has."""
 
     def __init__(self, bus: EventBus, types: Collection[str], limit: int) -> None:
         self._bus = bus
@@ -46,12 +48,12 @@ class Subscription:
 
     @property
     def follows_tasks(self) -> bool:
-        """Return whether it gets more than the ends of deployments."""
-        return not self._types or not self._types <= {"deployment_success", "deployment_failed"}
+        """Return whether it gets events from which a router could learn of tasks."""
+        return not self._types or not self._types <= {"deployment_success", "deployment_failed", *_OWN}
 
     def offer(self, event: Event) -> None:
         """Add an event of the wanted types. If the queue is full, end the subscription."""
-        if self._types and event.type not in self._types:
+        if event.type not in self._types and (self._types or event.type in _OWN):
             return
         if len(self._waiting) >= self._limit:
             self.dropped = True

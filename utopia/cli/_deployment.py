@@ -58,9 +58,11 @@ class Deployment:
 
     def wait_for_turn(self) -> None:
         """Return when all who came earlier have started their deployments, or have left."""
+        behind = 0
         while self._turn:
+            asked = time.monotonic()
             try:
-                if not (ahead := self._turn.ahead()):
+                if not (ahead := self._turn.ahead(behind, self._deadline - asked)):
                     return
             except UtopiaError as error:
                 if error.status != Exit.UNREACHABLE or not self._may_wait():
@@ -72,7 +74,9 @@ class Deployment:
             if not self._may_wait():
                 raise waited(f"this one is still behind {text}")
             self._show_once([f"Waiting behind {text}."])
-            time.sleep(ASK_SECONDS)
+            if len(ahead) == behind:  # an older console answers at once
+                time.sleep(max(0.0, asked + ASK_SECONDS - time.monotonic()))
+            behind = len(ahead)
 
     def _may_wait(self) -> bool:
         self._deadline = self._deadline or time.monotonic() + self.wait

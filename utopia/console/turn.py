@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import threading
 from contextlib import suppress
@@ -10,6 +11,7 @@ from utopia.console.client import Console, app_path
 from utopia.errors import UtopiaError
 
 _RENEW_SECONDS = 8.0  # a place lasts for 30 s
+_WAIT_SECONDS = 5  # for one answer
 
 
 class Turn:
@@ -25,10 +27,14 @@ class Turn:
         if self.is_held:
             self._renewing.start()
 
-    def ahead(self) -> list[str]:
-        """Return the people whose turn comes first. Raise UtopiaError."""
+    def ahead(self, behind: int = 0, seconds: float = 0.0) -> list[str]:
+        """Return the people whose turn comes first. Raise UtopiaError.
+
+        While their number is `behind`, the console may delay its answer for up to `seconds`.
+        """
+        query = f"?behind={behind}&wait={math.ceil(min(seconds, _WAIT_SECONDS))}" if behind and seconds > 0 else ""
         try:
-            return list(self._console.post(self._path, {"do": self._do})["ahead"]) if self.is_held else []
+            return list(self._console.post(self._path + query, {"do": self._do})["ahead"]) if self.is_held else []
         except UtopiaError as error:
             if not error.what.startswith("this console does not know"):
                 raise

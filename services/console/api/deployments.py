@@ -26,6 +26,7 @@ from services.console.releases.request import ACTIONS, Request
 from utopia.definition.previews import name_in
 
 _APP = "/v1/apps/{team}/{name}"
+_TURN_SECONDS = 5  # for which an answer may wait; well below the limit of a request
 _PLANS = {"move": move_plan.make, "restore": restore_plan.make}
 _STARTS = {"move": move_plan.start, "restore": restore_plan.start}
 
@@ -101,18 +102,28 @@ async def turn(request: web.Request) -> web.Response:
     if kind_of(action).reads_file and name_in(app_of(request)):
         action = PREVIEW
     person = permit(request, action, request.match_info["team"])
-    place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name, time.time())
+    place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name)
     if wanted.leave:
-        await turns.leave(*place)
-    return web.json_response({"ahead": [] if wanted.leave else await turns.hold(*place)})
+        await turns.leave(*place, time.time())
+        return web.json_response({"ahead": []})
+    # Not in the body, where an older console would reject them.
+    behind = _number("behind", request.query.get("behind", "0"))
+    seconds = _number("wait", request.query.get("wait", "0"))
+    ahead = await turns.hold(*place, time.time())
+    if ahead and len(ahead) == behind:
+        ahead = await turns.moved_up(*place, ahead, min(seconds, _TURN_SECONDS))
+    return web.json_response({"ahead": ahead})
+
+
+def _number(name: str, text: str) -> int:
+    if (number := whole(text)) is None:
+        raise ConsoleError(f"{name}: expected a number, found {text}", status=Exit.USAGE, http=400)
+    return number
 
 
 async def events(request: web.Request) -> web.StreamResponse:
     """Send the events of a release's deployment, or of the one in progress."""
-    release, text = request.match_info["release"], request.query.get("after", "0")
-    after = whole(text)
-    if after is None:
-        raise ConsoleError(f"after: expected a number, found {text}", status=Exit.USAGE, http=400)
+    release, after = request.match_info["release"], _number("after", request.query.get("after", "0"))
     number = None if release == "current" else int(release)
     found = stream.events(request.app[CONSOLE], app_of(request), number, after)
     return await streams.send(request, private_logs.events(request, found))

@@ -1,4 +1,7 @@
-"""Hear when the scheduler ends a deployment. That only wakes those who wait: they read the state themselves."""
+"""Hear when a deployment, a release command or an instance ends.
+
+That only wakes those who wait: they read the state themselves.
+"""
 
 from __future__ import annotations
 
@@ -13,8 +16,10 @@ from services.console.platform.service import Service
 
 log = logging.getLogger(__name__)
 
+_FAILURE = "utopia_task_failure_event"
 # With any other type, the scheduler would take us for a router, and let old instances drain for longer.
-_PATH = "/v2/events?event_type=deployment_success&event_type=deployment_failed"
+_TYPES = ("deployment_success", "deployment_failed", "utopia_release_command_event", _FAILURE)
+_PATH = "/v2/events?" + "&".join(f"event_type={each}" for each in _TYPES)
 _AGAIN_SECONDS = 1.0
 
 
@@ -23,10 +28,15 @@ class Endings:
 
     def __init__(self) -> None:
         self._awaited: WeakValueDictionary[str, asyncio.Future[None]] = WeakValueDictionary()
+        self._failures: WeakValueDictionary[str, asyncio.Future[None]] = WeakValueDictionary()
 
     def next(self, app: str) -> asyncio.Future[None]:
-        """Return what is done at the next end of a deployment of TEAM/NAME, or of one of its processes."""
+        """Return what is done when a deployment of any process of TEAM/NAME ends, or its release command changes."""
         return self._awaited.setdefault(app, asyncio.Future())
+
+    def next_failure(self, app: str) -> asyncio.Future[None]:
+        """Return what is done when an instance of any process of TEAM/NAME fails."""
+        return self._failures.setdefault(app, asyncio.Future())
 
     async def run(self, marathon: Service) -> None:
         """Follow the events, also across changes of the scheduler's leader."""
@@ -41,7 +51,12 @@ class Endings:
             await asyncio.sleep(_AGAIN_SECONDS)
 
     def _take(self, data: str) -> None:
-        for step in orjson.loads(data)["plan"]["steps"]:
-            for action in step["actions"]:
-                if awaited := self._awaited.pop(action["app"].removeprefix("/").partition(".")[0], None):
-                    awaited.set_result(None)
+        event = orjson.loads(data)
+        if "plan" in event:
+            app_ids = [action["app"] for step in event["plan"]["steps"] for action in step["actions"]]
+        else:
+            app_ids = [event["appId"]]
+        waiting = self._failures if event["eventType"] == _FAILURE else self._awaited
+        for app_id in app_ids:
+            if awaited := waiting.pop(app_id.removeprefix("/").partition(".")[0], None):
+                awaited.set_result(None)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+from collections.abc import AsyncIterator
 from dataclasses import dataclass, field
 
 from services.console.records.documents import Json, key, load
@@ -49,6 +51,16 @@ async def read(store: Store, app: str, release: int) -> Watch | None:
     """Return the watch of a release, or None if it is over."""
     found = await store.get(_path(app, release), newest=True)
     return None if found is None else load(Watch, found.document)
+
+
+async def follow(store: Store, app: str, release: int) -> AsyncIterator[tuple[Watch, asyncio.Future[None]]]:
+    """Yield a watch and what is done at its next change, until it is over. The caller waits in between."""
+    change: asyncio.Future[None] | None = None
+    while watch := await read(store, app, release):
+        if change is None or change.done():  # only after reading: ZooKeeper would watch a deleted node forever
+            change = await store.next_change(_path(app, release))
+        else:
+            yield watch, change
 
 
 async def save(store: Store, watch: Watch) -> None:

@@ -24,7 +24,9 @@ from services.console.runs import scheduler
 log = logging.getLogger(__name__)
 
 LIST_SECONDS = 2.0  # between checks for new deployments, unless ZooKeeper reports one
-LOOK_SECONDS = 1.0  # between checks of one deployment, unless its step or its job changes, or the scheduler ends it
+LOOK_SECONDS = 1.0  # between checks of one deployment or watch, unless ZooKeeper or the scheduler reports a change
+_LEAST_SECONDS = 0.05  # from one check to the next, however many changes they report
+_LOG_SECONDS = 1.5  # for the last lines of a crashed instance to reach the log index, which has no events
 
 Begin = Callable[[Console, Job], Awaitable[tuple[Recorder, Deployment]]]
 
@@ -59,7 +61,7 @@ async def run(console: Console, begin: Begin = begin_deployment) -> None:
                     )
             for app, release in watched:
                 if (name := f"watch of {app}, release {release}") not in tasks:
-                    tasks[name] = asyncio.create_task(_watch(console, app, release), name=name)
+                    tasks[name] = asyncio.create_task(_watch(console, app, release, endings), name=name)
             tasks = {app: task for app, task in tasks.items() if not task.done()}
             await asyncio.wait([*changes, *tasks.values()], timeout=LIST_SECONDS, return_when=asyncio.FIRST_COMPLETED)
     finally:
@@ -74,6 +76,7 @@ async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -
     deployment: Deployment | None = None
     while recorder is None or not recorder.over:
         try:
+            began = time.monotonic()
             changes = [endings.next(app), await running.next_change(console.store, app)]
             found = await running.read(console.store, app)
             if found is None:
@@ -91,7 +94,7 @@ async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -
             # The original Marathon keeps its moment to show what it has accepted.
             goes_on = recorder.journal.step != step and console.settings.scheduler == scheduler.OURS
             if not (recorder.over or goes_on):
-                await asyncio.wait(changes, timeout=LOOK_SECONDS, return_when=asyncio.FIRST_COMPLETED)
+                await _pause(changes, began, LOOK_SECONDS)
         except AwayError as error:
             log.warning("%s: the deployment waits: %s: %s", app, error, "; ".join(error.lines))
             if deployment:
@@ -108,15 +111,27 @@ async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -
             return
 
 
-async def _watch(console: Console, app: str, release: int) -> None:
+async def _pause(changes: list[asyncio.Future[None]], began: float, seconds: float) -> None:
+    """Wait for the first change, or for `seconds`. `began`: the last check, in monotonic time."""
+    await asyncio.wait(changes, timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+    await asyncio.sleep(began + _LEAST_SECONDS - time.monotonic())
+
+
+async def _watch(console: Console, app: str, release: int, endings: Endings) -> None:
     """Check a release until its watch is over. After an error, `run` starts this again."""
     try:
-        while watch := await watches.read(console.store, app, release):
+        async for watch, change in watches.follow(console.store, app, release):
+            began = time.monotonic()
+            changes = [change, endings.next_failure(app), await running.next_change(console.store, app)]
             if (mark := await recovery.restored(console)) and watch.since < mark.at:
                 await watching.abandon(console, watch, f"the platform was restored from the backup {mark.backup}")
                 return
-            await watching.check(console, watch, time.time())
-            await asyncio.sleep(LOOK_SECONDS)
+            if watch.stays and watch.failure and watch.failure["instance"]:  # no rollback comes before the verdict
+                await asyncio.sleep(min(_LOG_SECONDS, watch.failure["at"] + _LOG_SECONDS - time.time()))
+            now = time.time()
+            await watching.check(console, watch, now)
+            left = watch.until - time.time() if now < watch.until else LOOK_SECONDS
+            await _pause(changes, began, min(left, LOOK_SECONDS))
     except AwayError as error:
         log.warning("%s: the watch waits: %s: %s", app, error, "; ".join(error.lines))
         await asyncio.sleep(LOOK_SECONDS)

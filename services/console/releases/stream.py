@@ -45,12 +45,12 @@ async def events(console: Console, app: str, release: int | None, after: int = 0
 
 async def verdict(console: Console, app: str, release: int, after: int = 0) -> AsyncGenerator[Json, None]:
     """Yield the failure that a release's watch finds, then the verdict as `end`. Raise ConsoleError and AwayError."""
-    while watch := await watches.read(console.store, app, release):
+    async for watch, change in watches.follow(console.store, app, release):
         if watch.failure and not after:
             text = watch.failure["text"] + ("" if watch.stays else ", rolling back")
             after = 1
             yield {"n": 1, "at": round(watch.failure["at"] - watch.began, 1), "text": text, "lines": []}
-        await asyncio.sleep(SECONDS)
+        await asyncio.wait([change], timeout=SECONDS)
     record = await history.read(console.store, app, release)
     if record is None or record.verdict is None:
         what = f"release {release} of {app} was not watched"

@@ -10,8 +10,8 @@ from typing import Any, Protocol
 
 from services.scheduler import clock
 from services.scheduler.definitions.app import App
-from services.scheduler.definitions.run import History, Run
-from services.scheduler.events import EventBus
+from services.scheduler.definitions.run import RELEASE, History, Run
+from services.scheduler.events import RELEASE_COMMAND, TASK_FAILURE, EventBus
 from services.scheduler.instances import failures, registry
 from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.failures import Failures
@@ -90,6 +90,7 @@ class Engine:
         self.proofs = Proofs(self.drains, self._judge_again)
         self.queue = LaunchQueue()
         self.failures = Failures(store, failures)
+        self.failures.listen(lambda app_id: bus.publish(TASK_FAILURE, appId=app_id))
         self.mesos = framework.client(settings, framework_id, {app.role for app in apps().values()})
         self.mesos.on_event = self.handle
         self.runner = Runner(
@@ -97,6 +98,7 @@ class Engine:
         )
         self.feeds = Feeds(self.registry, apps, settings.edge_patience_seconds)
         self.runner.ledger.listen(self.feeds.directory.run_changed)
+        self.runner.ledger.listen(self._run_changed)
         self.timetable = Timetable(
             self.runner,
             apps(),
@@ -266,6 +268,10 @@ class Engine:
             self.killer.reconnected()
             self.reconciler.subscribed()
             self.runner.subscribed()
+
+    def _run_changed(self, run: Run) -> None:
+        if run.kind == RELEASE:
+            self._bus.publish(RELEASE_COMMAND, appId=run.app, runId=run.id)
 
     def _judge_again(self) -> None:
         self.launcher.judge_again()

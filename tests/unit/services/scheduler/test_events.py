@@ -67,6 +67,20 @@ def test_next_gives_none_after_its_time() -> None:
     asyncio.run(scenario())
 
 
+@pytest.mark.parametrize("own", ["utopia_release_command_event", "utopia_task_failure_event"])
+def test_our_own_events_must_be_named_and_make_no_router(own: str) -> None:
+    async def scenario() -> None:
+        bus = EventBus()
+        console, router = bus.subscribe([own]), bus.subscribe()
+        assert bus.routers == 1
+        bus.publish(own)
+        bus.close()
+        assert [event.type async for event in console] == [own]
+        assert [event async for event in router] == []
+
+    asyncio.run(scenario())
+
+
 def test_a_waiting_reader_is_woken() -> None:
     async def scenario() -> None:
         bus = EventBus()

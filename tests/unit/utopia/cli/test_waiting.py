@@ -1,5 +1,7 @@
 """With `--wait`, a command waits for its turn, and tries again if another one was faster."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from utopia import cli
@@ -10,6 +12,7 @@ FITS = {"fits": True, "text": "", "lines": []}
 TEXTS = dict.fromkeys(("app", "environment", "title", "base", "production"), "")
 PLAN = {f"POST {APP}/plan": {**TEXTS, "changes": [], "changed": True, "running": None, "capacity": FITS}}
 FIRST, SECOND = ({f"POST {APP}/turns/TICKET": {"ahead": ahead}} for ahead in ([], ["dev2"]))
+MOVED_UP, STAYED = ({f"POST {APP}/turns/TICKET?behind=1&wait=5": {"ahead": ahead}} for ahead in ([], ["dev2"]))
 STARTED = {f"POST {APP}/deployments": {"release": 3}}
 END = {f"GET {APP}/deployments/3/events": [{"end": {"status": 0, "text": "live"}}]}
 BUSY, OUTDATED = (
@@ -25,10 +28,20 @@ def _quick(prod, monkeypatch):
 
 @pytest.mark.parametrize("command", ["scale 2", "rollback 1", "restart", "remove --yes", "data move --yes"])
 def test_a_refusal_between_plan_and_start_is_tried_again(command, console, capsys):
-    console.script = [SECOND, SECOND, FIRST, PLAN, BUSY, FIRST, PLAN, OUTDATED, FIRST, PLAN, STARTED, FIRST, END]
+    console.script = [SECOND, SECOND, MOVED_UP, PLAN, BUSY, FIRST, PLAN, OUTDATED, FIRST, PLAN, STARTED, FIRST, END]
     assert cli.main([*command.split(), "-a", "shop/cart", "--wait", "5m"]) == 0
     assert "Waiting behind 1 earlier deployment by dev2." in capsys.readouterr().out
     assert console.bodies[-2]["leave"]
+
+
+@pytest.mark.parametrize("unchanged", [0, 2])
+def test_it_only_pauses_after_an_answer_without_news(unchanged, console, monkeypatch):
+    pauses = []
+    monkeypatch.setattr(_deployment, "ASK_SECONDS", 1)
+    monkeypatch.setattr(_deployment, "time", SimpleNamespace(monotonic=lambda: 0, sleep=pauses.append))
+    console.script = [SECOND, SECOND, *[STAYED] * unchanged, MOVED_UP, PLAN, STARTED, FIRST, END]
+    assert cli.main(["scale", "2", "-a", "shop/cart", "--wait", "5m"]) == 0
+    assert pauses == [1] * unchanged
 
 
 def test_an_older_console_has_no_order(console, capsys):

@@ -2,6 +2,8 @@
 
 import asyncio
 import random
+import time
+from unittest import mock
 
 from small_console import serving, small_console, token_of
 
@@ -21,6 +23,28 @@ def test_the_order_survives_renewals_and_clients_that_disappear():
                 assert await turns.hold(store, "a/b", "1", name, now) == waiting[: waiting.index(name)]
         assert waiting
         assert await turns.hold(store, "a/b", "1", "late", now + turns.SECONDS) == []
+
+    asyncio.run(check())
+
+
+def test_an_answer_waits_only_if_the_client_knows_its_place(monkeypatch):
+    moved_up = mock.AsyncMock(return_value=[])
+    monkeypatch.setattr(turns, "moved_up", moved_up)
+
+    async def check():
+        console = small_console()
+        headers = {"Authorization": f"Bearer {await token_of(console)}"}
+        await turns.hold(console.store, "shop/a", "1", "dev2", time.time() + 3600)
+        async with serving(console) as client:
+
+            async def ask(query):
+                path = f"/v1/apps/shop/a/turns/{'2' * 16}?{query}"
+                return await (await client.post(path, json={"do": "deploy"}, headers=headers)).json()
+
+            assert await ask("") == await ask("behind=2&wait=5") == {"ahead": ["dev2"]}
+            assert await ask("behind=1&wait=99") == {"ahead": []}
+            assert (await ask("wait=-1"))["error"]["what"] == "wait: expected a number, found -1"
+        moved_up.assert_awaited_once_with(console.store, "shop/a", "2" * 16, "dev1", ["dev2"], 5)
 
     asyncio.run(check())
 
