@@ -97,7 +97,7 @@ def _diff(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.table(
             ["what", first.env, second.env], [(what, _text(ours), _text(theirs)) for what, ours, theirs in rows]
         )
-    report.line(f"{first.env} and {second.env}: {len(rows)} differences")
+    report.line(f"{first.env} and {second.env}: {amount(len(rows), 'difference')}")
     return ExitStatus.OK
 
 

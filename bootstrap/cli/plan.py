@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from bootstrap import __version__
 from bootstrap.base.errors import ExitStatus
-from bootstrap.base.events import brief
+from bootstrap.base.events import amount, brief
 from bootstrap.base.report import Report
 
 if TYPE_CHECKING:
@@ -49,7 +49,9 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     report.line()
     if made.cluster.upgrade_from:
         report.line(f"This upgrades release {made.cluster.upgrade_from} to {__version__}, one role after another.")
-    report.line(f"{made.env}: {len(made.cluster.nodes)} nodes, {len(made.phases)} phases; nothing was touched")
+    report.line(
+        f"{made.env}: {amount(len(made.cluster.nodes), 'node')}, {len(made.phases)} phases; nothing was touched"
+    )
     return ExitStatus.OK
 
 

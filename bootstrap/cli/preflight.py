@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus
+from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 
 if TYPE_CHECKING:
@@ -58,8 +59,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     _print(findings, report)
     if absent:
         report.line(f"no machine yet, hence not asked: {', '.join(absent)}")
-    summary = f"{len(machines)} nodes asked in {time.monotonic() - started:.1f} s"
-    report.line(f"{cluster.env}: {errors} errors, {len(findings) - errors} remarks; {summary}")
+    summary = f"{amount(len(machines), 'node')} asked in {time.monotonic() - started:.1f} s"
+    report.line(f"{cluster.env}: {amount(errors, 'error')}, {amount(len(findings) - errors, 'remark')}; {summary}")
     return ExitStatus.PREFLIGHT if errors else ExitStatus.OK
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from bootstrap.base import paths, terminal
 from bootstrap.base.errors import OperatorError, UnreachableError, UsageError
+from bootstrap.base.events import amount
 from bootstrap.base.process import Progress
 from bootstrap.drivers import ssh_access, ssh_operator_config
 from bootstrap.drivers.model import Created
@@ -40,7 +41,7 @@ class SshDriver:
         with Hosts(self.cluster.env, machines) as hosts:
             outcomes = hosts.each([machine.node for machine in asked], hosts.become_root)
         _refuse([outcome for outcome in outcomes.values() if isinstance(outcome, OperatorError)])
-        progress("", f"{len(machines)} existing machines")
+        progress("", f"{amount(len(machines), 'existing machine')}")
         return Created(machines, {machine.node: 0 for machine in machines})
 
     def machines(self) -> tuple[Machine, ...]:

@@ -15,7 +15,7 @@ from typing import Any
 
 from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError, all_or_raise
-from bootstrap.base.events import READY, brief
+from bootstrap.base.events import READY, amount, brief
 from bootstrap.base.process import Result
 from bootstrap.phases import Context, PhaseResult, focus, key_record, peers, salt_wanted, switch, upgrade, wireguard
 from bootstrap.phases.salt_wanted import Wanted
@@ -249,7 +249,7 @@ class _Bootstrap:
         """Send new custom modules to nodes that were not visited. It costs 1.4 s of CPU each."""
         if not nodes:
             return
-        self.progress("", f"new Salt modules for {len(nodes)} nodes")
+        self.progress("", f"new Salt modules for {amount(len(nodes), 'node')}")
         self.context.salt.call(nodes, "saltutil.sync_all", timeout=120)
         prints = self.context.salt.call(nodes, "bootstrap.fingerprint")
         stale = [node for node in nodes if prints[node]["modules"] != wanted.modules]

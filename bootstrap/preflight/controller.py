@@ -70,7 +70,7 @@ def _engine_room(cluster: Cluster, facts: Facts) -> Iterator[HostFinding]:
             "error",
             "",
             f"{facts.engine_free / GIB:.1f} GiB free in {facts.engine_root}",
-            f"{wanted} GiB for {len(cluster.nodes)} machines",
+            f"{wanted} GiB for {amount(len(cluster.nodes), 'machine')}",
             "the engine keeps the image and the machines' disks there",
             "`docker system df` shows what could go; or set data-root in /etc/docker/daemon.json",
         )

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.error import HTTPError
 
 from bootstrap.base.errors import SaltError
+from bootstrap.base.events import amount
 from bootstrap.salt import client
 from bootstrap.salt.connections import Connections
 from bootstrap.salt.events import Mailbox
@@ -333,7 +334,7 @@ def _silent(
         names,
         returns,
         where=what,
-        lines=[f"{len(returns)} other nodes returned; {how_long}"],
+        lines=[f"{amount(len(returns), 'other node')} returned; {how_long}"],
         cause=cause,
         next_step=f"bootstrap ssh {names[0]} -- systemctl status salt-minion; then run the same command again",
     )

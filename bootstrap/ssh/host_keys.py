@@ -13,6 +13,7 @@ from pathlib import Path
 
 from bootstrap.base import many
 from bootstrap.base.errors import HostKeyError, OperatorError
+from bootstrap.base.events import amount
 from bootstrap.base.process import Progress
 from bootstrap.ssh import known_hosts
 from bootstrap.topology.model import Machine
@@ -73,7 +74,7 @@ def _layer(
     unknown = [machine for machine in machines if not machine.host_keys]
     if not unknown:
         return tuple(machines)
-    progress("", f"asking {len(unknown)} hosts for their keys")
+    progress("", f"reading the keys of {amount(len(unknown), 'host')}")
     offers = _offers(unknown, offer)
     strange: dict[str, tuple[str, ...]] = {}
     chosen: dict[str, tuple[str, ...]] = {}
@@ -110,11 +111,11 @@ def _let_confirm(machines: Sequence[Machine], offers: Mapping[str, tuple[str, ..
     lines = [_line(machine, key) for machine in machines for key in offers[machine.node]]
     shown = lines[:_SHOWN] + ([f"... and {len(lines) - _SHOWN} more"] if len(lines) > _SHOWN else [])
     text = "\n".join(["The host keys of these hosts are not known yet:", *(f"  {line}" for line in shown)])
-    if confirm(text, f"Compare them on the hosts' consoles. Record these {len(lines)} keys for good?"):
+    if confirm(text, f"Compare them on the hosts' consoles. Record {amount(len(lines), 'key')} for good?"):
         return
     first = machines[0]
     raise HostKeyError(
-        f"the host keys of {len(machines)} hosts are not known",
+        f"the host keys of {amount(len(machines), 'host')} are not known",
         where=", ".join(machine.node for machine in machines[:10]) + (" ..." if len(machines) > 10 else ""),
         lines=shown,
         cause="keys of machines that we did not make are never accepted on first sight",
@@ -132,7 +133,7 @@ def _not_as_given(
         lines += [f"{machine.node}: the topology says {text}" for text in strange[machine.node]]
         lines += [f"{machine.node}: the host shows {known_hosts.fingerprint(key)}" for key in offers[machine.node]]
     return HostKeyError(
-        f"{len(chosen)} hosts show another key than the topology says",
+        f"{amount(len(chosen), 'host')} showed another key than the topology says",
         where=", ".join(f"{machine.node} ({machine.address}:{machine.port})" for machine in chosen[:10]),
         lines=lines,
         cause="the host was installed again, its address belongs to another one, or someone intercepts the connection",

@@ -12,6 +12,7 @@ from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.base.errors import InvalidTopologyError, UsageError
+from bootstrap.base.events import amount
 from utopia.suggestions import nearest
 
 FILE = paths.PILLAR / "artifacts.yaml"
@@ -98,7 +99,7 @@ def load(path: Path | None = None) -> dict[str, Entry]:
             entries[str(name)] = _entry(str(name), row)
     if problems:
         raise InvalidTopologyError(
-            f"{len(problems)} mistakes in the artifact catalogue",
+            f"{amount(len(problems), 'mistake')} in the artifact catalogue",
             where=str(path),
             lines=problems,
             next_step="correct the file; its head explains every key",

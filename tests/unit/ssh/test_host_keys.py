@@ -92,7 +92,7 @@ def test_a_person_sees_every_fingerprint_and_is_asked_once(vouched):
 
 
 def test_without_a_person_an_unknown_host_is_refused_with_its_fingerprint(vouched):
-    with pytest.raises(HostKeyError, match="the host keys of 1 hosts are not known") as caught:
+    with pytest.raises(HostKeyError, match="the host keys of 1 host are not known") as caught:
         settle([AGENT], vouched(), offer=lambda _machine: (GOOD,))
     assert caught.value.lines == (f"agent-1 (10.0.0.11:22) {known_hosts.fingerprint(GOOD)}",)
     assert "driver.hosts.agent-1.host_key: SHA256:" in caught.value.next_step
