@@ -96,8 +96,8 @@ def open_files(subject: Subject) -> Iterator[HostFinding]:
             f"at most {found} open files for a service",
             f"{wanted}",
             "Elasticsearch refuses to start with fewer, and systemd cannot give services more than it has itself",
-            "raise the hard limit of process 1 (the engine's LimitNOFILE= for containers), or, with production: false, settings:"
-            " {elasticsearch: {lab_pretend_open_files: true}}",
+            "raise the hard limit of process 1 (the engine's LimitNOFILE= for containers), or, in a lab with"
+            " production: false, settings: {elasticsearch: {lab_pretend_open_files: true}}",
         )
 
 

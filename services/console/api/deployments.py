@@ -111,7 +111,7 @@ async def turn(request: web.Request) -> web.Response:
     seconds = _number("wait", request.query.get("wait", "0"))
     ahead = await turns.hold(*place, time.time())
     if ahead and len(ahead) == behind:
-        ahead = await turns.moved_up(*place, ahead, min(seconds, _TURN_SECONDS))
+        ahead = await turns.moved_up(*place, ahead, seconds=min(seconds, _TURN_SECONDS))
     return web.json_response({"ahead": ahead})
 
 

@@ -36,7 +36,7 @@ async def hold(store: Store, app: str, ticket: str, by: str, now: float) -> list
     return _ahead(await _change(store, app, now, held), name)
 
 
-async def moved_up(store: Store, app: str, ticket: str, by: str, ahead: list[str], seconds: float) -> list[str]:
+async def moved_up(store: Store, app: str, ticket: str, by: str, ahead: list[str], *, seconds: float) -> list[str]:
     """Return who is ahead as soon as that differs from `ahead`, or after `seconds`.
 
     This renews nothing: a client that has left meanwhile must not get a new place.

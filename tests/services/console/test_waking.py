@@ -147,7 +147,7 @@ def test_queue(lab: ConsoleLab, app: str, leaves: str, ahead: list[str], stays: 
             for name in ("dev1", "dev2"):
                 await turns.hold(store, app, "1", name, time.time())
             with mock.patch.object(turns, "_ahead", wraps=turns._ahead) as compared:
-                waiting = asyncio.create_task(turns.moved_up(store, app, "1", "dev2", ["dev1"], HOUR))
+                waiting = asyncio.create_task(turns.moved_up(store, app, "1", "dev2", ["dev1"], seconds=HOUR))
                 await until(lab, lambda: compared.called)
             await turns.leave(store, app, "1", leaves, time.time())
             assert await waiting == ahead

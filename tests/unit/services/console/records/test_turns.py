@@ -44,7 +44,7 @@ def test_an_answer_waits_only_if_the_client_knows_its_place(monkeypatch):
             assert await ask("") == await ask("behind=2&wait=5") == {"ahead": ["dev2"]}
             assert await ask("behind=1&wait=99") == {"ahead": []}
             assert (await ask("wait=-1"))["error"]["what"] == "wait: expected a number, found -1"
-        moved_up.assert_awaited_once_with(console.store, "shop/a", "2" * 16, "dev1", ["dev2"], 5)
+        moved_up.assert_awaited_once_with(console.store, "shop/a", "2" * 16, "dev1", ["dev2"], seconds=5)
 
     asyncio.run(check())
 
