@@ -126,16 +126,19 @@ def _open_files(_cluster: Cluster, facts: Facts) -> Iterator[HostFinding]:
 
 
 def _edge_files(cluster: Cluster, facts: Facts) -> Iterator[HostFinding]:
-    """Report too few open files. HAProxy needs two per connection and does not start with fewer."""
-    if not cluster.with_role("ingress") or facts.open_files == resource.RLIM_INFINITY:
-        return
+    if cluster.with_role("ingress") and facts.open_files != resource.RLIM_INFINITY:
+        yield from edge_files(cluster, facts.open_files)
+
+
+def edge_files(cluster: Cluster, limit: int, node: str = "") -> Iterator[HostFinding]:
+    """Report too few open files on a node, or in the engine. HAProxy does not start with fewer."""
     connections = int(cluster.settings.get("haproxy", {}).get("max_connections", EDGE_CONNECTIONS))
-    possible = (facts.open_files - EDGE_SPARE_FILES) // 2
+    possible = (limit - EDGE_SPARE_FILES) // 2
     if connections > possible:
         yield HostFinding(
             "error",
-            "",
-            f"at most {facts.open_files} open files for a process of the engine",
+            node,
+            f"at most {limit} open files for {'a service' if node else 'a process of the engine'}",
             f"{2 * connections + EDGE_SPARE_FILES} for {connections} connections of the edge",
             "HAProxy needs two per connection, and does not start with fewer",
             f"write settings: {{haproxy: {{max_connections: {max(100, possible // 100 * 100)}}}}}, or raise the limit",

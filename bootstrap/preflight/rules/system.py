@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from bootstrap.preflight import cgroups as cgroup_rules
+from bootstrap.preflight.controller import edge_files
 from bootstrap.preflight.finding import HostFinding
 from bootstrap.preflight.subject import Subject
 from bootstrap.topology import debian
@@ -99,6 +100,9 @@ def open_files(subject: Subject) -> Iterator[HostFinding]:
             "raise the hard limit of process 1 (the engine's LimitNOFILE= for containers), or, in a lab with"
             " production: false, settings: {elasticsearch: {lab_pretend_open_files: true}}",
         )
+    # An existing edge may work with fewer spare files. The engine of a lab is checked before its machines exist.
+    if found >= 0 and "ingress" in set(subject.node.roles) - subject.owned and not subject.lab:
+        yield from edge_files(subject.cluster, found, subject.node.name)
 
 
 def swap(subject: Subject) -> Iterator[HostFinding]:

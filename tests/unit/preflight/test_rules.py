@@ -248,6 +248,19 @@ def test_without_cgroups_no_hierarchy_is_needed():
     assert judged({"agent-1": {"cgroups": Cgroups()}}, cluster=replace(CLUSTER, settings=flags)) == []
 
 
+def test_a_new_edge_needs_open_files_for_its_connections():
+    admin, *others = CLUSTER.nodes
+    cluster = replace(CLUSTER, nodes=(replace(admin, roles=(*admin.roles, "ingress")), *others))
+
+    def findings(cluster):
+        found = judged({admin.name: {"open_files": 20000}}, cluster=cluster)
+        return [(one.severity, one.node, one.fix) for one in found if one.rule == "open-files"]
+
+    fix = "write settings: {haproxy: {max_connections: 9500}}, or raise the limit"
+    assert findings(cluster) == [("error", admin.name, fix)]
+    assert findings(replace(cluster, settings={"haproxy": {"max_connections": 9500}})) == []
+
+
 def test_in_a_lab_what_the_host_lacks_is_reported_once_for_the_host():
     nodes = tuple(replace(node, roles=(*node.roles, "elasticsearch")) for node in CLUSTER.nodes[1:])
     cluster = replace(CLUSTER, nodes=(CLUSTER.nodes[0], *nodes))
