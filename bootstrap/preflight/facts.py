@@ -95,6 +95,7 @@ class NodeFacts:
     failed: Mapping[str, str] = field(default_factory=dict)
     clock: tuple[float, float] = (0.0, 0.0)
     owner: Owner = field(default_factory=Owner)
+    container: str = ""  # systemd's name of the engine, such as docker or lxc
 
 
 def read(document: Mapping[str, Any], clock: tuple[float, float]) -> NodeFacts:
@@ -140,6 +141,7 @@ _PARTS: Mapping[str, Mapping[str, Any]] = {
         "system_name": _item("name"),
         "machine": _item("machine"),
         "init": _item("init"),
+        "container": lambda values: values.get("container", ""),
         "python": _item("python"),
         "machine_id": _item("machine_id"),
         "boot_id": _item("boot_id"),

@@ -45,10 +45,19 @@ def system() -> Facts:
         "machine": platform.machine(),
         "kernel": platform.release(),
         "init": text("/proc/1/comm").strip(),
+        "container": _container(),
         "python": platform.python_version(),
         "machine_id": text("/etc/machine-id").strip() if os.path.exists("/etc/machine-id") else "",
         "boot_id": text("/proc/sys/kernel/random/boot_id").strip(),
     }
+
+
+def _container() -> str:
+    try:
+        done = subprocess.run(["systemd-detect-virt", "--container"], capture_output=True, check=False)
+    except FileNotFoundError:  # the rule `init` reports a host without systemd
+        return ""
+    return "" if done.returncode else done.stdout.decode().strip()
 
 
 def cgroups(root: str = "") -> Facts:

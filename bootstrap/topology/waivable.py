@@ -21,7 +21,7 @@ WAIVABLE = (
     *("answers", "operating-system", "architecture", "init", "cgroups", "memory", "disk-room", "mount-options"),
     *("ports-free", "names", "reverse-names", "map-count", "open-files", "swap", "kernel-modules", "docker-version"),
     *("clock", "reachability", "artifact-server"),
-    *("host-name", "own-files", "own-settings", "own-network", "own-docker", "automatic-updates"),
+    *("host-name", "own-files", "own-settings", "own-network", "own-docker", "automatic-updates", "shared-kernel"),
     # rules about the operator's machine
     *("cache-room", "engine-room", "storage-driver", "edge-files", "inotify"),
 )

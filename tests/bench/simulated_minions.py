@@ -69,7 +69,8 @@ class Minion:
     async def serve(self, context, logins, decoded):
         """Log in, and answer jobs. `decoded`: the jobs that another minion has already decrypted."""
         async with logins:
-            own = (await self._pillar({}))["node"]["address"]  # by this, `bootstrap` tells slow minions from dead ones
+            # `bootstrap` takes a minion for dead unless it is connected from its own address.
+            own = (await self._pillar({}))["node"]["address"]
             jobs = context.socket(zmq.SUB)
             jobs.subscribe(b"")
             jobs.connect(f"tcp://{own}:0;{self.opts['master']}:4505")

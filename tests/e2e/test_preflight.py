@@ -152,6 +152,12 @@ def test_bare_hosts_have_nothing_in_the_way(look: Any) -> None:
     say(f"4 bare hosts behind a jump host asked in {run.document['seconds']} s")
 
 
+def test_containers_are_refused_outside_a_lab(look):
+    run = look({"driver/lab": False})
+    assert run.status == ExitStatus.PREFLIGHT, run.err
+    assert {one["node"] for one in run.document["findings"] if one["rule"] == "shared-kernel"} == set(TOPOLOGY["nodes"])
+
+
 @pytest.mark.parametrize("batch", BATCHES, ids=lambda batch: batch["batch"])
 def test_every_situation_is_found_and_nothing_else(bare: BareHosts, look: Any, batch: dict[str, Any]) -> None:
     situations = worded(batch["situations"])

@@ -35,6 +35,7 @@ NODE: Mapping[str, NodeRule] = {
     "host-name": guest.host_name,
     "own-files": guest.own_files,
     "own-settings": guest.own_settings,
+    "shared-kernel": guest.shared_kernel,
     "own-network": guest.own_network,
     "own-docker": own_docker.changes,
     "docker-storage": own_docker.storage,

@@ -43,6 +43,18 @@ def own_files(subject: Subject) -> Iterator[HostFinding]:
         )
 
 
+def shared_kernel(subject: Subject) -> Iterator[HostFinding]:
+    """Report a container that would be set up like a machine with its own kernel."""
+    if subject.facts.container and not (subject.lab or subject.trusts_us):
+        yield subject.error(
+            f"a container ({subject.facts.container})",
+            "a machine with its own kernel",
+            "the run would change the clock, swap and kernel settings of the machine that hosts it",
+            "for a trial, start again with `bootstrap init --lab`; or accept that with"
+            " `waivers: {shared-kernel: REASON}`",
+        )
+
+
 def own_settings(subject: Subject) -> Iterator[HostFinding]:
     """Report the owner's settings of the kernel, the journal and limits for which we have other values."""
     if subject.trusts_us or not subject.facts.owner.settings:

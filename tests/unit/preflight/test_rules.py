@@ -46,6 +46,7 @@ SAID = [
     ({"agent-1": {"system_name": "", "distribution": ""}},
      "operating-system", "error", "agent-1", "no name of a system", "install Debian 12 or 13"),
     ({"admin-1": {"machine": "aarch64"}}, "architecture", "error", "admin-1", "architecture aarch64", "x86"),
+    ({"agent-1": {"container": "lxc"}}, "shared-kernel", "error", "agent-1", "a container (lxc)", "init --lab"),
     ({"admin-1": {"init": "sh"}}, "init", "error", "admin-1", "process 1 is sh", "boot the machine with systemd"),
     ({"admin-1": {"failed": {"packages": "OSError: none"}}},
      "answers", "warning", "admin-1", "packages could not be read: OSError: none", "bootstrap preflight"),
@@ -246,6 +247,11 @@ def test_one_machine_cannot_be_two_nodes():
 def test_without_cgroups_no_hierarchy_is_needed():
     flags = {"mesos-agent": {"flags": {"launcher": "posix", "isolation": "posix/cpu,posix/mem"}}}
     assert judged({"agent-1": {"cgroups": Cgroups()}}, cluster=replace(CLUSTER, settings=flags)) == []
+
+
+def test_a_container_passes_in_a_lab_and_after_its_setup():
+    inside = {"agent-1": {"container": "lxc"}}
+    assert judged(inside, lab=True) == judged(inside, owned=True) == []
 
 
 def test_a_new_edge_needs_open_files_for_its_connections():
