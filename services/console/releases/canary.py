@@ -22,7 +22,7 @@ from services.console.records.documents import Job, Json, load
 from services.console.records.progress import Event, Failed
 from services.console.records.spec import Spec
 from services.console.records.watches import PLATFORM
-from services.console.releases import blame, canary_instances, canary_texts, promotion, release_command, waits
+from services.console.releases import blame, canary_instances, canary_texts, ends, promotion, release_command, waits
 from services.console.releases.canary_plan import FIRST, JOURNAL
 from services.console.releases.comparison import evidence, verdict
 from services.console.releases.deployment import Deployment
@@ -62,7 +62,7 @@ class Canary(Deployment):
 
     async def _stage(self, app: App | None) -> None:
         if self._state.stage == STOPPING:
-            await self._finish_stop()
+            await self._finish_stop(app)
         elif self._stopped:
             await self._save([Event(f"stopped by {self.job.stopped_by}")], {"failure": None}, stage=STOPPING)
         elif app is None or app.config_version > self.job.base:
@@ -232,11 +232,11 @@ class Canary(Deployment):
     async def _give_up(self, cause: str) -> None:
         await self._fail(Failed(cause, cause, "utopia status   see what runs, then deploy again"), keeps=False)
 
-    async def _finish_stop(self) -> None:
+    async def _finish_stop(self, app: App | None) -> None:
         if await self._retired() and await self._close(self.job):
             failure = None if self.job.stopped_by else self._record.journal.failure
             result = documents.ROLLED_BACK if failure else documents.STOPPED
-            await self._record.end(result, canary_texts.stopped(self.job, failure))
+            await self._record.end(result, ends.with_shortfall(canary_texts.stopped(self.job, failure), app))
 
     async def _revert(self, app: App | None) -> None:
         await super()._revert(app)

@@ -96,7 +96,7 @@ async def advance(console: Console, record: Recorder, app: App | None) -> None:
             return
     state, events = await _observe(console, job, run, before)
     if run.over:
-        await _finish(record, run, events, changed=_is_changed(job, app))
+        await _finish(record, run, events, app)
         return
     if events or not before.accepted:
         await record.save(events, progress=asdict(state))
@@ -170,20 +170,20 @@ async def _output(console: Console, run: Run, before: Shown) -> tuple[list[str],
     return lines, shown
 
 
-async def _finish(record: Recorder, run: Run, events: list[Event], *, changed: bool) -> None:
+async def _finish(record: Recorder, run: Run, events: list[Event], app: App | None) -> None:
     job = record.job
     events.append(Event(f"the release command {run.summary}"))
     if job.stopped_by:
-        end = {**ends.stopped(job), "text": _stayed(job, run)}
-        await record.end(documents.STOPPED, end, events)
+        await record.end(documents.STOPPED, _stayed(ends.stopped(job), job, run, app), events)
     elif run.state != SUCCEEDED:
         error = {
             "what": f"release {job.release} failed before any new instance started",
             "cause": f"the release command {run.result}",
             "next": _advice(run),
         }
-        await record.end(documents.ROLLED_BACK, ends.document(Exit.ROLLED_BACK, _stayed(job, run), error=error), events)
-    elif changed:
+        end = ends.document(Exit.ROLLED_BACK, "", error=error)
+        await record.end(documents.ROLLED_BACK, _stayed(end, job, run, app), events)
+    elif _is_changed(job, app):
         what = f"{job.app} was changed outside `utopia` while the release command ran; no instance was replaced"
         error = {"what": what, "cause": "", "next": ["run the command again"]}
         await record.end(documents.NOT_STARTED, ends.document(Exit.INVALID, "", error=error), events)
@@ -195,9 +195,13 @@ async def _leave(record: Recorder, events: list[Event]) -> None:
     await record.save(events, step=NEW, progress={}, failure=None)
 
 
-def _stayed(job: Job, run: Run) -> str:
+def _stayed(end: Json, job: Job, run: Run, app: App | None) -> Json:
+    """Return the end with what still serves. Half a migration can break the old instances."""
     text = f"release {job.previous} stayed live" if job.base and job.previous else "no instance was started"
-    return f"{text}; what the command has changed is not undone" if run.started or run.state == LOST else text
+    end = ends.with_shortfall({**end, "text": text}, app)
+    if run.started or run.state == LOST:
+        end["text"] += "; what the command has changed is not undone"
+    return end
 
 
 def _advice(run: Run) -> list[str]:

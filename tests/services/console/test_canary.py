@@ -48,6 +48,15 @@ def test_workers_and_jobs_wait_for_the_promotion(lab, app, utopia, old):
     assert "has no canary" in utopia("promote", 3)
 
 
+def test_the_end_of_a_canary_counts_old_instances_that_are_unhealthy(lab, app, utopia, old):
+    write(app, 2, processes=WORKER)
+    utopia("deploy")
+    (task,) = old
+    lab.do(lambda: lab.mesos.set_healthy(task, healthy=False))
+    eventually(lambda: lab.marathon(f"/v2/apps/{app}")["app"]["tasksHealthy"] == 0, 60, lab.logs)
+    assert "release 1 stayed live, but with 0 of 1 healthy" in utopia("rollback")
+
+
 @pytest.mark.nightly
 def test_scaling_meanwhile_lasts(lab, app, utopia):
     write(app, 2, processes=WORKER)

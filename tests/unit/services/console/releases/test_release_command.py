@@ -97,6 +97,16 @@ def test_after_a_failure_the_old_release_stays(result: tuple[Any, ...], cause: s
     assert advice in end["error"]["next"][0]
 
 
+def test_a_failure_counts_the_old_instances_if_some_are_missing():
+    platform = Deploying()
+    platform.running()
+    platform.scheduler.app["instances"] = 2
+    platform.scheduler.end(RUN, "failed", 1)
+    end = platform.check().end
+    assert end["text"] == "release 1 stayed live, but with 0 of 2 running; what the command has changed is not undone"
+    assert end["error"]["next"][0].startswith("utopia why")
+
+
 def test_a_run_that_the_scheduler_has_forgotten_is_lost_and_not_repeated() -> None:
     platform = Deploying()
     platform.running()
