@@ -23,10 +23,12 @@ def main() -> None:
     sys.dont_write_bytecode = True
     sys.path[:1] = [str(options.release.resolve()), str(Path(__file__).resolve().parents[1])]
     from releases import files
-    from releases.probes import commands, declared, developers, marathon, python, settings, state_folder
+    from releases.probes import commands, declared, developers, marathon, ongoing, python, settings, state_folder
 
     accepted = settings.accepted()
     stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
+    if declared.has("services.console.releases.canary"):
+        stories["ongoing"] = ongoing
     names = declared.names() | commands.names(accepted["topologies"])
     for name, probe in stories.items():
         stored, seen = probe.story()

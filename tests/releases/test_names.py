@@ -7,12 +7,12 @@ from functools import cache
 import pytest
 from releases import files
 from releases.comparing import Names
-from releases.probes import commands, declared, developers, marathon
+from releases.probes import commands, declared, developers, marathon, ongoing
 
 
 @cache
 def _today() -> Names:
-    return declared.names() | marathon.story()[1] | developers.story()[1]
+    return declared.names() | marathon.story()[1] | developers.story()[1] | ongoing.story()[1]
 
 
 @pytest.mark.parametrize("version", files.versions())

@@ -107,7 +107,7 @@ class Console:
 
 
 @contextlib.asynccontextmanager
-async def _running(stored: dict[str, Any]) -> AsyncIterator[Platform]:
+async def running_with_checks(stored: dict[str, Any]) -> AsyncIterator[Platform]:
     """Yield a platform whose scheduler takes the results of its own checks from the simulation: no task listens."""
     started: asyncio.Future[Platform] = asyncio.Future()
 
@@ -128,17 +128,17 @@ async def _running(stored: dict[str, Any]) -> AsyncIterator[Platform]:
 
 async def _story() -> tuple[dict[str, Any], Names]:
     names: Names = {}
-    async with _running({}) as platform:
+    async with running_with_checks({}) as platform:
         console = Console(platform, names)
         await console.start()
         platform.closing.enter_context(mock.patch("utopia.definition.reading.WATCH", 0, create=True))  # saves a minute
-        robot = await _accounts(console)
+        robot = await add_accounts(console)
         for words in BEFORE:
             status, *documents = await console.utopia(words)
             assert status == 0, documents
-        logins = {name: saved | {"url": "", "ca": ""} for name, saved in json.loads(LOGINS.read_text()).items()}
+        logins = saved_logins()
         stored = await platform.stored() | {"logins": logins, "token for CI": robot, "files": _files()}
-    async with _running(stored) as platform:
+    async with running_with_checks(stored) as platform:
         console = Console(platform, names)
         await console.start(logins)
         console.index.add(time.time() - 10, "started", task=next(iter(platform.mesos.tasks)))
@@ -151,7 +151,12 @@ async def _story() -> tuple[dict[str, Any], Names]:
     return stored, names
 
 
-async def _accounts(console: Console) -> str:
+def saved_logins() -> dict[str, Any]:
+    """Return the logins of `utopia`, without what changes with each start of the console."""
+    return {name: saved | {"url": "", "ca": ""} for name, saved in json.loads(LOGINS.read_text()).items()}
+
+
+async def add_accounts(console: Console) -> str:
     """Log in as a new person, and return a token for CI. Tokens are made of zeros, so no one takes them for real."""
     accounts = module("services.common.accounts.accounts").Accounts(console.store)
     robots = module("services.common.accounts.robots")
@@ -184,7 +189,7 @@ async def _answers(stored: dict[str, Any]) -> dict[str, Any]:
         app = module("utopia.definition.reading").read(text, "utopia.yaml", "prod")
         definition = module("utopia.definition.marathon").marathon(app, "image:1", host="agent-1", edges=["10.0.0.1"])
         found[f"utopia.yaml: {name}"] = json.loads(json.dumps(definition))
-    async with _running(stored) as platform:
+    async with running_with_checks(stored) as platform:
         console = Console(platform, {})
         await console.start(stored["logins"])
         for words in ("admin people list", "admin tokens list", "releases", "releases --diff 1 2"):

@@ -35,8 +35,8 @@ def topology(name: str, document: Any) -> str:
 
 def run(main: Callable[[list[str]], int], words: str, typed: str = "") -> tuple[int, list[Any]]:
     """Return the exit status of a command with --json, and the documents that it prints."""
-    out = io.StringIO()
-    with mock.patch("signal.signal"), mock.patch("sys.stdin", io.StringIO(typed)), contextlib.redirect_stdout(out):
+    out, stdin = io.StringIO(), io.TextIOWrapper(io.BytesIO(typed.encode()))
+    with mock.patch("signal.signal"), mock.patch("sys.stdin", stdin), contextlib.redirect_stdout(out):
         status = main([*words.split(), "--json"])
     text, documents = out.getvalue(), []
     while text := text.lstrip():

@@ -18,6 +18,7 @@ from aiohttp.test_utils import TestServer
 from free_ports import free_port
 from mesos_simulator import MesosSimulator
 from releases.probes import laptop
+from releases.probes.declared import module
 from releases.probes.tree import Tree
 from simulated_agent import SimulatedAgent, SimulatedTask
 from simulated_haproxy import HAProxy
@@ -41,6 +42,7 @@ class Platform:
 
     def __init__(self, stored: dict[str, Any], closing: contextlib.AsyncExitStack) -> None:
         self.closing = closing
+        self._key = stored.get("key of secrets")
         self.tree = Tree(stored.get("zookeeper", {}))
         agent = SimulatedAgent(HOST, cpus=64, attributes={"rack": "r1"}, region="eu", zone="a")
         self.mesos = MesosSimulator([agent], allocation_interval=0.01)
@@ -78,11 +80,18 @@ class Platform:
         server = Server(context)
         await server.start()
         self.closing.push_async_callback(server.stop)
-        self.core = await core.start(made, Store(self.tree, "/marathon", fence=lambda: "leader"), metrics)
+        vault = {"vault": self._vault()} if self._key else {}
+        self.core = await core.start(made, Store(self.tree, "/marathon", fence=lambda: "leader"), metrics, **vault)
         self.closing.push_async_callback(self.core.stop)
         context.lead(self.core)
         self.marathon_url = f"http://{made.own_address}"
         await until(lambda: self.mesos.subscribed and self.core.framework_id)
+
+    def _vault(self) -> Any:
+        Path("key").write_text(self._key)
+        Path("key").chmod(0o600)
+        store = module("services.scheduler.secrets.store").SecretStore(self.tree, "/marathon", fence=lambda: "leader")
+        return module("services.scheduler.secrets.vault").Vault(store, "key")
 
     async def _start_router(self) -> None:
         files = {"state_file": "state.json", "maps_dir": str(Path.cwd()), "haproxy_binary": "true"}
