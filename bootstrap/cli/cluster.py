@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import shlex
 import shutil
 import sys
 from contextlib import nullcontext
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
     from bootstrap.topology.plan import Phase, Plan
 
 HELP = "Set up the platform, or repair what differs from the files"
+_WIDEST = 48  # a longer command gets a line of its own
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -179,9 +181,9 @@ def show_next_steps(plan: Plan, report: Report) -> None:
     """Print what to open and to run when the platform is complete."""
     report.line()
     rows = next_steps(plan)
-    width = max(len(what) for what, _ in rows)
+    width = max((len(what) for what, _ in rows if len(what) <= _WIDEST), default=0)
     for what, why in rows:
-        report.line(f"  {what:{width}}  {why}")
+        report.line(f"  {what:{width}}  {why}" if len(what) <= width else f"  {what}\n  {'':{width}}  {why}")
 
 
 def next_steps(plan: Plan) -> list[tuple[str, str]]:
@@ -206,14 +208,23 @@ def next_steps(plan: Plan) -> list[tuple[str, str]]:
 
 def _names_of_one_host(cluster: Cluster) -> list[tuple[str, str]]:
     """Return how the URLs start to work: `init --host` may have chosen a domain that no DNS has."""
-    if cluster.lab or len(cluster.nodes) > 1 or not cluster.with_role("ingress"):
+    if _is_local(cluster) or len(cluster.nodes) > 1 or not cluster.with_role("ingress"):
         return []
-    text = f"the host: point *.{cluster.domain} at it in your DNS, or each name in /etc/hosts"
-    return [(str(cluster.nodes[0].address), text)]
+    address = str(cluster.nodes[0].address)
+    sites = [role.site.name for role in cluster.roles.values() if role.site and cluster.with_role(role.name)]
+    line = " ".join([address, *(f"{name}.{cluster.domain}" for name in ("hello", *sites))])
+    return [
+        (address, f"the host: point *.{cluster.domain} at it in your DNS"),
+        (line, "without DNS: add this line to /etc/hosts, and later the name of each application"),
+    ]
+
+
+def _is_local(cluster: Cluster) -> bool:
+    return cluster.lab and cluster.driver != "ssh"
 
 
 def _for_developers(plan: Plan) -> list[tuple[str, str]]:
-    """Return the dashboard and the first command of a developer. In production, the operator logs in first."""
+    """Return the dashboard and the first command of a developer. On existing hosts, the operator logs in first."""
     from bootstrap.cli import _login
 
     if not plan.pillar["console"]:
@@ -221,10 +232,12 @@ def _for_developers(plan: Plan) -> list[tuple[str, str]]:
     utopia, url = _program("utopia"), plan.pillar["console"]["url"]
     password = paths.state_path(plan.env) / "secrets" / _login.PASSWORD
     dashboard = url, f"the dashboard: log in as {_login.OPERATOR}, with the password in {password}"
-    if plan.cluster.lab:
+    if _is_local(plan.cluster):
         init = f"{utopia} init", "in the folder of your application, or in an empty one: prepare its deployment"
         return [dashboard, init]
-    return [dashboard, (f"{utopia} login {url} --user {_login.OPERATOR}", "the same login: invite developers")]
+    ca, file = (shlex.quote(str(path)) for path in (paths.state_path(plan.env) / "ca" / "ca.crt", password))
+    login = f"{utopia} login {url} --user {_login.OPERATOR} --ca {ca} --password-stdin <{file}"
+    return [dashboard, (login, "the same login; leave --ca out once you have installed a certificate")]
 
 
 def _program(name: str) -> str:

@@ -58,6 +58,18 @@ def test_one_host_needs_no_other_value_and_has_all_roles(host, user, network):
     assert "*.one.internal" in dict(next_steps(plan.make(one)))[str(one.nodes[0].address)]
 
 
+@pytest.mark.parametrize("options", [[], ["--lab"]])
+def test_a_run_on_one_host_ends_with_its_names_and_a_whole_login(options):
+    assert cli.main(["init", "one", "--host", "10.20.0.5", *options]) == 0
+    _, names, *_, login = dict(next_steps(plan.make(config.load("one"))))
+    assert sorted(names.split()) == ["10.20.0.5", "hello.one.internal", "registry.one.internal", "utopia.one.internal"]
+    state = paths.state_path("one")
+    assert login == (
+        f"utopia login https://utopia.one.internal --user operator --ca {state}/ca/ca.crt"
+        f" --password-stdin <{state}/secrets/console-operator"
+    )
+
+
 @pytest.mark.parametrize(
     ("port", "said"),
     [("8000", "write settings: {artifact-server: {salt_api_port: 8001}}"), ("80", "from 1024"), ("x", "must be")],
