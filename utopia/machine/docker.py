@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import json
 import os
+import re
 import shutil
 import subprocess
 from collections import deque
@@ -20,8 +21,9 @@ _ADVICE = {  # a part of the output -> the next step
     "buildx component is missing": "install Docker's plugin buildx: build secrets need BuildKit",
     "requires BuildKit": "install Docker's plugin buildx, and set DOCKER_BUILDKIT=1",
     "manifest unknown": "check the name and the tag of the image, or push it",
-    "x509: ": "let Docker or Podman trust the registry: see 'Docker and Podman' in the guide of `utopia`",
+    "x509: ": "let Docker or Podman trust the registry: see 'Docker and Podman' in docs/develop/containers.md",
 }
+_UNKNOWN_CA = re.compile(r"https://([\w.:-]+)/v2/.*x509: certificate signed by unknown authority")
 
 
 def silent(_line: str) -> None:
@@ -141,6 +143,9 @@ def _check_engine() -> None:
 
 def _failed(what: str, lines: Sequence[str]) -> UtopiaError:
     steps = [step for text, step in _ADVICE.items() if any(text in line for line in lines)]
+    if found := _UNKNOWN_CA.search("\n".join(lines)):
+        sudo, folder = ("", "~/.config/containers") if is_podman() else ("sudo ", "/etc/docker")
+        steps.append(f"on Linux, with its CA file: {sudo}install -D -m644 ca.crt {folder}/certs.d/{found[1]}/ca.crt")
     return UtopiaError(f"{what}; nothing was changed", Exit.INVALID, lines=lines, next_steps=steps)
 
 
