@@ -12,7 +12,16 @@ from services.common.numbers import whole
 from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
 from services.console.errors import ConsoleError, Exit
-from services.console.explain import changed_secrets, drained, first_release, reports, risks, serving, situation
+from services.console.explain import (
+    changed_secrets,
+    drained,
+    first_release,
+    refused_calls,
+    reports,
+    risks,
+    serving,
+    situation,
+)
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
@@ -55,6 +64,8 @@ async def app(request: web.Request) -> web.Response:
     latest = await recent.read(console, name)
     if not document["failure"] and (failed := serving.last_failed(latest) or serving.stopped_canary(latest)):
         reminders = [*reminders, f"{serving.outcome(failed)} Next: utopia why"]
+    if spec.application.uses or spec.application.databases:
+        reminders += await refused_calls.reminders(console, name)
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]
     reminders += await house.blocking(console, spec)

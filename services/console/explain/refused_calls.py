@@ -1,4 +1,4 @@
-"""Add the refused calls of an application to the answer of `utopia why`."""
+"""Add the refused calls of an application to the answer of `utopia why`, and failing ones to that of `status`."""
 
 from __future__ import annotations
 
@@ -41,9 +41,7 @@ async def in_explanation(console: Console, name: str, explanation: Json) -> Json
     for used in known.apps.get(name, links.Declared()).uses:
         if used not in known.apps:
             found["risks"].append(Problem(f"It uses {used}, which does not exist.", next=[f"deploy {used}"]))
-        elif used != name and known.apps[used].down:
-            text = f"It uses {used}, which has no healthy instance, so these calls fail."
-            found["problems"].append(Problem(text, next=[f"utopia why -a {used}"]))
+    found["problems"] += _down(known, name)
     wanted = lines.Wanted(app_id=f"/{name}", processes=tuple(workers.named(releases)))
     log = await _log(console, wanted, since)
     if calls.hides_a_name(log):
@@ -55,6 +53,23 @@ async def in_explanation(console: Console, name: str, explanation: Json) -> Json
     return explanation | {
         kind: [*explanation.get(kind, ()), *(each.document() for each in more)] for kind, more in found.items() if more
     }
+
+
+async def reminders(console: Console, name: str) -> list[str]:
+    """Return a warning for each used application that is down. The caller's own health check may still pass."""
+    try:
+        known = await links.read(console)
+    except AwayError as error:
+        return [f"The state of the applications that it uses is not known, because {error.service} does not answer."]
+    return [f"{each.text} Next: {each.next[0]}" for each in _down(known, name)] if known else []
+
+
+def _down(known: links.Links, name: str) -> list[Problem]:
+    return [
+        Problem(f"It uses {used}, which has no healthy instance, so these calls fail.", next=[f"utopia why -a {used}"])
+        for used in known.apps.get(name, links.Declared()).uses
+        if used != name and used in known.apps and known.apps[used].down
+    ]
 
 
 async def _log(console: Console, wanted: lines.Wanted, since: float) -> list[str]:

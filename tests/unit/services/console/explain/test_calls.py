@@ -8,7 +8,7 @@ from browser import ask, login
 from linked_apps import answer, refusal
 from shop_console import TASK, V2, console
 
-from services.console.explain import calls, reports
+from services.console.explain import calls, refused_calls, reports
 from services.console.platform.links import Declared, Links
 
 ADMIT = "ask team pay to deploy pay/api with `callers: [bank, shop/cart]`"
@@ -77,10 +77,13 @@ def test_the_page_shows_all_teams_or_one():
     assert "shop/typo does not exist" in ask(made, "/calls?of=shop/typo", token=token).text
 
 
-def test_why_names_a_used_application_that_is_down():
+def test_why_and_status_name_a_used_application_that_is_down():
     links = answer(closed=False)
     links["apps"]["/shop/db"]["down"] = True
     assert steps(platform(links), "problems") == [["utopia why -a shop/db"]]
+    [warning] = asyncio.run(refused_calls.reminders(platform(links), "shop/cart"))
+    assert warning.endswith("these calls fail. Next: utopia why -a shop/db")
+    assert asyncio.run(refused_calls.reminders(platform(answer()), "shop/cart")) == []
 
 
 def test_a_closed_environment_drops_its_forecasts():
