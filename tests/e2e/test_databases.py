@@ -80,9 +80,9 @@ def test_a_restart_and_a_move(orders):
 
 
 def test_a_restore(orders):
-    orders.utopia(f"data backup -a {DATABASE}")
+    orders.utopia("database backup")
     orders.add("later")
-    orders.utopia(f"data restore --yes -a {DATABASE}")
+    orders.utopia("database restore --yes")
     assert orders.items() == ["tea"]
 
 

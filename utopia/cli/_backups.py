@@ -1,4 +1,4 @@
-"""Take, list and restore the backups of an application's `data`: three actions of `utopia data`."""
+"""Take, list and restore the backups of an application's `data`: actions of `utopia data` and `utopia database`."""
 
 from __future__ import annotations
 
@@ -26,12 +26,13 @@ def add_actions(actions: argparse._SubParsersAction[Any]) -> None:
     restoring.add_argument("--plan", action="store_true", help="only show what would happen")
     restoring.add_argument("--yes", action="store_true", help="do not ask")
     wait_option(restoring)
-    for each, action in ((taking, _take), (listing, _list), (restoring, _restore)):
+    for each, action in ((taking, take), (listing, show), (restoring, restore)):
         common(each, below=True)
         each.set_defaults(action=action)
 
 
-def _take(args: argparse.Namespace, screen: Screen) -> int:
+def take(args: argparse.Namespace, screen: Screen) -> int:
+    """Take a backup, and show its progress."""
     from utopia.cli import _context
     from utopia.console.client import LostError, app_path, error_of
 
@@ -63,7 +64,8 @@ def _taken(app: str, backup: Json, screen: Screen) -> int:
     return Exit.OK
 
 
-def _list(args: argparse.Namespace, screen: Screen) -> int:
+def show(args: argparse.Namespace, screen: Screen) -> int:
+    """List the backups."""
     from utopia.cli import _context
     from utopia.console.client import app_path
 
@@ -91,7 +93,8 @@ def _row(backup: Json) -> tuple[str, ...]:
     return backup["name"], taken, by, byte_size(backup["bytes"]), content
 
 
-def _restore(args: argparse.Namespace, screen: Screen) -> int:
+def restore(args: argparse.Namespace, screen: Screen) -> int:
+    """Replace the data by the backup `args.name`, or by the newest."""
     from utopia.cli import _context
     from utopia.cli._deployment import Deployment
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from utopia.cli import _backups
 from utopia.cli._parser import common, wait_option
@@ -12,6 +12,9 @@ from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 from utopia.sizes import byte_size
+
+if TYPE_CHECKING:
+    from utopia.definition import Application
 
 HELP = "List, move, back up, restore or delete data folders"
 
@@ -43,7 +46,27 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Do one action."""
+    other = {_list: "list", _backups.take: "backup", _backups.show: "backups", _backups.restore: "restore"}
+    described = _described(args) if args.action in other else None
+    if described and described.databases:
+        step = f"utopia database {other[args.action]}"
+        if not described.data and args.action is not _list:
+            raise UsageError(f"{args.file} has `databases`, but no `data`; nothing was changed", step)
+        screen.warn(f"this leaves out the application's databases; for those, run `{step}`")
     return int(args.action(args, screen))
+
+
+def _described(args: argparse.Namespace) -> Application | None:
+    """Return the application of utopia.yaml, if the command is about it."""
+    from utopia import definition
+    from utopia.cli import _context
+
+    if args.app or vars(args).get("all") or not Path(args.file).is_file():
+        return None
+    try:
+        return definition.read(_context.text(args), args.file, _context.environment(args).name)
+    except definition.DefinitionError:  # a mistake in the file must not prevent a restore
+        return None
 
 
 def _list(args: argparse.Namespace, screen: Screen) -> int:

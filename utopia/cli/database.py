@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from utopia.cli import _backups
 from utopia.cli._parser import CommandParser, common, duration, wait_option
 from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen import layout
@@ -16,7 +17,7 @@ from utopia.screen.output import Screen
 if TYPE_CHECKING:
     from utopia.console.client import Console
 
-HELP = "List, open, export, import, upgrade or delete databases"
+HELP = "List, open, back up, restore, export, import, upgrade or delete databases"
 
 Json = dict[str, Any]
 
@@ -26,6 +27,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     known = {
         "list": (_list, "show the databases of the team, or of all your teams"),
         "connect": (_connect, "open psql, mariadb or redis-cli; words after -- are its arguments"),
+        "backup": (_backup, "back it up now, while it runs"),
+        "backups": (_backup_list, "show its backups, the newest first"),
+        "restore": (_restore, "replace the data by a backup, and keep the former data"),
         "export": (_export, "write a consistent dump"),
         "import": (_import, "replace the data by a dump, and keep the former data"),
         "upgrade": (_upgrade, "change to a newer version, and keep the old data"),
@@ -37,13 +41,17 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for name, each in of.items():
         common(each, below=True)
         each.set_defaults(action=known[name][0])
-    for name in ("connect", "export", "import", "upgrade"):
+    for name in ("connect", "backup", "backups", "restore", "export", "import", "upgrade"):
         text = "its name, TEAM/NAME or variable; default: the application's only one"
         of[name].add_argument("name", nargs="?", metavar="NAME", help=text)
     of["remove"].add_argument("name", metavar="NAME", help="its name, or TEAM/NAME")
-    for name in ("import", "upgrade", "remove"):
+    for name in ("restore", "import", "upgrade", "remove"):
         of[name].add_argument("--yes", action="store_true", help="do not ask")
     of["connect"].set_defaults(command=())
+    of["restore"].add_argument("--backup", default="", metavar="BACKUP", help="default: the newest")
+    of["restore"].add_argument("--to", default="", metavar="HOST", help="default: the host that has the data")
+    of["restore"].add_argument("--plan", action="store_true", help="only show what would happen")
+    wait_option(of["restore"])
     of["export"].add_argument("--to", default="-", metavar="FILE", help="default: standard output")
     of["import"].add_argument("--from", dest="source", default="-", metavar="FILE", help="default: standard input")
     text = "default: the newest; the present one only installs Debian's updates"
@@ -60,7 +68,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     if args.action in (_connect, _export, _import) and sys.platform == "win32":
         raise UsageError(f"`utopia {args.command_name}` needs Linux or macOS", "on Windows, run it in WSL")
-    if "yes" in args and not (args.yes or screen.asks):
+    if "yes" in args and not (args.yes or screen.asks or vars(args).get("plan")):
         raise UsageError("there is no terminal to ask; nothing was changed", "run the same command with --yes")
     return int(args.action(args, screen, _context.console(args)))
 
@@ -83,6 +91,21 @@ def _connect(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     from utopia.cli import _database_streams
 
     return _database_streams.connect(args, screen, _running(args, console)["app"])
+
+
+def _backup(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    args.app = _chosen(args, console)["app"]
+    return _backups.take(args, screen)
+
+
+def _backup_list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    args.app = _chosen(args, console)["app"]
+    return _backups.show(args, screen)
+
+
+def _restore(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    args.app, args.name = _chosen(args, console)["app"], args.backup
+    return _backups.restore(args, screen)
 
 
 def _export(args: argparse.Namespace, screen: Screen, console: Console) -> int:

@@ -32,7 +32,8 @@ def hits(pages: Mapping[str, Any], query: str) -> list[Hit]:
             own = [_IN_HEADING * (word in heading) + min(text.count(word), _MOST_IN_TEXT) for word in words]
             points = [each + _IN_TITLE * (word in page["title"].lower()) for each, word in zip(own, words, strict=True)]
             if any(own) and all(points):
-                found.append(Hit(name, section, pattern.split(_excerpt(section["text"], pattern)), sum(points)))
+                total = sum(points) + _IN_HEADING * (typed == set(heading.split()))  # "data" is also in "database"
+                found.append(Hit(name, section, pattern.split(_excerpt(section["text"], pattern)), total))
     return sorted(found, key=lambda hit: -hit.points)
 
 
