@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 
+from bootstrap.base import paths
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import UnansweredError, gather, get, open_ports
+from bootstrap.topology import backup
 from bootstrap.topology.model import Node
 
 ROLE = "admin"
@@ -38,10 +41,14 @@ def _node(view: View, node: Node) -> list[Health]:
     wrong += [("salt-master", reached[""])] if reached[""] != "" else []
     if not wrong:
         return [Health(ROLE, node.name, "ok", "Salt API and artifacts over TLS")]
-    return [
+    found = [
         Health(ROLE, node.name, "failed", f"{unit} {why or 'does not answer in time'}", view.journal(node.name, unit))
         for unit, why in wrong
     ]
+    if len(wrong) == len(jobs) and view.cluster.with_role(backup.ROLE):
+        step = f"if {node.name} has lost its disk, restore a backup instead: {paths.doc('operate/backup.md')}"
+        found[0] = replace(found[0], next_step=step)
+    return found
 
 
 def _ports(targets: dict[str, tuple[str, int]], seconds: float) -> str:

@@ -6,7 +6,7 @@ utopia USAGE: An unknown command, option or environment, or a question that you 
 utopia INVALID: >-
   `utopia.yaml` has errors, a house rule is broken, the image cannot be built, or the plan is outdated; nothing was changed.
 utopia ENGINE: Docker does not answer on this machine.
-utopia UNREACHABLE: The console does not respond. Applications are not affected.
+utopia UNREACHABLE: The console does not respond. Applications do not need it, but a failed edge or host can affect both.
 utopia PROBLEM: >-
   `status`, `why`, `calls`, `data list`, `run` and `init`: found a problem. `deploy`: no instance serves at the end of the watch.
   `data backup`: it failed.

@@ -35,7 +35,7 @@ class AwayError(UtopiaError):
             f"the console of {environment.name or environment.url} does not respond",
             Exit.UNREACHABLE,
             lines=[f"{environment.url}: {reason}"],
-            next_steps=["check your network, then run the same command again; applications are not affected"],
+            next_steps=["check your network, then run the same command again", "if it lasts, ask an operator"],
         )
 
 
