@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
@@ -18,7 +19,7 @@ from services.backup.parts import data, state, topology
 from services.backup.repository import destination, errors
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.destination import Access
-from services.backup.repository.manifest import PLATFORM, Manifest
+from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest
 from services.backup.repository.restic import Restic
 
 
@@ -97,6 +98,12 @@ class Source:
         """Return TEAM/NAME -> the agent that gets its data."""
         return {each.stream.key: data.host_of(each) for each in commands.stored(self._catalogue, chosen, "data")}
 
+    def newer_data(self, chosen: Manifest) -> dict[str, str]:
+        """Return TEAM/NAME -> the newest backup that its team took after this one."""
+        own = self._catalogue.entries(kind=APPLICATION, lineage=chosen.lineage)
+        # One that spares another was taken for safety before a restore, so it has the unwanted data.
+        return {each.application: each.name for each in own if each.name > chosen.name and not each.spares}
+
     def _refuse_doubt(self, env: str, lineage: str) -> None:
         entries = self._catalogue.entries(kind=PLATFORM, env=env, lineage=lineage)
         newest = {entry.lineage: entry.name for entry in entries}
@@ -116,6 +123,11 @@ class Source:
 
 
 def _own_restic(access: Access, log: Log) -> Restic:
+    if access.destination.startswith("/") and not os.path.isdir(access.destination):  # noqa: PTH112 - it never raises
+        raise errors.NoRepositoryError(
+            f"there are no backups at {access.destination}: this computer has no such folder, or you may not open it",
+            "check its spelling, and mount it here; or let `restore` read it on a host that has it: --via USER@HOST",
+        )
     try:
         engine.install({"restic": "restic"}, lambda _node, text: log(text), why="it reads the backup")
     except EngineError as error:

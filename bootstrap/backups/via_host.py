@@ -50,6 +50,8 @@ def restic(access: Access, env: str, host: str) -> Restic:
     done = process.run([*ssh, shlex.join(["sh", "-c", _INSTALL])], timeout=900)
     if done.status in (_SSH_FAILED, process.NOT_FOUND):
         step = f"`{shlex.join(['ssh', *own[:2], host])}` must log in to Debian without a question; try that once"
+        if is_node:
+            step += ". If it is a new machine, it has another host key: use --via USER@ADDRESS"
         done.require(UnreachableError, f"cannot run commands on {host}", next_step=step)
     done.require(BackupError, f"restic could not be installed on {host}", next_step="there: apt-get install restic")
     return _Remote(access, ssh=ssh)

@@ -68,6 +68,10 @@ def _offer(restore: Proposal, args: argparse.Namespace, report: Report, **of_pla
         if made.cluster.lab and made.pillar["console"] and (why := _login.ensure(made.cluster)):
             report.warning(f"`utopia` could not log in: {why}")
         show_next_steps(made, report)
+        if made.pillar["console"]:
+            report.line(f"\n`utopia status --all -e {env}` lists the restored applications.")
+        for line in restore.newer:
+            report.warning(line)
     return status
 
 

@@ -31,6 +31,12 @@ class Whole(Proposal):
         self.cluster, self.backup = request.cluster(contents, contents.release_anew), contents.manifest.name
         self.action = "continues the restore of the whole platform" if begun else "restores the whole platform"
         self.effects = _effects(request, contents, self.cluster, begun.done if begun else ())
+        self.newer = [
+            f"{app} has a newer backup of its own, which this restore leaves out. "
+            f"To load it afterwards: utopia data restore {name} -a {app} -e {request.env}"
+            for app, name in request.source.newer_data(contents.manifest).items()
+        ]
+        self.effects += self.newer
         self.done, self.failed = f"restored backup {self.backup}", "not restored"
         self.lacks = [f"the backup lacks {gap}" for gap in contents.manifest.missing]
 

@@ -105,6 +105,16 @@ def test_it_shows_its_effects_and_changes_nothing_without_an_answer(laptop, save
     assert laptop.files() == []
 
 
+def test_it_names_the_newer_backups_of_teams_but_no_copy_from_before_a_restore(laptop, tmp_path):
+    laptop.copy_destination(tmp_path / "copy")
+    settings, source = replace(laptop.settings, folder=str(tmp_path)), parts.Source("shop/db", [ROWS], {})
+    newer = take.application(settings, source, print)
+    take.application(settings, source, print, spares=newer.name)
+    laptop.capsys.readouterr()
+    [line] = [each for each in laptop.restore("--plan")["effects"] if "newer backup" in each]
+    assert line.endswith(f"utopia data restore {newer.name} -a shop/db -e live")
+
+
 def test_a_wrong_password_changes_nothing(laptop, tmp_path):
     (tmp_path / "wrong").write_text("guess")
     error = laptop.restore("--password-file", str(tmp_path / "wrong"), "--yes", "live", status=ExitStatus.BACKUP)
