@@ -28,10 +28,8 @@ class HostFinding:
     def __str__(self) -> str:
         where = f"{self.node}: " if self.node else ""
         rule = f" [{self.rule}]" if self.rule else ""
-        waived = f"; waived: {self.reason}" if self.severity == WAIVED else ""
-        return (
-            f"{self.severity}: {where}found {self.found}, wanted {self.wanted} ({self.why}); {self.fix}{rule}{waived}"
-        )
+        rest = f"{rule}; waived: {self.reason}" if self.severity == WAIVED else f" ({self.why}); {self.fix}{rule}"
+        return f"{self.severity}: {where}found {self.found}, wanted {self.wanted}{rest}"
 
     def as_json(self) -> dict[str, str | None]:
         """Return the finding for `--json`."""

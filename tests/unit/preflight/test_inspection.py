@@ -134,6 +134,7 @@ def test_a_waiver_lets_it_pass_with_its_reason():
     (finding,) = inspect(Hosts({"agent-1": {"docker": "18.9"}}), cluster=cluster).findings
     assert (finding.severity, finding.reason) == ("waived", "replaced on Monday")
     assert str(finding).endswith("[docker-version]; waived: replaced on Monday")
+    assert finding.fix not in str(finding)
 
 
 class Context:
