@@ -121,10 +121,10 @@ test-release: .venv/ready  ## before a release: upgrade, restore, rotation and n
 	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py $@)
 
 release-others: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "release and not local" tests/e2e
+	@$(BIN)/python -m pytest -v --durations=25 --capture=sys -m "release and not local" tests/e2e
 
 release-local: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "release and local" tests/e2e
+	@$(BIN)/python -m pytest -v --durations=25 --capture=sys -m "release and local" tests/e2e
 
 destroy-local: .venv/ready
 	@$(BIN)/bootstrap destroy --env local
