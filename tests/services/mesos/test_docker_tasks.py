@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import signal
+import subprocess
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import Any
 import pytest
 from waiting import eventually
 
+from bootstrap.base import paths
 from bootstrap.contracts.mesos_framework import MesosFramework
 from bootstrap.drivers.docker_cli import docker
 
@@ -217,6 +219,34 @@ def _processes(word: str) -> list[int]:
             return []
 
     return [int(entry.name) for entry in Path("/proc").glob("[0-9]*") if word in words(entry)]
+
+
+def test_a_new_key_for_executors_waits_for_the_last_container(framework, image, tmp_path):
+    task = framework.launch_docker(AGENT, image, "exec sleep 600")
+    pid = _process(f"--container={container_of(framework.wait(task, 'TASK_RUNNING'))}")
+    script = (paths.SALT / "mesos-agent/files/take-executor-key").read_text()
+    script = script.replace("/etc/mesos", str(tmp_path)).replace("/proc/[0-9]*", f"/proc/{pid}")
+    script = script.replace("{{ flags.launcher_dir }}", str(Path(f"/proc/{pid}/exe").readlink().parent))
+    (tmp_path / "executor-key").write_text("old")
+    (tmp_path / "next-executor-secret").write_text("new")
+
+    def key_after_a_start():
+        subprocess.run(["sh", "-c", script], check=True)
+        return (tmp_path / "executor-key").read_text()
+
+    assert key_after_a_start() == "old"
+    framework.kill(task, grace_seconds=0)
+    eventually(lambda: key_after_a_start() == "new", 60, "the key still waits")
+
+
+def test_a_task_is_reported_gone_if_the_agent_rejects_its_executor(cluster, framework, image):
+    task = framework.launch_docker(AGENT, image, "trap 'exit 0' TERM; while :; do sleep 0.1; done")
+    framework.wait(task, "TASK_RUNNING")
+    cluster.agent.end()
+    (cluster.work_dir.parent / "executor-key").write_text("another key\n")
+    cluster.agent.start()
+    cluster.wait_for_agent()
+    eventually(lambda: framework.of(task)[-1]["state"] in ("TASK_GONE", "TASK_LOST"), 60, "it still counts as running")
 
 
 def test_a_container_does_not_outlive_its_executor(framework: MesosFramework, image: str) -> None:

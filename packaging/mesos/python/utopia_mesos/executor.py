@@ -6,6 +6,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Iterator
+from http import HTTPStatus
 
 from . import agent_api
 from .agent_api import AgentApi, RefusedError
@@ -37,6 +38,7 @@ class Executor:
         self._lifecycle: Lifecycle | None = None
         self._announces_killing = False
         self._shutting_down = False
+        self._task_ended = False
 
     def run(self) -> None:
         """Stay subscribed until the task ends, a shutdown comes, or the agent is away for too long."""
@@ -62,6 +64,9 @@ class Executor:
                 self._handle(event)
         except RefusedError as error:
             log(str(error))
+            # The agent stops the task of an executor whose token it rejects, and reports that only after our exit.
+            if error.status == HTTPStatus.UNAUTHORIZED and self._task_ended:
+                self._exit()
         except agent_api.LOST as error:
             log(f"agent lost: {error}")
         return subscribed
@@ -107,6 +112,7 @@ class Executor:
         self._lifecycle.start()
 
     def _ended(self) -> None:
+        self._task_ended = True
         # After a shutdown, there may be no framework whose acknowledgement the agent could forward.
         self._updates.wait_until_all_acknowledged(LAST_WORD_SECONDS if self._shutting_down else None)
         self._exit()
