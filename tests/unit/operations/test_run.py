@@ -94,7 +94,7 @@ class Lab(FolderNodes):
     def source(self, access, _log, **_where):
         state = shared_files.Snapshot(("1-000000000001",), {})
         contents = Contents(MANIFEST, state, release_record.Record(), {"cluster.yaml": TOPOLOGY.encode()})
-        answers = {"choose": MANIFEST, "contents": contents, "verify": None, "data_hosts": {}}
+        answers = {"choose": MANIFEST, "contents": contents, "verify": None, "data_hosts": {}, "newer_data": {}}
         return SimpleNamespace(access=access, **{name: giving(value) for name, value in answers.items()})
 
     def bootstrap(self, command):
