@@ -35,9 +35,11 @@ def test_operators_get_the_versions_that_are_tested() -> None:
     assert PROJECT["build-system"]["requires"] == [f"hatchling=={tested['hatchling']}"]
 
 
-def test_there_are_wheels_for_every_supported_python() -> None:
+def test_pip_accepts_every_python_from_the_oldest_with_wheels() -> None:
     supported = SpecifierSet(PROJECT["project"]["requires-python"])
-    assert tuple(supported.filter(f"3.{minor}" for minor in range(30))) == tools.PYTHONS
+    accepted = tuple(supported.filter(f"3.{minor}" for minor in range(30)))
+    assert accepted[: len(tools.PYTHONS)] == tools.PYTHONS
+    assert accepted[-1] == "3.29", "with an upper limit, pip rejects the Python of a new laptop"
 
 
 def test_a_project_has_one_line_with_the_hashes_of_all_its_wheels(tmp_path: Path) -> None:

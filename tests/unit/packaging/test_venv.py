@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import os
 import subprocess
-import tomllib
 from pathlib import Path
 
 import pytest
-from packaging.specifiers import SpecifierSet
 
-from bootstrap.artifacts import wheelhouse
+from bootstrap.artifacts import tools, wheelhouse
 from bootstrap.base import paths
 
 
@@ -61,11 +59,10 @@ def test_the_halves_are_the_whole_lock(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("version", ["3.9", "3.10", "3.11", "3.12", "3.13", "3.14"])
-def test_the_pythons_are_those_of_the_project(tmp_path: Path, version: str) -> None:
-    project = tomllib.loads((paths.CHECKOUT / "pyproject.toml").read_text())["project"]
+def test_the_pythons_are_those_of_the_locks(tmp_path: Path, version: str) -> None:
     program(tmp_path / "pip", "")
     done = make(tmp_path, PYTHON=str(python(tmp_path, version)))
-    assert (done.returncode == 0) is (version in SpecifierSet(project["requires-python"]))
+    assert (done.returncode == 0) is (version in tools.PYTHONS)
     if done.returncode:
         assert f"is needed, found: {tmp_path}/python: {version}" in done.stderr
         assert "works: Debian 12, Debian 13 or Ubuntu 24.04" in done.stderr
