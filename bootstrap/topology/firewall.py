@@ -110,6 +110,12 @@ def filtered(cluster: Cluster) -> tuple[str, ...]:
     return tuple(node.name for node in cluster.nodes if settings["enabled"] and node.name not in settings["except"])
 
 
+def is_ssh_only(cluster: Cluster) -> bool:
+    """Return whether the computers that `bootstrap` is run on get no port besides SSH."""
+    base = cluster.roles.get(BASE_ROLE)
+    return bool(base and COMPONENT in base.components and component_settings.of(cluster, COMPONENT)["ssh_only"])
+
+
 def pillar(cluster: Cluster) -> dict[str, Any]:
     """Return what the nodes' packet filters are made of.
 

@@ -4,6 +4,8 @@ except: []  # nodes without our filter, for example because they have their own:
 packages: [nftables]  # Debian packages to install
 # Addresses and networks of operators, besides the computers that `bootstrap` was run on: [10.9.0.0/24]
 operators: []
+# true: the computers that `bootstrap` is run on get no port besides SSH. Those of `operators` keep theirs.
+ssh_only: false
 # More open ports on all nodes: [{ports: 9182, protocol: tcp, from: [10.9.0.7]}]. Without `from`: for everyone, also for
 # containers.
 open: []

@@ -31,7 +31,7 @@ elasticsearch-exporter: >-
 elasticsearch-retention: >-
   days disk_share keep every
 firewall: >-
-  enabled except packages operators open container_interfaces forward metadata metadata_v6
+  enabled except packages operators ssh_only open container_interfaces forward metadata metadata_v6
 fluent-package: >-
   version repository key_files key_fingerprints
 fluentd: >-
