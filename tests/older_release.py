@@ -10,7 +10,7 @@ from lab import Run
 
 from bootstrap.base import paths
 
-COMMITS = {"0.1.0": "f2932e1", "0.2.0": "3251f77c", "0.3.0": "112af7f2"}
+COMMITS = {"0.1.0": "f2932e1", "0.2.0": "3251f77c", "0.3.0": "112af7f2", "0.4.0": "b121b933"}
 
 
 class OlderRelease:
