@@ -9,12 +9,13 @@ from functools import cached_property
 from typing import Any, NoReturn
 
 from bootstrap.base.errors import UsageError
+from utopia._abbreviations import AbbreviatingParser
 from utopia.suggestions import suggest, unexpected
 
 _CHOICE = re.compile(r"invalid choice: '(?P<given>.*)' \(choose from (?P<known>.*)\)$")
 
 
-class Parser(argparse.ArgumentParser):
+class Parser(AbbreviatingParser):
     """Raises UsageError where argparse would print and exit."""
 
     @cached_property

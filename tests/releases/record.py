@@ -22,7 +22,7 @@ def main() -> None:
         parser.error(f"{options.release} is not a checkout of a release")
     sys.dont_write_bytecode = True
     sys.path[:1] = [str(options.release.resolve()), str(Path(__file__).resolve().parents[1])]
-    from releases import files
+    from releases import abbreviations, files
     from releases.probes import commands, declared, developers, marathon, ongoing, python, settings, state_folder
 
     accepted = settings.accepted()
@@ -39,6 +39,7 @@ def main() -> None:
     files.write(options.version, "settings", accepted)
     files.write(options.version, "python", python.offered())
     files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
+    abbreviations.TABLE.write_text(abbreviations.table())
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 
 import pytest
-from releases import files
+from releases import abbreviations, files
 from releases.comparing import Names
 from releases.probes import commands, declared, developers, marathon, ongoing
 
@@ -19,6 +19,7 @@ def _today() -> Names:
 def test_every_name_still_exists(version: str) -> None:
     today = _today() | commands.names(files.read(version, "settings")["topologies"])
     gone = []
-    for group, names in files.read(version, "names").items():
+    for group, recorded in files.read(version, "names").items():
+        names = [name for name in recorded if name not in abbreviations.DECLARED]  # test_abbreviations.py has those
         gone += [f"{group}: {name}" for name in names if name not in today[group]] if group in today else [group]
     assert not gone, f"Users of {version} rely on these. Keep them next to the new names:\n" + "\n".join(gone)

@@ -7,6 +7,7 @@ import re
 from collections.abc import Sequence
 from typing import Any, NoReturn
 
+from utopia._abbreviations import AbbreviatingParser
 from utopia.cli import _unused
 from utopia.errors import UsageError
 from utopia.screen.output import Screen
@@ -15,7 +16,7 @@ from utopia.suggestions import unexpected
 _UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
-class Parser(argparse.ArgumentParser):
+class Parser(AbbreviatingParser):
     """Raises UsageError where argparse would print and exit. `command_name` in its result is such as "data move"."""
 
     def __init__(self, *args: Any, **options: Any) -> None:
@@ -57,18 +58,16 @@ def image_options(parser: argparse.ArgumentParser) -> None:
 
 
 def from_option(parser: argparse.ArgumentParser) -> None:
-    """Add `--from`. `--f` stays the abbreviation of `--file` that it was before."""
+    """Add `--from`."""
     text = "take the image that is live in this environment, and never build"
     parser.add_argument("--from", dest="from_env", default="", metavar="NAME", help=text)
-    parser.add_argument("--f", dest="file", default=argparse.SUPPRESS, help=argparse.SUPPRESS)
 
 
 def all_option(parser: argparse.ArgumentParser) -> None:
-    """Add `--all`. `--a` stays the abbreviation of `--app` that it was before."""
+    """Add `--all`."""
     parser.add_argument(
         "--all", action="store_true", help="each utopia.yaml and NAME.utopia.yaml here and in subfolders"
     )
-    parser.add_argument("--a", dest="app", default=argparse.SUPPRESS, help=argparse.SUPPRESS)
 
 
 def wait_option(parser: argparse.ArgumentParser) -> None:
