@@ -24,7 +24,7 @@ def console(args: argparse.Namespace) -> Console:
 
 def environment(args: argparse.Namespace) -> Environment:
     """Return the environment for a command that also works without one. Then its name is empty."""
-    return environments.chosen(args.env) if args.env or len(environments.saved()) == 1 else Environment("", "")
+    return environments.chosen(args.env) if args.env or environments.default() else Environment("", "")
 
 
 def app(args: argparse.Namespace) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 
 from utopia.cli import _database_creation
 from utopia.cli._busy import ASK_SECONDS, OUTDATED, waited
-from utopia.console import saved_rules
+from utopia.console import _without_dns, saved_rules
 from utopia.console.client import AwayError, Console, app_path
 from utopia.console.following import BACK, LOST, follow
 from utopia.console.turn import Turn
@@ -311,8 +311,13 @@ class _Follower:
         self._deployment.paused = True
         self._screen.gap()
         self._screen.line(f"Release {self._release} is not live yet. Testers reach it at {pause['url']}")
+        self._show_request(pause["url"])
         self._screen.lines(layout.steps("next: ", pause["next"]))
         return int(pause["status"])
+
+    def _show_request(self, url: str) -> None:
+        if not self._screen.as_json:
+            self._screen.lines(_without_dns.request(self._console.environment, url))
 
     def _watched(self, watch: Json, deadline: float) -> int:
         """Say that the platform watches the release, and wait for its verdict if that is wanted."""
@@ -339,6 +344,7 @@ class _Follower:
         if end["status"] == Exit.OK:
             self._screen.gap()
             self._screen.line(end["text"])
+            self._show_request(end.get("url") or "")
             if end.get("undo"):
                 self._screen.line(f"undo: {end['undo']}")
         elif end["text"]:

@@ -48,9 +48,14 @@ def built(screen: Screen, app: Application, folder: Path, registry: Registry) ->
 
 def check_volumes(screen: Screen, app: Application, image: str) -> None:
     """Warn about each VOLUME whose data the platform does not keep. One below `data` hides that part of `data`."""
-    from utopia.machine import container, detection
+    from utopia.machine import _image_settings, container, detection
 
-    for volume in container.volumes(image):
+    try:
+        volumes = container.volumes(image)
+    except _image_settings.UnknownError as error:
+        screen.warn(f"{error.what}; check that `data` has each VOLUME, or {error.next_steps[0]}")
+        return
+    for volume in volumes:
         hides_data = any(volume.startswith(f"{each}/") for each in app.folders)
         if volume not in app.folders and (hides_data or not detection.is_temporary(volume)):
             screen.warn(detection.loss(volume, app.folders))

@@ -67,8 +67,7 @@ def check(text: str, path: str, environment: str) -> list[Checked]:
 
 def _name(environment: str) -> str:
     """Return the environment whose settings in the file apply."""
-    known = list(environments.saved())
-    return environment or (known[0] if len(known) == 1 else "")
+    return environment or environments.default()
 
 
 def refusal(results: list[Checked], path: str) -> UtopiaError | None:

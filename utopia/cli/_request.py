@@ -117,4 +117,4 @@ def registry_of(environment: Environment, address: str) -> Registry:
     """Return the registry with the login of this environment. Its user name does not matter, only the token."""
     from utopia.machine.images import Registry
 
-    return Registry(address, environment.person or "token", environment.token)
+    return Registry(address, environment.person or "token", environment.token, environment)

@@ -101,10 +101,12 @@ def _kind(person: Any) -> str:
 
 
 def _add_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
+    from utopia.console import _without_dns
+
     body = {"name": args.name, "teams": args.team, "operator": args.operator}
     answer = console.post("/v1/people", body)
     usage = f"{args.name} chooses a password with this link, in a browser or with `utopia login LINK`. It works once:"
-    return answer, [usage, f"  {answer['link']}"]
+    return answer, [usage, f"  {answer['link']}", *_without_dns.login(console.environment, answer["link"])]
 
 
 def _remove_person(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
@@ -127,12 +129,16 @@ def _list_tokens(console: Any, _args: argparse.Namespace) -> tuple[Any, list[str
 
 
 def _add_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
+    from utopia.console import _without_dns
+
     more = {"also": args.also} if args.also else {}  # earlier consoles do not know this key
     only_previews = getattr(args, "only_previews", False)
     more |= {"actions": ["preview"]} if only_previews else {}
     answer = console.post("/v1/tokens", {"name": args.name, "team": args.team, "days": args.days, **more})
     usage = f"UTOPIA_TOKEN=... utopia {'preview NAME' if only_previews else 'deploy'} -e {console.environment.url}"
-    return answer, [answer["token"], "", f"This token is shown once. Use it in CI: {usage}"]
+    if login := _without_dns.login(console.environment, console.environment.url, "--token-stdin"):
+        login.insert(0, "The job must log in first, with the token on standard input.")
+    return answer, [answer["token"], "", f"This token is shown once. Use it in CI: {usage}", *login]
 
 
 def _remove_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:

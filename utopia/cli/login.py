@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
+import shlex
 import sys
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from utopia import __version__, reading_files
 from utopia.errors import Exit, UsageError
 from utopia.screen.output import Screen
+
+if TYPE_CHECKING:
+    from utopia.console.environments import Environment
 
 HELP = "Log in and save the environment"
 
@@ -22,6 +27,24 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--password-stdin", action="store_true", help="read the password from standard input")
     parser.add_argument("--token-stdin", action="store_true", help="read a token instead of a password, for CI")
     parser.add_argument("--ca", metavar="FILE", help="certificates that verify the console; saved with the login")
+    parser.add_argument(
+        "--address",
+        type=_edge,
+        action="append",
+        metavar="HOST",
+        help="the address or host name of an edge, for use without DNS; saved with the login. Can be repeated",
+    )
+
+
+def _edge(text: str) -> str:
+    import ipaddress
+
+    if re.fullmatch(r"\w[\w-]{0,62}(\.[\w-]{1,63})*\.?", text, re.ASCII):
+        return text
+    try:
+        return str(ipaddress.IPv6Address(text.removeprefix("[").removesuffix("]")))
+    except ValueError:
+        raise argparse.ArgumentTypeError(f"expected an address or a host name without a port, found {text!r}") from None
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -29,7 +52,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from dataclasses import replace
 
     from utopia.console import environments
-    from utopia.console.client import Console, UntrustedError
+    from utopia.console.client import Console
     from utopia.console.environments import Environment
 
     if args.list:
@@ -37,15 +60,14 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     url, _, code = _address(args).partition("/welcome/")
     known = next((each for each in environments.saved().values() if each.url == url), None)
     ca = _certificates(args.ca) if args.ca else known.ca if known else ""
-    try:
-        about = Console(Environment("", url, ca=ca)).get("/v1/about")
-    except UntrustedError as error:
-        raise UntrustedError(url, error.cause, _address(args)) from error
+    addresses = tuple(getattr(args, "address", None) or (known.addresses if known else ()))
+    place, before = Environment("", url, ca=ca, addresses=addresses), environments.default()
+    about = _about(place, args)
     if code and args.token_stdin:
         screen.warn("the invitation in the link has no effect with --token-stdin")
     elif code and args.user:
         screen.warn("--user has no effect with an invitation, which has your name")
-    environment = Environment(about["environment"], url, ca=ca, registry=(about["registry"] or {}).get("push", ""))
+    environment = replace(place, name=about["environment"], registry=(about["registry"] or {}).get("push", ""))
     console = Console(environment)
     if args.token_stdin:
         token = _piped("token").strip()
@@ -67,6 +89,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     teams = "operator" if person["operator"] else f"team {', '.join(person['teams'])}"
     screen.json({"environment": environment.name, "url": url, "person": person})
     screen.line(f"Logged in to {environment.name} as {person['name']} ({teams}).")
+    if before and before != environments.default() == environment.name:
+        screen.warn(f"commands without -e now use {environment.name}, not {before}")
     if os.environ.get(environments.VARIABLE, answer["token"]).strip() != answer["token"]:
         screen.warn(f"this login has no effect while {environments.VARIABLE} is set")
     if about.get("version", __version__) != __version__:
@@ -74,6 +98,21 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             f"This is utopia {__version__}. The one that fits {environment.name}: pip install {about['wheel']}"
         )
     return Exit.OK
+
+
+def _about(place: Environment, args: argparse.Namespace) -> Any:
+    """Return the console's description. The advice of an error keeps the link and the options that were given."""
+    from utopia.console.client import Console, UnknownNameError, UntrustedError
+
+    try:
+        return Console(place).get("/v1/about")
+    except UntrustedError as error:
+        given = [word for each in place.addresses for word in ("--address", each)]
+        raise UntrustedError(place.url, error.cause, shlex.join([_address(args), *given])) from error
+    except UnknownNameError as error:
+        words = shlex.join([_address(args), *(["--ca", args.ca] if args.ca else [])])
+        error.next_steps = tuple(step.replace(place.url, words) for step in error.next_steps)
+        raise
 
 
 def _list(screen: Screen) -> int:

@@ -145,4 +145,4 @@ def _chosen(args: argparse.Namespace, screen: Screen, app: Application, saved: E
         is_current = images.pull(image, registry, show)
     if not is_current:
         screen.warn(f"{image} cannot be pulled, so this machine's copy runs; the platform may have another, or none")
-    return image
+    return images.local_name(image)

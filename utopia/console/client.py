@@ -13,7 +13,8 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from utopia import __version__
-from utopia.console.connection import Connection, opened
+from utopia.console import _edges
+from utopia.console.connection import Connect, Connection, opened
 from utopia.console.environments import Environment, explained
 from utopia.errors import Exit, UtopiaError
 
@@ -31,11 +32,16 @@ class AwayError(UtopiaError):
     """No console answers."""
 
     def __init__(self, environment: Environment, reason: str) -> None:
+        moved = [f"if the edges have moved: utopia login {environment.url} --address HOST"]
         super().__init__(
             f"the console of {environment.name or environment.url} does not respond",
             Exit.UNREACHABLE,
             lines=[f"{environment.url}: {reason}"],
-            next_steps=["check your network, then run the same command again", "if it lasts, ask an operator"],
+            next_steps=[
+                "check your network, then run the same command again",
+                *(moved if environment.addresses else []),
+                "if it lasts, ask an operator",
+            ],
         )
 
 
@@ -48,7 +54,10 @@ class UnknownNameError(AwayError):
             f"this computer cannot resolve the name {urlsplit(environment.url).hostname}",
             Exit.UNREACHABLE,
             lines=[f"{environment.url}: {reason}"],
-            next_steps=["check the name and your network; DNS or /etc/hosts must point it at an edge"],
+            next_steps=[
+                "check the name and your network",
+                f"without DNS, name an edge: utopia login {environment.url} --address HOST",
+            ],
         )
 
 
@@ -72,10 +81,10 @@ class LostError(Exception):
 
 
 class Console:
-    """All requests have the login of the environment."""
+    """All requests have the login of the environment. `connect` opens their sockets, for example through SSH."""
 
-    def __init__(self, environment: Environment) -> None:
-        self.environment = environment
+    def __init__(self, environment: Environment, connect: Connect | None = None) -> None:
+        self.environment, self._connect = environment, connect
 
     def get(self, path: str, query: Mapping[str, object] | None = None) -> Json:
         """Return the answer to a GET request. Raise UtopiaError."""
@@ -136,7 +145,9 @@ class Console:
 
     def _connected(self, seconds: float) -> Connection:
         try:
-            return opened(self.environment.url, self.environment.ca, seconds)
+            if self._connect:
+                return opened(self.environment.url, self.environment.ca, seconds, connect=self._connect)
+            return _edges.connect(self.environment, self.environment.url, seconds)
         except ssl.SSLCertVerificationError as error:
             raise UntrustedError(self.environment.url, error.verify_message) from error
         except socket.gaierror as error:

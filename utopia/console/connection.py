@@ -7,7 +7,10 @@ import socket
 import ssl
 import threading
 import time
+from collections.abc import Callable
 from typing import Any
+
+Connect = Callable[[tuple[str, int], float], socket.socket]  # like socket.create_connection
 
 _LOOPBACK = ("127.0.0.1", "::1")
 
@@ -16,13 +19,16 @@ class Connection(http.client.HTTPSConnection):
     """A connection to an `https://` URL. `seconds`: for name, connection and TLS together.
 
     Names below `localhost` are this machine. Many resolvers do not know them.
+    `address`: where to connect instead of the URL's host. The certificate must still have the URL's name.
     """
 
-    def __init__(self, url: str, ca: str, seconds: float) -> None:
+    def __init__(self, url: str, ca: str, seconds: float, address: str = "", connect: Connect | None = None) -> None:
         host, _, port = url.removeprefix("https://").partition("/")[0].partition(":")
         context = ssl.create_default_context(cadata=ca or None)
+        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # as from Python 3.13: a chain may lack its root
         super().__init__(host, int(port or 443), timeout=seconds, context=context)
-        self._tls, self._seconds = context, seconds
+        self._tls, self._seconds, self._place = context, seconds, address or host
+        self._connect: Connect = connect or socket.create_connection
         self.began = time.monotonic()
 
     def connect(self) -> None:
@@ -32,24 +38,25 @@ class Connection(http.client.HTTPSConnection):
         for index, address in enumerate(addresses):
             share = (deadline - time.monotonic()) / (len(addresses) - index)
             try:
-                plain = socket.create_connection((address, self.port), timeout=max(share, 0.05))
+                plain = self._connect((address, self.port), max(share, 0.05))
             except OSError:
                 if address == addresses[-1]:
                     raise
             else:
-                plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                if plain.family in (socket.AF_INET, socket.AF_INET6):  # `connect` may return one of a pair
+                    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 plain.settimeout(max(deadline - time.monotonic(), 0.05))
                 self.sock = self._tls.wrap_socket(plain, server_hostname=self.host)
                 return
 
     def _addresses(self) -> list[str]:
-        if self.host == "localhost" or self.host.endswith(".localhost"):
+        if self._place == "localhost" or self._place.endswith(".localhost"):
             return list(_LOOPBACK)
         found: list[Any] = []
 
         def resolve() -> None:
             try:
-                found.extend(socket.getaddrinfo(self.host, self.port, type=socket.SOCK_STREAM))
+                found.extend(socket.getaddrinfo(self._place, self.port, type=socket.SOCK_STREAM))
             except OSError as error:
                 found.append(error)
 
@@ -57,20 +64,20 @@ class Connection(http.client.HTTPSConnection):
         thread.start()
         thread.join(self._seconds)
         if not found:
-            raise TimeoutError(f"no address for {self.host} within {self._seconds:g} s")
+            raise TimeoutError(f"no address for {self._place} within {self._seconds:g} s")
         if isinstance(found[0], OSError):
             raise found[0]
         return list(dict.fromkeys(str(each[4][0]) for each in found))
 
 
-def opened(url: str, ca: str, seconds: float) -> Connection:
+def opened(url: str, ca: str, seconds: float, address: str = "", connect: Connect | None = None) -> Connection:
     """Return a connection that `ca` or the system's CAs have verified. Raise OSError."""
-    connection = Connection(url, ca, seconds)
+    connection = Connection(url, ca, seconds, address, connect)
     try:
         connection.connect()
     except ssl.SSLCertVerificationError:
         if not ca:
             raise
         # Operators may have installed a public certificate since the login. Loading all CAs is slow.
-        return opened(url, "", seconds)
+        return opened(url, "", seconds, address, connect)
     return connection

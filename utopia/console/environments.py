@@ -1,11 +1,15 @@
-"""Remember environments: where their console is, and who is logged in. One file that only its owner can read."""
+"""Remember environments: where their console is, and who is logged in. Only their owner can read the files.
+
+Earlier releases share `environments.json`. They reject unknown keys, and count its entries to find the default.
+So addresses and automatic logins are in `environments-more.json`.
+"""
 
 from __future__ import annotations
 
 import json
 import os
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from utopia.errors import Exit, UsageError, UtopiaError
@@ -20,6 +24,8 @@ class Environment:
     """`ca`: certificates that verify the console, if the system's do not. `expires`: Unix time of the login's end.
 
     `registry`: where images are pushed to, and base images come from.
+    `addresses`: of the edges, for names that DNS lacks. `automatic`: `bootstrap` has saved this login unasked.
+    `only_by_name`: this automatic login is never the default, also after the other logins are gone.
     """
 
     name: str
@@ -29,6 +35,9 @@ class Environment:
     expires: float = 0.0
     ca: str = ""
     registry: str = ""
+    addresses: tuple[str, ...] = ()
+    automatic: bool = False
+    only_by_name: bool = False
 
     @property
     def domains(self) -> tuple[str, ...]:
@@ -44,10 +53,27 @@ def folder() -> Path:
 
 def saved() -> dict[str, Environment]:
     """Return name -> environment."""
-    path = _file()
+    found = _read(_file())
+    for name, more in _read(_more_file()).items():
+        if name not in found and more.automatic:
+            found[name] = more
+        elif name in found and found[name].url == more.url:
+            found[name] = replace(found[name], addresses=more.addresses)
+    return found
+
+
+def default() -> str:
+    """Return the name of the environment for commands without `--env`, or "". No automatic login displaces it."""
+    known = saved()
+    names = [name for name, each in known.items() if not each.automatic]
+    names = names or [name for name, each in known.items() if not each.only_by_name]
+    return names[0] if len(names) == 1 else ""
+
+
+def _read(path: Path) -> dict[str, Environment]:
     try:
-        documents = json.loads(path.read_bytes())
-        return {name: Environment(**document) for name, document in documents.items()}
+        found = {name: Environment(**document) for name, document in json.loads(path.read_bytes()).items()}
+        return {name: replace(each, addresses=tuple(each.addresses)) for name, each in found.items()}
     except FileNotFoundError:
         return {}
     except (ValueError, TypeError, AttributeError) as error:
@@ -58,7 +84,13 @@ def saved() -> dict[str, Environment]:
 
 def save(environment: Environment) -> None:
     """Add an environment, or replace the one of that name."""
-    _write({**saved(), environment.name: environment})
+    known = saved()
+    if environment.automatic:
+        former = known.get(environment.name)
+        environment = replace(environment, only_by_name=former.only_by_name if former else bool(known))
+    else:
+        known = {name: replace(each, only_by_name=each.automatic) for name, each in known.items()}
+    _write({**known, environment.name: environment})
 
 
 def forget(name: str) -> None:
@@ -69,7 +101,7 @@ def forget(name: str) -> None:
 
 
 def chosen(name: str) -> Environment:
-    """Return the environment for `--env`: a name or a URL. Without one, return the only one that is saved.
+    """Return the environment for `--env`: a name or a URL. Without one, return the default.
 
     The variable UTOPIA_TOKEN replaces the saved login: CI needs no file.
     """
@@ -134,13 +166,17 @@ def _named(name: str, environments: Mapping[str, Environment], option: str) -> E
         lines = [f"saved: {', '.join(environments)}"]
         step = f"{option} {meant}" if meant else "utopia login URL"
         raise UsageError(f"there is no environment {name}", step, lines=lines)
-    if len(environments) > 1:
+    if not (name := default()):
         raise UsageError("choose an environment", *(f"-e {known}" for known in environments))
-    return next(iter(environments.values()))
+    return environments[name]
 
 
 def _file() -> Path:
     return folder() / "environments.json"
+
+
+def _more_file() -> Path:
+    return folder() / "environments-more.json"
 
 
 def _write(environments: Mapping[str, Environment]) -> None:
@@ -148,4 +184,12 @@ def _write(environments: Mapping[str, Environment]) -> None:
 
     path = _file()
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    atomic.write(path, json.dumps({name: asdict(each) for name, each in environments.items()}, indent=1))
+    own = {name: asdict(each) for name, each in environments.items() if not each.automatic}
+    more = {name: asdict(each) for name, each in environments.items() if each.automatic}
+    for name, document in own.items():
+        del document["automatic"], document["only_by_name"]
+        if addresses := document.pop("addresses"):
+            more[name] = {"name": name, "url": document["url"], "addresses": addresses}
+    atomic.write(path, json.dumps(own, indent=1))
+    if more or _more_file().exists():
+        atomic.write(_more_file(), json.dumps(more, indent=1))

@@ -6,30 +6,22 @@
 from __future__ import annotations
 
 import base64
-import hashlib
 import http.client
 import json
 import ssl
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
 
-from utopia.console import connection
+from utopia._transfer import registry
+from utopia.console import _edges
 from utopia.console.environments import Environment
 from utopia.errors import Exit, UtopiaError
 from utopia.sizes import byte_size
 
 _CONNECT_SECONDS = 10.0
 _SILENCE_SECONDS = 300.0  # a registry checks a whole layer before it answers
-_PIECE = 1 << 20
-_LARGEST_MANIFEST = 4 << 20  # docker-registry's own limit
-_MANIFESTS = (
-    "application/vnd.oci.image.index.v1+json",
-    "application/vnd.oci.image.manifest.v1+json",
-    "application/vnd.docker.distribution.manifest.list.v2+json",
-    "application/vnd.docker.distribution.manifest.v2+json",
-)
 _STATUSES = {400: Exit.INVALID, 401: Exit.NO_PERMISSION, 403: Exit.NO_PERMISSION, 404: Exit.INVALID}
 
 
@@ -55,9 +47,8 @@ class Repository:
     ) -> Iterator[http.client.HTTPResponse]:
         """Yield a successful answer, or the 404 for a HEAD. Raise UtopiaError."""
         login = base64.b64encode(f"token:{self.environment.token}".encode()).decode()
-        url, ca = f"https://{self.address}", self.environment.ca
         try:
-            with closing(connection.opened(url, ca, _CONNECT_SECONDS)) as opened:
+            with closing(_edges.connect(self.environment, f"https://{self.address}", _CONNECT_SECONDS)) as opened:
                 opened.sock.settimeout(_SILENCE_SECONDS)
                 opened.request(method, path, body, {"Authorization": f"Basic {login}", **(headers or {})})
                 response = opened.getresponse()
@@ -81,46 +72,21 @@ class Repository:
 
 def copy(source: Repository, target: Repository, digest: str, show: Callable[[str], None]) -> None:
     """Copy the image, with all its platforms. Layers that the target has are skipped. Raise UtopiaError."""
-    with source.answer("GET", source.path("manifests", digest), {"Accept": ", ".join(_MANIFESTS)}) as answer:
-        content, kind = answer.read(_LARGEST_MANIFEST), answer.headers.get_content_type()
-    own = hashlib.sha256(content).hexdigest()
-    if digest != f"sha256:{own}" or kind not in _MANIFESTS:
-        raise source.failure(f"its answer is not the image {digest}", Exit.INVALID)
-    manifest = json.loads(content)
+    image = registry.manifest(source, digest)
+    manifest, own = image.document, digest.removeprefix("sha256:")[:12]
     for part in manifest.get("manifests", ()):
         copy(source, target, part["digest"], show)
     blobs = [manifest["config"], *manifest["layers"]] if "config" in manifest else []
     for number, blob in enumerate(blobs, 1):
-        with target.answer("HEAD", target.path("blobs", blob["digest"])) as answer:
-            if answer.status == http.client.OK:
-                continue
-        show(f"part {number} of {len(blobs)}, {byte_size(blob['size'])}")
-        _upload(target, blob["digest"], blob["size"], _pieces(source, blob["digest"], blob["size"]))
-    # The registry removes images without a tag. No tag of the user moves.
-    with target.answer("PUT", target.path("manifests", own[:12]), {"Content-Type": kind}, content):
-        show(f"{target.address} has {own[:12]}")
-
-
-def _upload(target: Repository, digest: str, size: int, pieces: Iterator[bytes]) -> None:
-    """The registry refuses content that does not match the digest."""
-    with target.answer("POST", target.path("blobs", "uploads/")) as answer:
-        place = urlsplit(answer.headers.get("Location", ""))
-    headers = {"Content-Type": "application/octet-stream", "Content-Length": str(size)}
-    with target.answer("PUT", f"{place.path}?{place.query}&digest={quote(digest)}", headers, pieces):
-        pass
-
-
-def _pieces(source: Repository, digest: str, size: int) -> Iterator[bytes]:
-    with source.answer("GET", source.path("blobs", digest)) as answer:
-        while size:
-            if not (piece := answer.read(min(size, _PIECE))):  # else the target would wait for the rest
-                raise source.failure(f"the layer {digest} ends too early")
-            size -= len(piece)
-            yield piece
+        if not registry.has(target, "blobs", blob["digest"]):
+            show(f"part {number} of {len(blobs)}, {byte_size(blob['size'])}")
+            registry.upload(target, blob, registry.download(source, blob))
+    registry.publish(target, own, image)  # the registry removes images without a tag. No tag of the user moves
+    show(f"{target.address} has {own}")
 
 
 def _refusal(response: http.client.HTTPResponse) -> str:
     try:
-        return str(json.loads(response.read(_PIECE))["errors"][0]["message"])
+        return str(json.loads(response.read(registry.PIECE))["errors"][0]["message"])
     except (ValueError, LookupError, TypeError):  # a page of the edge, or the answer to a HEAD
         return f"status {response.status} {response.reason}"

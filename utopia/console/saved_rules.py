@@ -65,7 +65,7 @@ def chosen(name: str) -> list[Saved]:
     """Return the copy for `--env`, a name or a URL. Without one, return those of all saved environments."""
     copies, known = [_read(path) for path in sorted(_folder().glob("*.json"))], environments.saved()
     if not name:
-        urls = {each.url for each in known.values()}
+        urls = {each.url for each in known.values() if not each.automatic}
         return sorted((each for each in copies if each.url in urls or not urls), key=lambda each: each.environment)
     url = known[name].url if name in known else name.rstrip("/")
     return [each for each in copies if each.url == url or (name not in known and each.environment == name)]

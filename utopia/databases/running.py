@@ -13,7 +13,7 @@ from utopia.databases.server import Server
 from utopia.definition import Application, databases
 from utopia.definition.application import Database
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container, docker, local, secrets
+from utopia.machine import container, docker, images, local, secrets
 from utopia.machine.images import Registry
 from utopia.screen.output import Screen
 
@@ -83,10 +83,13 @@ def _image(screen: Screen, database: Server, registry: Registry) -> str:
     with screen.progress(f"Getting the image of {database.title}...") as show:
         for team in (server.SHARED, database.team) if registry.address else ():
             offered = f"{registry.address}/{server.repository(team, database.engine)}:{database.version}"
-            with registry.login() as login:
-                if not docker.attempt(["pull", offered], environment=login).returncode:
-                    docker.run(["tag", offered, name], what="the image gets no name")
-                    return name
+            try:
+                images.pull(offered, registry, show)
+            except UtopiaError:
+                show(f"{offered} is not available")
+            else:
+                docker.run(["tag", offered, name], what="the image gets no name")
+                return name
         return building.build(database.engine, database.version, building.base(registry, show), show)
 
 

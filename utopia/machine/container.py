@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from utopia.definition.application import Access
-from utopia.machine import container_files, docker, probes
+from utopia.machine import _image_settings, container_files, docker, probes
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
 _LOOPBACK = re.compile(r"(0{16}FFFF0000)?.{6}7F|0{24}01000000")  # 127.0.0.0/8, also as IPv6, and ::1
@@ -165,7 +165,7 @@ def volumes(image: str) -> list[str]:
 
 
 def _config(image: str) -> dict[str, Any]:
-    return docker.inspect("image", image, what=f"there is no image {image} on this machine").get("Config") or {}
+    return _image_settings.of(image).config
 
 
 def exposed(image: str) -> list[int]:

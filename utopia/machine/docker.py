@@ -5,25 +5,26 @@ from __future__ import annotations
 import functools
 import json
 import os
-import re
 import shutil
 import subprocess
+import tempfile
 from collections import deque
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from typing import IO, Any, cast
 
 from utopia.errors import Exit, UtopiaError
 
 Show = Callable[[str], None]  # gets each line of progress
 
+PLATFORM = "linux/amd64"  # of the hosts
 _LINES = 15  # of the output that an error shows
 _ADVICE = {  # a part of the output -> the next step
     "buildx component is missing": "install Docker's plugin buildx: build secrets need BuildKit",
     "requires BuildKit": "install Docker's plugin buildx, and set DOCKER_BUILDKIT=1",
     "manifest unknown": "check the name and the tag of the image, or push it",
-    "x509: ": "let Docker or Podman trust the registry: see 'Docker and Podman' in docs/develop/containers.md",
+    "x509: ": "let Docker or Podman trust the CA of that registry",
 }
-_UNKNOWN_CA = re.compile(r"https://([\w.:-]+)/v2/.*x509: certificate signed by unknown authority")
 
 
 def silent(_line: str) -> None:
@@ -66,10 +67,25 @@ def attempt(
 
 def send(words: Sequence[str], data: bytes, *, what: str) -> None:
     """Run `docker WORDS` with this standard input."""
-    result = subprocess.run([program(), *words], input=data, capture_output=True, check=False)
-    if result.returncode:
-        _check_engine()
-        raise _failed(what, result.stderr.decode(errors="replace").strip().splitlines()[-_LINES:])
+    pipe(words, pieces=[data], what=what)
+
+
+def pipe(words: Sequence[str], *, pieces: Iterable[bytes] = (), output: IO[bytes] | None = None, what: str) -> None:
+    """Run `docker WORDS` with an input or an output that may be too large for memory."""
+    with tempfile.TemporaryFile() as log:
+        process = subprocess.Popen([program(), *words], stdin=subprocess.PIPE, stdout=output or log, stderr=log)
+        try:
+            with suppress(BrokenPipeError):  # it has failed, and its log has the reason
+                cast("IO[bytes]", process.stdin).writelines(pieces)
+        except BaseException:
+            process.kill()
+            raise
+        finally:
+            process.communicate()
+        if process.returncode:
+            _check_engine()
+            log.seek(0)
+            raise _failed(what, log.read().decode(errors="replace").strip().splitlines()[-_LINES:])
 
 
 def start(words: Sequence[str], environment: Mapping[str, str] | None = None) -> subprocess.Popen[str]:
@@ -143,9 +159,6 @@ def _check_engine() -> None:
 
 def _failed(what: str, lines: Sequence[str]) -> UtopiaError:
     steps = [step for text, step in _ADVICE.items() if any(text in line for line in lines)]
-    if found := _UNKNOWN_CA.search("\n".join(lines)):
-        sudo, folder = ("", "~/.config/containers") if is_podman() else ("sudo ", "/etc/docker")
-        steps.append(f"on Linux, with its CA file: {sudo}install -D -m644 ca.crt {folder}/certs.d/{found[1]}/ca.crt")
     return UtopiaError(f"{what}; nothing was changed", Exit.INVALID, lines=lines, next_steps=steps)
 
 

@@ -10,16 +10,19 @@ import re
 import tempfile
 import uuid
 from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass, field
 from pathlib import Path
 
+from utopia._transfer import choice, pulling, pushing
+from utopia.console.environments import Environment
+from utopia.console.image_copy import Repository
 from utopia.definition import Build
 from utopia.errors import Exit, UtopiaError
+from utopia.image_name import ImageName
 from utopia.machine import docker, recipe
 from utopia.machine.docker import Show, silent
 
-_PLATFORM = "linux/amd64"  # of the hosts
 _BUILT = "utopia-build"  # the repository of built images on this machine
 _DEFAULT = Build()
 _BUILDER = {
@@ -31,11 +34,15 @@ _BUILDER = {
 
 @dataclass(frozen=True, slots=True)
 class Registry:
-    """The registry of an environment, and a login to it. Without an address, there is none."""
+    """The registry of an environment, and a login to it. Without an address, there is none.
+
+    With `environment`, images travel through `utopia` if the engine cannot use the registry.
+    """
 
     address: str = ""
     user: str = ""
     token: str = ""
+    environment: Environment | None = field(default=None, compare=False, repr=False)
 
     @contextmanager
     def login(self) -> Iterator[Mapping[str, str]]:
@@ -65,7 +72,8 @@ def build(folder: Path, registry: Registry = NO_REGISTRY, settings: Build = _DEF
     """
     found, what = recipe.of(folder, settings), "the image cannot be built"
     for name in found.bases(registry.address):  # `docker build` has no login to the registry
-        pull(f"{registry.address}/{name}", registry, show)
+        if not pull(f"{registry.address}/{name}", registry, show):
+            show(f"{name} cannot be pulled, so the build uses this machine's copy")
     # The id that a builder reports may be unknown to the engine, but a name works. No other build has this one.
     draft = f"{_BUILT}:{uuid.uuid4().hex}"
     words = ["build", "--force-rm", f"--tag={draft}", *_platform()]
@@ -87,16 +95,35 @@ def build(folder: Path, registry: Registry = NO_REGISTRY, settings: Build = _DEF
 
 def pull(image: str, registry: Registry = NO_REGISTRY, show: Show = silent) -> bool:
     """Pull an image. Return False if that fails and this machine has an earlier copy; else raise UtopiaError."""
-    with ExitStack() as stack:
-        login = stack.enter_context(registry.login()) if image.startswith(f"{registry.address}/") else {}
-        try:
+    try:
+        _pull(image, registry, show)
+    except UtopiaError:
+        if docker.attempt(["image", "inspect", local_name(image)]).returncode:
+            raise
+        return False
+    return True
+
+
+def local_name(image: str) -> str:
+    """Return the name under which the engine knows a pulled image. Only a name with a digest may differ."""
+    name = ImageName.of(image)
+    loaded = pulling.loaded_name(name)
+    return loaded if name.digest and not docker.attempt(["image", "inspect", loaded]).returncode else image
+
+
+def _pull(image: str, registry: Registry, show: Show) -> None:
+    is_ours, name = image.startswith(f"{registry.address}/"), ImageName.of(image)
+
+    def by_engine(show: Show) -> None:
+        with registry.login() if is_ours else nullcontext({}) as login:
             what = f"the image {image} cannot be pulled"
             docker.watch(["pull", *_platform(), image], show, what=what, environment=login)
-        except UtopiaError:
-            if docker.attempt(["image", "inspect", image]).returncode:
-                raise
-            return False
-    return True
+
+    if is_ours and registry.environment:
+        source = Repository(registry.environment, registry.address, name.path)
+        choice.transfer(source.environment, source.address, by_engine, lambda: pulling.pull(source, name, show), show)
+    else:
+        by_engine(show)
 
 
 def push(image: str, registry: Registry, name: str, tag: str = "", show: Show = silent) -> str:
@@ -106,8 +133,17 @@ def push(image: str, registry: Registry, name: str, tag: str = "", show: Show = 
     """
     docker.run(["tag", image, name], what="the image gets no name")
     own = image.removeprefix("sha256:")[:12]  # the registry removes unnamed images, and `tag` may move to another one
-    digest = _push(image, registry, f"{registry.address}/{name}:{own}", show)
-    return _push(image, registry, f"{registry.address}/{name}:{tag}", show) if tag else digest
+    tags = [own, tag] if tag else [own]
+
+    def by_engine(show: Show) -> str:
+        return [_push(image, registry, f"{registry.address}/{name}:{each}", show) for each in tags][-1]
+
+    if not registry.environment:
+        return by_engine(show)
+    target = Repository(registry.environment, registry.address, name)
+    return choice.transfer(
+        target.environment, target.address, by_engine, lambda: pushing.push(image, target, tags, show), show
+    )
 
 
 def _push(image: str, registry: Registry, target: str, show: Show) -> str:
@@ -131,7 +167,11 @@ def _push(image: str, registry: Registry, target: str, show: Show) -> str:
 def _platform() -> list[str]:
     """Return the option that chooses the hosts' processor, if the engine has another one."""
     query = ["info", "--format={{.Host.Arch}}"] if docker.is_podman() else ["version", "--format={{.Server.Arch}}"]
-    return [] if docker.run(query, what="the engine does not answer").strip() == "amd64" else ["--platform", _PLATFORM]
+    return (
+        []
+        if docker.run(query, what="the engine does not answer").strip() == "amd64"
+        else ["--platform", docker.PLATFORM]
+    )
 
 
 def _engine() -> str:

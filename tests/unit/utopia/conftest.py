@@ -63,7 +63,8 @@ echo "$*" >> "$0.calls"
 case "$1 $2" in
 version*|info*) echo amd64;;
 build*) echo "step 1 $TOKEN, no attestations: $BUILDX_NO_DEFAULT_ATTESTATIONS";;
-"image inspect") echo '[{"Id": "sha256:0123456789abcdef"}]';;
+"image inspect") echo '[{"Id": "sha256:0123456789abcdef", "Os": "linux", "Architecture": "amd64",
+  "Config": {"Cmd": ["sh"]}}]';;
 "push --digestfile="*) printf sha256:%064d 7 > "${2#*=}";;
 push*) printf 'a: digest: sha256:%064d size: 1' 7;;
 esac

@@ -21,7 +21,7 @@ EVERYWHERE = {
     "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|[RX]_OK|access|pathsep|walk"
     r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom",
     "signal": r"SIGINT|SIGTERM|signal",
-    "socket": r"IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"
+    "socket": r"AF_INET6?|IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"
     r"|create_(connection|server)|gaierror|getaddrinfo|socket",
     "time": r"gmtime|localtime|monotonic|sleep|strftime|time",
 }

@@ -17,7 +17,7 @@ def convert(draft: Draft) -> None:
     """Set `image` or `build`."""
     image = draft.take("image", "")
     if not draft.image.is_known:
-        draft.note(CHECK, "image", "it is not on this machine, so its own ports and volumes may be missing")
+        draft.note(CHECK, "image", "it could not be inspected, so its own ports and volumes may be missing")
     if "build" in draft.service:
         draft.settings["build"] = _build(draft)
         if image:

@@ -62,12 +62,6 @@ def test_a_missing_tag_has_a_next_step(run):
     assert (status, "check the name and the tag" in shown) == (3, True), shown
 
 
-def test_a_registry_with_a_private_ca_has_the_command_that_installs_it(run):
-    error = "Get https://registry.example.com:444/v2/: x509: certificate signed by unknown authority"
-    _, shown = run(script=f'case $1 in pull|image) echo "{error}"; exit 1;; esac')
-    assert "/certs.d/registry.example.com:444/ca.crt" in shown
-
-
 def test_a_kill_after_the_time_to_stop_is_no_shutdown(run, monkeypatch):
     monkeypatch.setattr(container.Container, "exit_status", 137)
     status, shown = run("update: {stop: 1s}", '[ "$1" != stop ] || /bin/sleep 1')

@@ -110,7 +110,7 @@ def test_a_refused_token_of_ci_is_not_cured_by_a_login(console, prod, monkeypatc
 def test_requests_about_data_wait_for_a_busy_host(path, body, waits, prod, monkeypatch):
     connection, answer = Mock(began=0), Mock(status=200, read=bytes)
     connection.getresponse.side_effect = [TimeoutError, answer, answer]
-    monkeypatch.setattr(client, "opened", lambda *_: connection)
+    monkeypatch.setattr(client._edges, "opened", lambda *_: connection)
     Console(prod).request("POST", path, body)
     assert connection.request.call_args_list[0].args[3].get("Prefer") == ("wait=50" if waits else None)
     assert (connection.sock.settimeout.call_args.args[0] > client.ANSWER_SECONDS) == waits

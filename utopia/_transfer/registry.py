@@ -1,0 +1,112 @@
+"""Read and write the manifests and blobs of one repository. Everything that is read is checked against its digest."""
+
+from __future__ import annotations
+
+import hashlib
+import http.client
+import json
+import time
+from collections.abc import Callable, Iterable, Iterator
+from typing import TYPE_CHECKING, Any, NamedTuple
+from urllib.parse import quote, urlencode, urlsplit
+
+from utopia.errors import Exit
+from utopia.sizes import byte_size
+
+if TYPE_CHECKING:
+    from utopia.console.image_copy import Repository
+
+Json = dict[str, Any]
+
+PIECE = 1 << 20
+OCI = "application/vnd.oci.image"
+_LARGEST_MANIFEST = 4 << 20  # docker-registry's own limit
+_MANIFESTS = (
+    f"{OCI}.index.v1+json",
+    f"{OCI}.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+_ACCEPT = {"Accept": ", ".join(_MANIFESTS)}
+_PROGRESS_SECONDS = 2.0
+
+
+class Manifest(NamedTuple):
+    """`kind` is its media type."""
+
+    content: bytes
+    kind: str
+
+    @property
+    def document(self) -> Json:
+        """Return the parsed content."""
+        return dict(json.loads(self.content))
+
+
+def digest_of(content: bytes) -> str:
+    """Return the digest as registries write it."""
+    return f"sha256:{hashlib.sha256(content).hexdigest()}"
+
+
+def has(place: Repository, kind: str, reference: str) -> bool:
+    """Return whether the repository has one of its "blobs" or "manifests"."""
+    with place.answer("HEAD", place.path(kind, reference), _ACCEPT) as answer:
+        return answer.status == http.client.OK
+
+
+def manifest(source: Repository, reference: str) -> Manifest:
+    """Return the manifest of a tag or a digest."""
+    with source.answer("GET", source.path("manifests", reference), _ACCEPT) as answer:
+        found = Manifest(answer.read(_LARGEST_MANIFEST), answer.headers.get_content_type())
+        expected = reference if ":" in reference else answer.headers.get("Docker-Content-Digest")
+    if expected != digest_of(found.content) or found.kind not in _MANIFESTS:
+        raise source.failure(f"its answer is not the image {reference}", Exit.INVALID)
+    return found
+
+
+def publish(target: Repository, tag: str, image: Manifest) -> None:
+    """Store a manifest whose blobs the repository has."""
+    with target.answer("PUT", target.path("manifests", tag), {"Content-Type": image.kind}, image.content):
+        pass
+
+
+def mount(target: Repository, digest: str, origin: str) -> bool:
+    """Take a blob from another repository of the same registry. Return whether that one had it."""
+    query = urlencode({"mount": digest, "from": origin})
+    with target.answer("POST", f"{target.path('blobs', 'uploads/')}?{query}") as answer:
+        return answer.status == http.client.CREATED
+
+
+def upload(target: Repository, blob: Json, pieces: Iterator[bytes]) -> None:
+    """Store a blob. The registry refuses content that does not match the digest."""
+    with target.answer("POST", target.path("blobs", "uploads/")) as answer:
+        place = urlsplit(answer.headers.get("Location", ""))
+    headers = {"Content-Type": "application/octet-stream", "Content-Length": str(blob["size"])}
+    with target.answer("PUT", f"{place.path}?{place.query}&digest={quote(blob['digest'])}", headers, pieces):
+        pass
+
+
+def download(source: Repository, blob: Json) -> Iterator[bytes]:
+    """Yield a blob. If it is damaged, raise UtopiaError instead of its last piece."""
+    digest, left, seen = blob["digest"], blob["size"], hashlib.sha256()
+    with source.answer("GET", source.path("blobs", digest)) as answer:
+        while left:
+            if not (piece := answer.read(min(left, PIECE))):
+                raise source.failure(f"the layer {digest} ends too early")
+            left -= len(piece)
+            seen.update(piece)
+            if not left and digest != f"sha256:{seen.hexdigest()}":
+                raise source.failure(f"the layer {digest} does not match its digest", Exit.INVALID)
+            yield piece
+
+
+def counted(pieces: Iterable[bytes], size: int, title: str, show: Callable[[str], None]) -> Iterator[bytes]:
+    """Yield the pieces, and show the progress."""
+    show(f"{title}, {byte_size(size)}")
+    done, shown = 0, time.monotonic()
+    for piece in pieces:
+        yield piece
+        done += len(piece)
+        if time.monotonic() - shown >= _PROGRESS_SECONDS:
+            show(f"{title}, {byte_size(done)} of {byte_size(size)}")
+            shown = time.monotonic()
