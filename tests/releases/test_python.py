@@ -9,6 +9,7 @@ import io
 import subprocess
 import tarfile
 from operator import attrgetter
+from typing import NamedTuple
 
 import pytest
 from older_release import COMMITS
@@ -19,19 +20,35 @@ import bootstrap
 import services
 from bootstrap.base import paths
 
+# A later release gave these other fields, and only one form can stay. The changelog lists them. Add nothing newer.
+GROWN = {
+    "0.2.0": {"services.console.releases.changes.Change"},
+    "0.3.0": {
+        "services.console.explain.trends.Past",
+        "services.console.pages.charts.Chart",
+        "services.console.platform.secrets.Secret",
+    },
+}
+REPLACED = {"0.2.0": {"packaging/mesos/python/utopia_mesos/docker_run.py.RunLine"}}
 
+
+@pytest.mark.parametrize("record", ["python", "packaging"])
 @pytest.mark.parametrize("version", files.versions("python"))
-def test_every_call_still_works(version: str) -> None:
+def test_every_call_still_works(version: str, record: str) -> None:
     broken = []
-    for path, names in files.read(version, "python").items():
-        module = importlib.import_module(path)
+    for path, names in files.read(version, record).items():
+        module = python.load(path)
         for name, old in names.items():
             try:
                 value = attrgetter(name)(module)
             except AttributeError:
                 broken.append(f"{path}.{name} is gone")
                 continue
-            if old is not None and not python.works(value, old):
+            if old is None or f"{path}.{name}" in REPLACED.get(version, ()):
+                continue
+            if not python.unpacks(value, old) and f"{path}.{name}" not in GROWN.get(version, ()):
+                broken.append(f"{path}.{name} can no longer be unpacked into ({old})")
+            if not python.works(value, old):
                 broken.append(f"{path}.{name}: ({old}) has become ({python.parameters(value)})")
     assert not broken, f"Programs for {version} rely on these. See CONTRIBUTING.md:\n" + "\n".join(broken)
 
@@ -52,6 +69,19 @@ def test_every_call_still_works(version: str) -> None:
 )
 def test_which_changes_of_parameters_are_breaks(new: str, works: bool) -> None:
     assert python.accepts(new, "a b= .c .d=") is works
+
+
+def test_a_named_tuple_cannot_grow() -> None:
+    class Grown(NamedTuple):
+        a: int
+        b: int = 0
+
+    assert (python.works(Grown, "a"), python.unpacks(Grown, "a"), python.unpacks(Grown, "a b=")) == (True, False, True)
+
+
+def test_private_packages_are_not_promised() -> None:
+    modules = ["utopia.cli", "utopia.cli._parser", "utopia._abbreviations", "utopia._abbreviations.released"]
+    assert list(filter(python.is_public, modules)) == ["utopia.cli"]
 
 
 def test_an_unused_parameter_keeps_its_name_too() -> None:

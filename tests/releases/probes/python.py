@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
-import importlib
+import importlib.util
 import inspect
+import sys
+from pathlib import Path
+from types import ModuleType
 from typing import Any
+from unittest import mock
 
 from releases.probes.declared import ROOT
 
@@ -12,14 +16,45 @@ _KINDS = {"VAR_POSITIONAL": "*", "VAR_KEYWORD": "**", "KEYWORD_ONLY": "."}
 
 
 def offered() -> dict[str, dict[str, str | None]]:
-    """Return the parameters by module and name. pytest lets no program call a fixture."""
-    found = {}
-    for path in sorted(path for top in ("bootstrap", "services", "utopia") for path in (ROOT / top).rglob("*.py")):
-        parts = [part for part in path.relative_to(ROOT).with_suffix("").parts if part != "__init__"]
-        if not parts[-1].startswith("_") and parts[-1] not in ("fixtures", "conftest"):
-            module = importlib.import_module(".".join(parts))
-            found[module.__name__] = _of_module(module)
-    return {module: names for module, names in found.items() if names}
+    """Return the parameters by module and name."""
+    modules = [importlib.import_module(_name(path)) for path in _public("bootstrap", "services", "utopia")]
+    return {module.__name__: names for module in modules if (names := _of_module(module))}
+
+
+def packaged() -> dict[str, dict[str, str | None]]:
+    """Return the same for packaging/, by file. The hooks in manual/ are only for MkDocs, and need it."""
+    files = [str(path) for path in _public("packaging") if path.parts[1] != "manual"]
+    return {file: names for file in files if (names := _of_module(load(file)))}
+
+
+def load(name: str) -> ModuleType:
+    """Import a module by its name, or a file of packaging/ as its own programs do."""
+    if not name.endswith(".py"):
+        return importlib.import_module(name)
+    path = ROOT / name
+    top = next(folder for folder in path.parents if not (folder / "__init__.py").exists())
+    with mock.patch.object(sys, "path", [str(top), *sys.path]):
+        if top != path.parent:
+            return importlib.import_module(_name(path.relative_to(top)))
+        spec = importlib.util.spec_from_file_location(name, path)  # several scripts are called build.py
+        sys.modules[name] = script = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(script)
+        return script
+
+
+def is_public(module: str) -> bool:
+    """Return whether a module's names are promised. pytest lets no program call a fixture."""
+    parts = module.split(".")
+    return not any(part.startswith("_") for part in parts) and parts[-1] not in ("fixtures", "conftest")
+
+
+def _public(*folders: str) -> list[Path]:
+    paths = (path.relative_to(ROOT) for folder in folders for path in (ROOT / folder).rglob("*.py"))
+    return sorted(path for path in paths if is_public(_name(path)))
+
+
+def _name(path: Path) -> str:
+    return ".".join(part for part in path.with_suffix("").parts if part != "__init__")
 
 
 def parameters(value: Any) -> str | None:
@@ -38,6 +73,11 @@ def works(value: Any, old: str) -> bool:
     return getattr(value, "former_parameters", None) == tuple(old.split()) or (
         new is not None and accepts(new, renamed)
     )
+
+
+def unpacks(value: Any, old: str) -> bool:
+    """Return False for a named tuple with another number of fields than the old parameters."""
+    return not hasattr(value, "_fields") or len(value._fields) == len(old.split())
 
 
 def accepts(new: str, old: str) -> bool:
