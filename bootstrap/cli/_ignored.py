@@ -1,4 +1,4 @@
-"""Refuse a command line of which a part would be ignored, before the command changes anything."""
+"""Warn of the parts of a command line that are ignored. Refuse it only where ignoring them could cost data."""
 
 from __future__ import annotations
 
@@ -7,14 +7,18 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from bootstrap.base.errors import UsageError
 
-# An unset variable in a script gives an empty value. For all other options, that would choose everything or a default.
+# An unset variable in a script gives an empty value. For these options, that means "none", without a warning.
 MAY_BE_EMPTY = frozenset({"--skip", "--restart-anyway", "--accept-switch", "--login-file", "--host-key", "--ca"})
-# These choose what is changed. Of any other option, the last value counts, with a warning.
-_TARGETS = frozenset({"--env", "--node", "--remove", "--verify", "--part", "--to", "--yes"})
+# Without a value, these would remove all machines, and take a backup instead of checking one.
+_NEVER_EMPTY = frozenset({("destroy", "--node"), ("backup", "--verify")})
 _LISTS = "--list restores nothing"
 
 # Command, option, when it has no effect, and why.
 _RULES: tuple[tuple[str, str, Callable[[argparse.Namespace], object], str], ...] = (
+    ("destroy", "--node", lambda args: args.state, "--state removes the keys and secrets of all nodes"),
+)
+# The same for warnings: scripts with these keep working.
+_HARMLESS: tuple[tuple[str, str, Callable[[argparse.Namespace], object], str], ...] = (
     ("artifacts", "--to", lambda args: args.action not in ("mirror", "tools"), "only mirror and tools write there"),
     (
         "artifacts",
@@ -22,14 +26,10 @@ _RULES: tuple[tuple[str, str, Callable[[argparse.Namespace], object], str], ...]
         lambda args: args.action != "import" and not (args.action == "verify" and "/" in "".join(args.names)),
         "only import and the verification of a mirror check a signature",
     ),
-    ("destroy", "--node", lambda args: args.state, "--state removes the keys and secrets of all nodes"),
     ("env", "--env", lambda args: args.action == "promote" and args.env not in args.names, "promote takes two names"),
     ("init", "--env", lambda args: args.env != args.name, "NAME is the new environment"),
     ("restore", "--index", lambda args: args.list, _LISTS),
     ("restore", "--overwrite", lambda args: args.list, _LISTS),
-)
-# The command does all that was requested, so scripts with these keep working.
-_HARMLESS: tuple[tuple[str, str, Callable[[argparse.Namespace], object], str], ...] = (
     ("node", "--accept-downtime", lambda args: args.action == "resume", "resume stops nothing"),
     ("recovery", "--plan", lambda args: not args.anew and args.end_newer is None, "it is for --anew and --end-newer"),
     ("ssh", "--json", lambda _args: True, "the output is that of the remote command"),
@@ -58,8 +58,8 @@ def check(args: argparse.Namespace, given: Mapping[argparse.Action, Sequence[str
 def _values(args: argparse.Namespace, given: Mapping[argparse.Action, Sequence[str]]) -> Iterator[tuple[bool, str]]:
     for action, values in given.items():
         option = action.option_strings[-1]
-        if args.command != "init" and option not in MAY_BE_EMPTY and not all(each.strip(", ") for each in values):
-            yield True, f"the value of {option} is empty"
-        elif len(set(values)) > 1 and not isinstance(getattr(args, action.dest), list):
-            is_target = option in _TARGETS
-            yield is_target, f"{option} takes one value, but has {len(values)}" + "; the last counts" * (not is_target)
+        counted = values if isinstance(getattr(args, action.dest), list) else values[-1:]
+        if args.command != "init" and option not in MAY_BE_EMPTY and not all(each.strip(", ") for each in counted):
+            yield (args.command, option) in _NEVER_EMPTY, f"the value of {option} is empty"
+        if set(values) != set(counted):
+            yield False, f"{option} takes one value, but has {len(values)}; the last counts"

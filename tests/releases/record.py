@@ -23,7 +23,17 @@ def main() -> None:
     sys.dont_write_bytecode = True
     sys.path[:1] = [str(options.release.resolve()), str(Path(__file__).resolve().parents[1])]
     from releases import abbreviations, files
-    from releases.probes import commands, declared, developers, marathon, ongoing, python, settings, state_folder
+    from releases.probes import (
+        command_lines,
+        commands,
+        declared,
+        developers,
+        marathon,
+        ongoing,
+        python,
+        settings,
+        state_folder,
+    )
 
     accepted = settings.accepted()
     stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
@@ -38,6 +48,8 @@ def main() -> None:
     files.write(options.version, "state-folder", {"stored": stored, "answers": state_folder.answers(stored)})
     files.write(options.version, "settings", accepted)
     files.write(options.version, "python", python.offered())
+    files.write(options.version, "packaging", python.packaged())
+    files.write(options.version, "command-lines", command_lines.accepted())
     files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
     abbreviations.TABLE.write_text(abbreviations.table())
 

@@ -30,8 +30,8 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
 _SPELLINGS = {"url": "a URL", "life": "--for", "source": "--from", "from_env": "--from"}
 # An unset variable of a script gives an empty value. Here, the default would replace or delete something else.
 _NEVER_EMPTY = {
-    "deploy": ("plan", "from_env"),
-    "plan": ("out", "from_env"),
+    "deploy": ("from_env",),
+    "plan": ("from_env",),
     "preview": ("app", "team"),
     "remove": ("app",),
     "data remove": ("app", "former"),

@@ -41,9 +41,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 def _wanted(word: str) -> tuple[str, int | None]:
     """Return the process, if one is named, and its number. None stands for that of the file."""
-    process, equals, number = word.rpartition("=")
-    if equals and not process:
-        raise UsageError(f"`{word}` names no process", "utopia scale PROCESS=N")
+    process, _, number = word.rpartition("=")
     if number != "file" and not number.isdecimal():
         raise UsageError(f"`{word}` is not a number of instances", "utopia scale N", "utopia scale file")
     return process, None if number == "file" else int(number)

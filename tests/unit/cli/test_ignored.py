@@ -76,21 +76,15 @@ def test_no_option_drops_an_empty_or_a_repeated_value():
             found = outcome(name, option, first, option, second)
             assert isinstance(found, str) or getattr(found, action.dest) == [first, second], (name, option)
             if name != "init" and option not in _ignored.MAY_BE_EMPTY:
-                assert outcome(name, option, "") == "refused", (name, option)
+                assert outcome(name, option, "") in ("warned", "refused"), (name, option)
 
 
 @pytest.mark.parametrize(
     ("line", "text"),
     [
         ("destroy --node=", "--node is empty"),
-        ("destroy --node a --node b", "--node takes one value"),
+        ("destroy --node a --node=", "--node is empty"),
         ("destroy --node a --state", "keys and secrets of all nodes"),
-        ("cluster --only ,", "--only is empty"),
-        ("artifacts fetch --to there", "--to has no effect"),
-        ("artifacts mirror --to there --key AB", "--key has no effect"),
-        ("init new --env other", "--env has no effect"),
-        ("env promote a b --env c", "--env has no effect"),
-        ("restore --list --overwrite", "--list restores nothing"),
         ("restore --part image", "--part cannot be `image`"),
         ("state fetch --replace --yes other", "is not the name of this environment"),
     ],
@@ -107,6 +101,14 @@ def test_refusals(ran, capsys, line, text):
         ("artifacts verify ./mirror --key AB", False),
         ("recovery --end-newer --plan", False),
         ("node resume a --accept-downtime b", True),
+        ("destroy --node a --node b", True),
+        ("cluster --only ,", True),
+        ("artifacts fetch --to there", True),
+        ("artifacts mirror --to there --key AB", True),
+        ("init new --env other", True),
+        ("env promote a b --env c", True),
+        ("restore --list --overwrite", True),
+        ("destroy --node= --node a", True),
         ("upgrade --at-once 1 --at-once 2", True),
         ("restore --from /backups --from /copy", True),
     ],
@@ -114,6 +116,11 @@ def test_refusals(ran, capsys, line, text):
 def test_harmless_lines_keep_working(capsys, line, warns):
     assert cli.main(line.split()) == ExitStatus.OK
     assert ("warning" in capsys.readouterr().err) == warns
+
+
+def test_the_choice_of_a_user_overrules_the_default_of_a_wrapper(ran):
+    assert cli.main(["validate", "--env", "local", "--env", "small"]) == ExitStatus.OK
+    assert ran[0].env == "small"
 
 
 @pytest.mark.parametrize("line", ["--only salt --skip salt", "--only zookeeper --node agent-1"])

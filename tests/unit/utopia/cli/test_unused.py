@@ -25,6 +25,8 @@ from utopia.screen.output import Screen
         ("admin tokens add ci --team a --team b", "--team is given 2 times; only the last value has an effect"),
         ("config -e a set A=1 -e b", "--env is given 2 times; only the last value has an effect"),
         ("deploy --tag=", "--tag has no effect, because its value is empty"),
+        ("plan --out=", "--out has no effect, because its value is empty"),
+        ("deploy --plan=", "--plan has no effect, because its value is empty"),
         ("config set A=1 --later", ""),
         ("data move --yes", ""),
         ("logs -f -a a/b", ""),
@@ -42,7 +44,7 @@ def test_validate_warns_of_another_application_and_passes(tmp_path, capsys):
     assert "-a shop/mail has no effect" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("command", ["deploy --plan=", "remove --yes --app=", "data remove --yes -a a/b --former="])
+@pytest.mark.parametrize("command", ["deploy --from=", "remove --yes --app=", "data remove --yes -a a/b --former="])
 def test_an_empty_value_does_not_choose_something_else_to_replace_or_delete(command, prod, capsys):
     assert cli.main(command.split()) == 2
     assert "is empty; nothing was changed" in capsys.readouterr().err
