@@ -14,6 +14,7 @@ from bootstrap.base import terminal
 from bootstrap.base.errors import ExitStatus, FileAccessError, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
+from bootstrap.topology._addresses import is_name, is_public, resolve
 
 if TYPE_CHECKING:
     from bootstrap.topology.finding import FileFinding
@@ -38,22 +39,21 @@ _JUMP = re.compile(r"(?:(?P<user>\S+)@)?(?P<address>\w[\w.-]*)(?::(?P<port>[0-9]
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the name, the hosts and the SSH access."""
     parser.epilog = (
-        "Missing values are asked at a terminal. Addresses can be ranges: '10.0.1.[1:12]'. "
-        "One address can be in several groups."
+        "Missing values are asked at a terminal. A HOST is a host name, or a private, public or translated address. "
+        "It can be a range: '10.0.1.[1:12]'. One host can be in several groups."
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="name of the environment and of its folder")
-    add("--host", action="append", default=[], metavar="[USER@]IP", help="one host for the whole platform")
+    add("--host", action="append", default=[], metavar="[USER@]HOST", help="one host for the whole platform")
     for group, text in _GROUPS.items():
-        add(f"--{group}", action="append", metavar="IP" if group == "admin" else "IP[,IP]", help=text)
+        add(f"--{group}", action="append", metavar="HOST" if group == "admin" else "HOST[,HOST]", help=text)
     add("--domain", help=_REQUIRED["domain"])
     add("--user", help=_REQUIRED["user"])
     add("--network", metavar="CIDR", help="network of all nodes (the smallest private one from /24 to /16)")
     add("--port", type=int, help="port of sshd (22)")
     add("--key", metavar="FILE", help="private SSH key (the SSH agent and the keys in ~/.ssh)")
     add("--known-hosts", action="append", default=[], metavar="FILE", help="file with the host keys; repeatable")
-    add("--host-key", action="append", default=[], metavar="IP=SHA256:...", help="a host's fingerprint; repeatable")
-    add("--ho", "--hos", dest="host_key", action="append", help=argparse.SUPPRESS)  # abbreviations in older scripts
+    add("--host-key", action="append", default=[], metavar="HOST=SHA256:...", help="a host's fingerprint; repeatable")
     add("--jump", action="append", default=[], metavar="[USER@]HOST[:PORT]", help="jump host; repeatable")
     add("--ssh-config", metavar="FILE", help="OpenSSH configuration to read")
     add("--sudo-password-file", metavar="FILE", help="file of mode 0600 with the password for sudo")
@@ -65,13 +65,14 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="ROLE=NAME",
         help="another program for a role, such as logs=fluentd; repeatable",
     )
+    add("--acme", action="store_true", help="trusted HTTPS for a public domain; accepts the terms of Let's Encrypt")
     add("--wireguard", action="store_true", help="encrypt all traffic between the nodes")
     add("--no-production", action="store_true", help="write production: false")
     add("--lab", action="store_true", help="the hosts are disposable containers; implies --no-production")
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
-    """Write the file if it is valid and new. Connect to nothing."""
+    """Write the file if it is valid and new. Names are resolved, but no host is contacted."""
     from bootstrap.topology import config, first_topology
     from bootstrap.topology.rules import nodes
     from utopia import editor_schema
@@ -84,7 +85,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     _take_host(args)
     _ask(args)
     answers = _answers(args, path.parent)
-    text = first_topology.text(answers) + (first_topology.RENAMING if args.host else "")
+    text = first_topology.text(answers)
     warnings = _validate(args.name, text)
     _create(path, text)
     if problem := editor_schema.refresh(first_topology.SCHEMA, path):
@@ -100,6 +101,11 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if args.host:
         report.line(f"the host will be renamed to {next(iter(names.values()))}, unless you rename its node in the file")
         report.line(f"applications will be at NAME.{answers.domain}; the domain cannot change after the first run")
+    else:
+        report.line("each host will be renamed to its node; to keep a host's name, give it to its node in the file")
+    if args.acme:
+        report.line("with --acme, you accept the terms of Let's Encrypt: https://letsencrypt.org/repository/")
+        report.line(f"for its certificates, point *.{answers.domain} at the edge in public DNS, and open port 80")
     report.line(f"next: {next_step}")
     return ExitStatus.OK
 
@@ -122,7 +128,7 @@ def _take_host(args: argparse.Namespace) -> None:
     if problems:
         raise _invalid(problems)
     for group in _GROUPS:
-        setattr(args, group, [str(found[0]), *(getattr(args, group) or ())])
+        setattr(args, group, [*found.values(), *(getattr(args, group) or ())])
     args.user = args.user or user
     for name, default in (("domain", f"{args.name}.internal"), ("user", "root")):
         if getattr(args, name):
@@ -149,7 +155,7 @@ def _ask(args: argparse.Namespace) -> None:
         raise UsageError(
             f"init needs {amount(len(missing), 'more value')}",
             lines=[f"--{name}: {_REQUIRED[name]}" for name in missing],
-            next_step="add these options, or answer the questions at a terminal; for one host, --host IP is enough",
+            next_step="add these options, or answer the questions at a terminal; for one host, --host HOST is enough",
         )
     if asks and not any(pair.startswith("logs=") for pair in args.provider):
         _ask_shipper(args)
@@ -179,21 +185,48 @@ def _answers(args: argparse.Namespace, folder: Path) -> Answers:
     from bootstrap.topology import first_topology
 
     problems: list[str] = []
-    addresses = {group: _addresses(group, getattr(args, group), problems) for group in _GROUPS}
+    given = {group: _addresses(group, getattr(args, group), problems) for group in _GROUPS}
+    addresses = {group: list(found) for group, found in given.items()}
     names = first_topology.node_names(addresses)
-    driver = _driver(args, folder, {str(address): name for address, name in names.items()}, problems)
+    written = {text: names[address] for found in given.values() for address, text in found.items()}
+    driver = _driver(args, folder, {str(address): name for address, name in names.items()} | written, problems)
     providers = _providers(args.provider, problems)
+    problems += _against_acme(args.domain, providers) if args.acme else []
     if problems:
         raise _invalid(problems)
-    network = args.network or first_topology.network_of(names)
+    private = [address for address in names if not is_public(address)]
+    network = (
+        args.network or first_topology.network_of(names) or first_topology.network_of(private or addresses["admin"][:1])
+    )
     if not network and not args.json:
         network = terminal.typed("network of all nodes, such as 10.0.0.0/8: ")
     if not network:
         raise _invalid(["--network: is needed, because the addresses are not in one private /16"])
     production = not (args.no_production or args.lab)
     return first_topology.Answers(
-        args.name, addresses, args.domain, str(network), production, driver, providers, args.wireguard
+        args.name,
+        addresses,
+        args.domain,
+        str(network),
+        production,
+        driver,
+        providers,
+        args.wireguard,
+        args.acme,
+        ssh_only=True,
     )
+
+
+def _against_acme(domain: str, providers: dict[str, str]) -> list[str]:
+    from bootstrap.topology.edge_certificates import COMPONENT
+    from bootstrap.topology.first_topology import ACME_SERVER
+    from services.router.tls.names import is_too_private
+
+    if is_too_private(f"utopia.{domain}", ACME_SERVER):
+        return [f"--acme: a public CA certifies no name in the private domain {domain}; give --domain a public one"]
+    if providers.get("ingress", COMPONENT) != COMPONENT:
+        return [f"--acme: only {COMPONENT} orders certificates; leave out --provider ingress={providers['ingress']}"]
+    return []
 
 
 def _providers(given: list[str], problems: list[str]) -> dict[str, str]:
@@ -208,25 +241,29 @@ def _providers(given: list[str], problems: list[str]) -> dict[str, str]:
     return chosen
 
 
-def _addresses(group: str, given: list[str], problems: list[str]) -> list[IPv4Address]:
+def _addresses(group: str, given: list[str], problems: list[str]) -> dict[IPv4Address, str]:
+    """Return the address of each host, with the name or address that was written."""
     from bootstrap.topology import ranges
 
-    found: list[IPv4Address] = []
+    hosts: list[tuple[IPv4Address, str]] = []
     for word in " ".join(given).replace(",", " ").split() or [""]:
         try:
-            found += [IPv4Address(text) for text in ranges.expand(word)]
+            hosts += [(resolve(text) if is_name(text) else IPv4Address(text), text) for text in ranges.expand(word)]
+        except LookupError as error:
+            problems.append(f"--{group}: {error}")
         except ranges.RangeError as error:
             problems.append(f"--{group}: {word}: {error}; {error.fix}")
         except ValueError:
-            problems.append(f"--{group}: {word!r} is not an IPv4 address, such as 10.20.0.11")
+            problems.append(f"--{group}: {word!r} is not an IPv4 address, such as 10.20.0.11, or a host name")
+    found = [address for address, _ in hosts]
     if len(set(found)) < len(found):
         problems.append(f"--{group}: {max(found, key=found.count)} is listed more than once")
-    return found
+    return dict(hosts)
 
 
 def _driver(args: argparse.Namespace, folder: Path, names: dict[str, str], problems: list[str]) -> dict[str, Any]:
     jump = _jump_hosts(args.jump, problems)
-    hosts: dict[str, dict[str, Any]] = {}
+    hosts: dict[str, dict[str, Any]] = {node: {"address": text} for text, node in names.items() if is_name(text)}
     for pair in args.host_key:
         address, _, key = pair.partition("=")
         owners = [hop for hop in jump if hop["address"] == address]
@@ -247,6 +284,7 @@ def _driver(args: argparse.Namespace, folder: Path, names: dict[str, str], probl
         "known_hosts": [_path(file, folder) for file in args.known_hosts] or None,
         "ssh_config": _path(args.ssh_config, folder),
         "jump": jump or None,
+        "rename": True,
         "lab": args.lab or None,
         "hosts": hosts,
     }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 from contextlib import closing
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus, UsageError
@@ -37,6 +38,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the phases of the action. After a failure, the same command completes it."""
     from bootstrap.cli import _chosen_nodes, _fresh
+    from bootstrap.operations import _new_hosts
     from bootstrap.operations.node import start
     from bootstrap.operations.node.order import DESTRUCTIVE, Operation
     from bootstrap.phases import Context
@@ -57,6 +59,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         return _operation.show_plan(cluster.env, phases, report)
     action = f"{args.action}s {brief(nodes)}, with the data there"
     _guard.confirm(cluster.env, production=cluster.production and destroys, action=action, given=args.yes)
+    if args.action == "replace":
+        order = replace(order, after=_new_hosts.record(cluster, report, replaced=nodes))
+        context = Operation(order, report.progress)
+        phases = start.remaining(context)
     outcome = start.run(context, phases, report)
     done = f"{_DONE[args.action]} {brief(nodes)}"
     finished = not outcome.skipped and not any(phase.error for phase in outcome.phases)

@@ -27,6 +27,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Check every node, also those that passed earlier."""
     from bootstrap import preflight
     from bootstrap.artifacts.operator_files import given_files
+    from bootstrap.operations import _new_hosts
     from bootstrap.preflight.inspection import inspect
     from bootstrap.salt import whose_machines
     from bootstrap.ssh.hosts import Hosts
@@ -35,6 +36,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     started = time.monotonic()
     cluster = config.load(args.env)
     whose_machines.refuse(cluster)
+    cluster, to_record = _new_hosts.preview(cluster, report)
     findings = [*preflight.given_secrets(cluster), *preflight.aged_certificates(cluster), *preflight.check(cluster)]
     findings += given_files(cluster)
     machines = _machines(cluster, report)
@@ -52,11 +54,14 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
                 "env": cluster.env,
                 "nodes": [machine.node for machine in machines],
                 "absent": absent,
+                "to_record": to_record,
                 "seconds": round(time.monotonic() - started, 3),
                 "findings": [finding.as_json() for finding in findings],
             }
         )
     _print(findings, report)
+    for line in to_record:
+        report.line(f"the first run will record in {cluster.path.name}: {line}")
     if absent:
         report.line(f"no machine yet, hence not asked: {', '.join(absent)}")
     summary = f"{amount(len(machines), 'node')} asked in {time.monotonic() - started:.1f} s"

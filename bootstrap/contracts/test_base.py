@@ -10,12 +10,11 @@ import pytest
 from testinfra.host import Host
 
 from bootstrap.base import paths
+from bootstrap.contracts import _outsider
 from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.under_way import UnderWay
-from bootstrap.health.net import open_ports
-from bootstrap.ssh.packet_filter import own_address
 from bootstrap.topology import firewall
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import BASE_ROLE, Cluster, Node
@@ -97,11 +96,8 @@ def test_packet_filter(facts: Facts, node: Node, cluster: Cluster) -> None:
     assert facts.text("packet-filter") == "in force", (
         f"the rules in /etc/utopia/firewall.nft are not in force: bootstrap cluster --env {env_option(cluster)}"
     )
-    if own_address(node) in {str(each.address) for each in cluster.nodes}:
-        return  # this computer is a node
     listening = {port for _protocol, _address, port in facts.listening}
-    targets = [(str(node.address), port) for port in firewall.closed_to_operators(cluster, node) if port in listening]
-    reached = [port for (_address, port), why in open_ports(targets).items() if not why]
+    reached = _outsider.wrongly_open(cluster, node, listening)
     assert not reached, f"this computer can connect to {', '.join(map(str, reached))}, which only nodes may do"
 
 

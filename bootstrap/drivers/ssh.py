@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from bootstrap.base import paths, terminal
 from bootstrap.base.errors import OperatorError, UnreachableError, UsageError
 from bootstrap.base.events import amount
-from bootstrap.base.process import Progress
+from bootstrap.base.process import Progress, Result
 from bootstrap.drivers import ssh_access, ssh_operator_config
 from bootstrap.drivers.model import Created
 from bootstrap.ssh import host_keys
@@ -44,6 +46,32 @@ class SshDriver:
         progress("", f"{amount(len(machines), 'existing machine')}")
         return Created(machines, {machine.node: 0 for machine in machines})
 
+    def visit(
+        self, names: Collection[str], command: str, progress: Progress, *, recorded_keys: bool = True
+    ) -> dict[Machine, Result | OperatorError]:
+        """Run a command on those of `names` that show a host key. Raise HostKeyError if one is not confirmed.
+
+        Without `recorded_keys`, the keys that earlier runs have recorded for these nodes do not count.
+        """
+        from bootstrap.ssh.hosts import Hosts
+
+        vouched, machines = self._vouched(), {machine.node: machine for machine in self.machines()}
+        _refuse_missing_keys(list(machines.values()))
+        if not recorded_keys:
+            hops = {hop.node: hop.host_keys for machine in machines.values() for hop in machine.way}
+            vouched = replace(self._vouched(recorded=False), given={**hops, **vouched.given})
+        asked = {name: vouched.known(machine) for name, machine in machines.items() if name in names}
+        with Hosts(self.cluster.env, machines.values()) as hosts:
+            offer = functools.cache(hosts.connections.offered_keys)
+            unknown = [name for name, each in asked.items() if not each.host_keys and _has_known_way(each)]
+            offers = hosts.each(unknown, lambda name: offer(asked[name]))
+            living = [each for name, each in asked.items() if not isinstance(offers.get(name), OperatorError)]
+            settled = host_keys.settle(living, vouched, offer=offer, confirm=terminal.confirmed, progress=progress)
+        machines |= {machine.node: machine for machine in settled}
+        with Hosts(self.cluster.env, machines.values()) as hosts:
+            results = hosts.run_all(command, [machine.node for machine in settled], stdin="")
+        return {machines[name]: result for name, result in results.items()}
+
     def machines(self) -> tuple[Machine, ...]:
         """Return all nodes of the topology with their known host keys. Only SSH shows whether they run."""
         vouched = self._vouched()
@@ -59,12 +87,17 @@ class SshDriver:
         names = [node.name for node in self.cluster.nodes]
         return ssh_access.machines(self.cluster, ssh_operator_config.reader(file, names))
 
-    def _vouched(self) -> host_keys.Vouched:
+    def _vouched(self, *, recorded: bool = True) -> host_keys.Vouched:
         """Return the sources of host keys. The environment's own file comes first: it has the confirmed keys."""
         named = self.cluster.driver_settings.get("known_hosts") or _KNOWN_HOSTS
         files = [self.cluster.path.parent / Path(name).expanduser() for name in named]
-        files.insert(0, paths.state_path(self.cluster.env) / "ssh" / "known_hosts")
+        if recorded:
+            files.insert(0, paths.state_path(self.cluster.env) / "ssh" / "known_hosts")
         return host_keys.Vouched(ssh_access.given_keys(self.cluster), host_keys.KnownHosts(files), self.cluster.domain)
+
+
+def _has_known_way(machine: Machine) -> bool:
+    return all(hop.host_keys for hop in machine.way)
 
 
 def _refuse_missing_keys(machines: Sequence[Machine]) -> None:

@@ -1,4 +1,4 @@
-"""Derive how to reach each existing host: user, port, key, jump hosts. No I/O except `look_up`.
+"""Derive how to reach each existing host: address, user, port, key, jump hosts. No I/O except `look_up`.
 
 `driver.hosts` comes first, then the operator's ssh_config if one is named, then the rest of `driver`.
 """
@@ -76,7 +76,7 @@ def machines(cluster: Cluster, look_up: LookUp = nothing) -> tuple[Machine, ...]
         password = str(entry.get("sudo_password") or settings.get("sudo_password") or "") if user != "root" else ""
         return Machine(
             node=node.name,
-            address=seen.address or str(node.address),
+            address=str(entry.get("address") or seen.address or node.host_name or node.address),
             port=int(entry.get("port") or seen.port or settings.get("port") or SSH_PORT),
             user=user,
             host_keys=(),

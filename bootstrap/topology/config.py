@@ -354,8 +354,9 @@ def _nodes(draft: Draft) -> list[Node]:
         attributes = {key: plain(value) for key, value in entry.attributes.items()}
         resources = {key: plain(value) for key, value in entry.resources.items()}
         small = compact.by_default(entry.roles) if entry.compact is None else entry.compact
-        for name, address in zip(entry.names, entry.addresses, strict=True):
-            nodes.append(Node(name, address, entry.roles, entry.zookeeper_id, attributes, resources, small))
+        hosts = entry.host_names or [""] * len(entry.names)
+        for name, address, host in zip(entry.names, entry.addresses, hosts, strict=True):
+            nodes.append(Node(name, address, entry.roles, entry.zookeeper_id, attributes, resources, small, host))
     return nodes
 
 

@@ -29,6 +29,7 @@ class Entry:
     resources: Mapping[str, Any]
     mistyped_id: bool = False
     compact: bool | None = None
+    host_names: tuple[str, ...] = ()  # if the addresses are written as names
 
     @property
     def keys(self) -> Keys:

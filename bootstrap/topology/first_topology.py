@@ -15,6 +15,7 @@ from bootstrap.topology import compact, salt_port
 from utopia import editor_schema
 
 SCHEMA = Path(__file__).with_name("cluster.schema.json")
+ACME_SERVER = "https://acme-v02.api.letsencrypt.org/directory"
 GROUPS = {
     "admin": ("admin", "alerts", "registry"),
     "control": ("zookeeper", "mesos-master", "marathon", "elasticsearch", "console"),
@@ -33,6 +34,7 @@ _LAB_SETTINGS = """\
   haproxy: {{max_connections: 4000}}
   elasticsearch: {{{heap}lab_pretend_open_files: true, config: {{node.store.allow_mmap: false}}}}"""
 _ALL_ROLES = "This host has all roles, and `compact` keeps them small. To grow, add a line for each new machine."
+# The waiver that release 0.4.0 wrote instead of `driver.rename`.
 RENAMING = """
 # Rules of preflight that do not stop a run. To keep a host's own name, give it to its node above, and remove this.
 waivers: {host-name: the first run gives each host the name of its node}
@@ -44,13 +46,14 @@ _TEXT = """\
 # After a change: bootstrap plan --env {env}, then bootstrap cluster --env {env}
 
 # How to reach the hosts (Debian 12 or 13). The user is root or may use sudo. Paths are relative to this file.
+# With `rename`, the first run gives each host the name of its node.
 driver:
 {driver}
 
 # Applications are served at <name>.<domain>. Point *.<domain> at the nodes with the role ingress.
 domain: {domain}
 
-# Contains all nodes. Keep it private: it can reach the Salt master, and read what is not encrypted.
+# Keep it private: it can reach the Salt master, and read what is not encrypted. Public hosts may be outside it.
 network: {network}
 
 # true asks before destructive commands, and warns about nodes without a spare.
@@ -62,6 +65,7 @@ everywhere: [logs, monitoring]
 # Other programs than the defaults, such as {{logs: fluentd}}
 providers: {providers}
 
+# For a new host, write the name or address that its provider shows. The first run records the host's own address.
 nodes:
 {nodes}
 
@@ -86,6 +90,8 @@ class Answers:
     driver: Mapping[str, Any]
     providers: Mapping[str, str] = field(default_factory=dict)
     wireguard: bool = False
+    acme: bool = False
+    ssh_only: bool = False
 
 
 def text(answers: Answers) -> str:
@@ -132,6 +138,10 @@ def _settings(answers: Answers) -> str:
     lines = []
     if set(answers.addresses["admin"]) & set(answers.addresses["edge"]):
         lines.append(f"  {salt_port.BESIDE_EDGE}  # the edge on the admin node has port 8000")
+    if answers.ssh_only:
+        lines.append("  firewall: {ssh_only: true}  # operators reach the services only through SSH")
+    if answers.acme:
+        lines.append(f"  utopia-router: {_value({'acme': {'server': ACME_SERVER}})}  # accepts the CA's terms")
     if answers.wireguard:
         lines.append("  wireguard: {enabled: true}")
     if answers.driver.get("lab"):

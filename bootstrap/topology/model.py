@@ -238,6 +238,7 @@ class Node:
     attributes: Mapping[str, str] = field(default_factory=dict)
     resources: Mapping[str, str] = field(default_factory=dict)
     compact: bool = False
+    host_name: str = ""  # if the address is written as a name; the first run records both
 
 
 @dataclass(frozen=True, slots=True)

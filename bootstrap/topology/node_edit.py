@@ -1,4 +1,4 @@
-"""Take nodes out of the text of a cluster.yaml. Ranges are split, and everything else stays, also comments."""
+"""Take nodes out of the text of a cluster.yaml, or out of their ranges. Everything else stays, also comments."""
 
 from __future__ import annotations
 
@@ -20,12 +20,21 @@ Member = tuple[str, ...]  # a name, and in `nodes` also its address
 
 def without(text: str, names: Collection[str]) -> str:
     """Return a valid topology without these nodes. Raise ValueError if it is written in a way that prevents that."""
+    return _edited(text, names, keep=False)
+
+
+def apart(text: str, names: Collection[str]) -> str:
+    """Return the same topology, in which these nodes have entries of their own. Raise ValueError like `without`."""
+    return _edited(text, names, keep=True)
+
+
+def _edited(text: str, names: Collection[str], *, keep: bool) -> str:
     edited = text
     try:
         for place in _PLACES:
-            while (once := _edit_one(edited, place, names)) is not None:
+            while (once := _edit_one(edited, place, names, keep=keep)) is not None:
                 edited = once
-        same = _expanded(edited, ()) == _expanded(text, names)
+        same = _expanded(edited, ()) == _expanded(text, () if keep else names)
     except yaml.YAMLError:
         same = False
     if not same:
@@ -33,20 +42,20 @@ def without(text: str, names: Collection[str]) -> str:
     return edited
 
 
-def _edit_one(text: str, place: Sequence[str], names: Collection[str]) -> str | None:
+def _edit_one(text: str, place: Sequence[str], names: Collection[str], *, keep: bool) -> str | None:
     """Return the text after the first entry of a mapping has lost `names`, or None if no entry has one."""
     parent: Any = None
     mapping: Any = pure_yaml.tree(text)
     for step in place:
         parent, mapping = next(((key, value) for key, value in _entries(mapping) if key.value == step), (None, None))
     for index, (key, value) in enumerate(_entries(mapping)):
-        if parent is None or set(ranges.expand(key.value)).isdisjoint(names):
+        if parent is None or set(ranges.expand(key.value)).isdisjoint(names) or (keep and key.value in names):
             continue
         start, end = key.start_mark.index, _end(value)
         if end < key.end_mark.index:
             raise yaml.YAMLError("an alias has the position of its anchor")
         end = end if mapping.flow_style else _line_end(text, end)
-        if pieces := list(_pieces(text, key, value, end, names, with_address=place == ("nodes",))):
+        if pieces := list(_pieces(text, key, value, end, names, with_address=place == ("nodes",), keep=keep)):
             newline = "\r\n" if "\r\n" in text else "\n"
             between = ", " if mapping.flow_style else newline + " " * key.start_mark.column
             return text[:start] + between.join(pieces) + text[end:]
@@ -61,12 +70,12 @@ def _edit_one(text: str, place: Sequence[str], names: Collection[str]) -> str | 
 
 
 def _pieces(
-    text: str, key: yaml.Node, value: yaml.Node, end: int, names: Collection[str], *, with_address: bool
+    text: str, key: yaml.Node, value: yaml.Node, end: int, names: Collection[str], *, with_address: bool, keep: bool
 ) -> Iterator[str]:
     """Yield a copy of the entry for each range that remains of it."""
     scalars = [key, *(each for name, each in _entries(value) if with_address and name.value == "address")]
     members = zip(*(ranges.expand(each.value) for each in scalars), strict=True)
-    for patterns in _compressed([member for member in members if member[0] not in names]):
+    for patterns in _compressed([member for member in members if keep or member[0] not in names], names):
         piece, position = "", key.start_mark.index
         for scalar, pattern in zip(scalars, patterns, strict=True):
             written = pattern if _PLAIN.fullmatch(pattern) else json.dumps(pattern)
@@ -75,11 +84,12 @@ def _pieces(
         yield piece + text[position:end]
 
 
-def _compressed(members: Sequence[Member]) -> Iterator[Member]:
+def _compressed(members: Sequence[Member], alone: Collection[str]) -> Iterator[Member]:
     """Yield patterns for the runs in which name and address both count up by one."""
     first = 0
     for index, member in enumerate(members):
-        if index + 1 == len(members) or members[index + 1] != tuple(map(_next, member)):
+        is_last = index + 1 == len(members) or members[index + 1] != tuple(map(_next, member))
+        if is_last or member[0] in alone or members[index + 1][0] in alone:
             yield tuple(_pattern(low, high) for low, high in zip(members[first], member, strict=True))
             first = index + 1
 

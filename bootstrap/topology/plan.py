@@ -385,7 +385,7 @@ def _node_pillar(
             pillars[node.name]["compact"] = compact.pillar(cluster, node)
         if zookeeper_size.is_small(cluster, node):
             pillars[node.name]["small_zookeeper"] = True
-        if "host-name" in cluster.waivers:  # the owner's consent
+        if cluster.driver_settings.get("rename") or "host-name" in cluster.waivers:  # the owner's consent
             pillars[node.name]["rename"] = True
         if exporters[node.name]:
             pillars[node.name]["monitoring"] = exporters[node.name]

@@ -9,6 +9,7 @@ from typing import Any
 
 from bootstrap.base.events import amount
 from bootstrap.topology import component_settings, ranges, salt_port
+from bootstrap.topology._addresses import is_name, resolve
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, unknown
@@ -37,7 +38,7 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
     top.only(*_TOP)
     driver, driver_settings = _driver(top)
     everywhere = _known(top, "everywhere", roles)
-    entries, complete = _entries(top, roles, everywhere)
+    entries, complete = _entries(top, roles, everywhere, driver)
     for role in roles.values():
         if role.added and component_settings.at(top.raw.get("settings"), role.added["by"]):
             entries = tuple(_with_role(entry, role) for entry in entries)
@@ -97,7 +98,9 @@ def _network(top: Fields) -> IPv4Network | None:
     return network
 
 
-def _entries(top: Fields, roles: Mapping[str, Role], everywhere: tuple[str, ...]) -> tuple[tuple[Entry, ...], bool]:
+def _entries(
+    top: Fields, roles: Mapping[str, Role], everywhere: tuple[str, ...], driver: str | None
+) -> tuple[tuple[Entry, ...], bool]:
     raw = top.raw.get("nodes")
     if not raw and (raw is None or isinstance(raw, Mapping)):
         top.add("nodes", None, "there are no nodes", "add at least admin-1 with its address and roles: [admin]")
@@ -108,11 +111,13 @@ def _entries(top: Fields, roles: Mapping[str, Role], everywhere: tuple[str, ...]
         fields = Fields(top.file, ("nodes", key), value, top.findings, fix="write {address: ..., roles: [...]}")
         complete = complete and fields.understood
         if fields.understood:
-            entries.append(_entry(key, fields, roles, everywhere))
+            entries.append(_entry(key, fields, roles, everywhere, driver))
     return tuple(entries), complete
 
 
-def _entry(key: str, fields: Fields, roles: Mapping[str, Role], everywhere: tuple[str, ...]) -> Entry:
+def _entry(
+    key: str, fields: Fields, roles: Mapping[str, Role], everywhere: tuple[str, ...], driver: str | None
+) -> Entry:
     fields.only(*_NODE)
     names = _expand(fields, "", key)
     pattern = fields.text("address", required="add its address") or ""
@@ -128,11 +133,13 @@ def _entry(key: str, fields: Fields, roles: Mapping[str, Role], everywhere: tupl
             "make both ranges equally long",
         )
     number = fields.whole("zookeeper_id")
+    host_names = texts if driver == "ssh" and all(map(is_name, texts)) else ()
     return Entry(
         key=key,
         names=names or (key,),
         pattern=pattern,
-        addresses=_addresses(fields, pattern, texts),
+        addresses=_resolved(fields, texts) if host_names else _addresses(fields, pattern, texts),
+        host_names=host_names,
         roles=tuple(dict.fromkeys((*_roles(fields, roles), *everywhere))),
         zookeeper_id=number,
         mistyped_id=number is None and fields.raw.get("zookeeper_id") is not None,
@@ -160,6 +167,14 @@ def _addresses(fields: Fields, pattern: str, texts: tuple[str, ...]) -> tuple[IP
             fields.add("address", pattern, f"{member}not an IPv4 address ({_reason(text, error)})", _address_fix(text))
             return ()
     return tuple(addresses)
+
+
+def _resolved(fields: Fields, names: tuple[str, ...]) -> tuple[IPv4Address, ...]:
+    try:
+        return tuple(map(resolve, names))
+    except LookupError as error:
+        fields.add("address", None, str(error), "correct the name, or write the host's address")
+        return ()
 
 
 def _reason(text: str, error: AddressValueError) -> str:

@@ -1,9 +1,11 @@
-"""Change one top-level mapping of texts in a YAML file, and keep everything else, also comments."""
+"""Change texts in a YAML file, and keep everything else, also comments."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 import yaml
 
@@ -27,6 +29,48 @@ def set_texts(text: str, key: str, values: Mapping[str, str]) -> str:
     if pure_yaml.values(edited) != wanted:
         raise ValueError(f"{key} is written in a way that cannot be edited here")
     return edited
+
+
+def set_nested(text: str, values: Mapping[tuple[str, ...], str]) -> str:
+    """Return `text` with each value below its keys. Raise ValueError if anything else would change."""
+    wanted = pure_yaml.values(text)
+    try:
+        for keys, value in values.items():
+            text, wanted = _set(text, pure_yaml.tree(text), keys, value), _with(wanted, keys, value)
+        same = pure_yaml.values(text) == wanted
+    except yaml.YAMLError:
+        same = False
+    if not same:
+        raise ValueError("the entries use anchors, or another form that cannot be edited here")
+    return text
+
+
+def _with(document: Any, keys: Sequence[str], value: str) -> Any:
+    return {**(document or {}), keys[0]: _with((document or {}).get(keys[0]), keys[1:], value)} if keys else value
+
+
+def _set(text: str, node: Any, keys: Sequence[str], value: str) -> str:
+    """Replace a value, or add it as the first entry of the deepest mapping that exists."""
+    if not (keys and isinstance(node, yaml.MappingNode) and node.value):
+        start, end = node.start_mark.index, node.end_mark.index
+        return f"{text[:start]}{' ' if start == end else ''}{_inline(keys, value)}{text[end:]}"
+    for name, inner in node.value:
+        if name.value == keys[0]:
+            return _set(text, inner, keys[1:], value)
+    first = node.value[0][0].start_mark
+    after = ", " if node.flow_style else ("\r\n" if "\r\n" in text else "\n") + " " * first.column
+    entry = f"{_scalar(keys[0])}: {_inline(keys[1:], value)}"
+    if len(keys) > 2 and not node.flow_style:  # later entries get a line each
+        entry = f"{_scalar(keys[0])}:{after}  {_scalar(keys[1])}: {_inline(keys[2:], value)}"
+    return f"{text[: first.index]}{entry}{after}{text[first.index :]}"
+
+
+def _inline(keys: Sequence[str], value: str) -> str:
+    return f"{{{_scalar(keys[0])}: {_inline(keys[1:], value)}}}" if keys else _scalar(value)
+
+
+def _scalar(value: str) -> str:
+    return value if re.fullmatch(r"\w[\w./-]*", value) and yaml.safe_load(value) == value else _quoted(value)
 
 
 def _appended(text: str, key: str, values: Mapping[str, str]) -> str:

@@ -25,6 +25,9 @@ driver.box: "For vagrant: the box of virtual machines. Default: our own"
 driver.hosts: >-
   SSH settings of single nodes or ranges. They come first, then `ssh_config`, then the rest of `driver`. With another driver
   than ssh, these nodes exist already and are not created.
+driver.hosts.NAME.address: >-
+  The host name or outer address at which you reach the node. The first run records it for a host behind address translation.
+  Default: the node's `address`
 driver.hosts.NAME.host_key: The host's fingerprint (`SHA256:...`), its whole key, or a list of these. It overrides all files.
 driver.user: "The SSH login: root, or a user who may use sudo. Default: `root`"
 driver.port: "The port of sshd. Default: `22`"
@@ -43,9 +46,12 @@ driver.jump[].user: "The login there. Default: the node's"
 driver.jump[].port: "The port of its sshd. Default: `22`"
 driver.jump[].key: "The private key for it. Default: the node's"
 driver.jump[].host_key: Its fingerprint or whole key.
+driver.rename: "For ssh: the first run gives each host the name of its node. `bootstrap init` writes `true`. Default: `false`"
 driver.lab: "For ssh: the hosts are containers with one kernel, whose settings must stay. Default: `false`"
 
-nodes.NAME.address: An IPv4 address in `network`. A range of names needs an equally long range, such as `10.20.1.[1:12]`.
+nodes.NAME.address: >-
+  The node's own IPv4 address. With driver ssh, a new node may have its host name or public address here, also outside
+  `network`. A range of names needs an equally long range, such as `10.20.1.[1:12]`.
 nodes.NAME.roles: A list of roles. With `[]`, the node has only the base system and the roles in `everywhere`.
 nodes.NAME.zookeeper_id: The number of a node with the role zookeeper. It keeps the number for life.
 nodes.NAME.compact: >-

@@ -12,6 +12,7 @@ from pathlib import Path
 from bootstrap.base.errors import RefusedError, UsageError
 from bootstrap.topology import config, node_edit
 from bootstrap.topology.model import Cluster
+from bootstrap.topology.release_record import Record
 from utopia import atomic, reading_files
 
 
@@ -25,7 +26,7 @@ class Edit:
 
     def write(self) -> None:
         """Change the file. Raise UsageError if someone else has changed it."""
-        if _text(self.path) != self.old:
+        if text_of(self.path) != self.old:
             raise UsageError(f"{self.path} was changed during this run", next_step="run the same command again")
         atomic.write(self.path, self.new, mode=stat.S_IMODE(self.path.stat().st_mode))
 
@@ -36,7 +37,7 @@ def prepare(cluster: Cluster, names: Collection[str]) -> tuple[Cluster, Edit | N
     if not listed:
         return cluster, None
     path = cluster.path.resolve()
-    old = _text(path)
+    old = text_of(path)
     if not os.access(path, os.W_OK) or not os.access(path.parent, os.W_OK):
         raise _by_hand(path, listed, "you may not write this file or its folder")
     try:
@@ -46,18 +47,22 @@ def prepare(cluster: Cluster, names: Collection[str]) -> tuple[Cluster, Edit | N
     return replace(_validated(path, new, listed), path=cluster.path), Edit(path, old, new)
 
 
-def _text(path: Path) -> str:
+def text_of(path: Path) -> str:
     """Return UTF-8 unchanged, so that the edit keeps its line ends. A file in UTF-16 becomes UTF-8."""
     data = reading_files.read(path)
     return reading_files.decode(data) if b"\0" in data else data.decode()
 
 
-def _validated(path: Path, text: str, names: Collection[str]) -> Cluster:
-    # The folder gives the environment its name and its other files.
+def trial(path: Path, text: str, anew: Record | None = None) -> config.Checked:
+    """Check a new text of the file. Its folder gives the environment its name and its other files."""
     with tempfile.NamedTemporaryFile(dir=path.parent, prefix=".", suffix=".yaml") as draft:
         draft.write(text.encode())
         draft.flush()
-        checked = config.check(draft.name)
+        return config.check(draft.name, anew=anew)
+
+
+def _validated(path: Path, text: str, names: Collection[str]) -> Cluster:
+    checked = trial(path, text)
     if checked.cluster is None:
         raise RefusedError(
             f"the topology would not be valid without {', '.join(names)}; nothing was changed",

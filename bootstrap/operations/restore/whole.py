@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bootstrap.backups.source import Contents
 from bootstrap.base.events import amount, brief
 from bootstrap.health.mesos import AGENT
+from bootstrap.operations import _new_hosts
 from bootstrap.operations.restore import plans, survivors
 from bootstrap.operations.restore.proposal import Proposal
 from bootstrap.operations.restore.request import Request
@@ -53,7 +54,8 @@ class Whole(Proposal):
         """Verify the backup, write a missing topology, and run the phases."""
         request, contents, report = self._request, self._contents, self._request.report
         request.source.verify(contents.manifest, self._parts)
-        self.cluster = request.written(contents, contents.release_anew)
+        written = request.written(contents, contents.release_anew)
+        self.cluster = _new_hosts.record(written, report, anew=contents.release_anew)
         context = Restoration(plan.make(self.cluster), report.progress, contents, request.given(self.cluster))
         outcome = run_operation(context, self.phases(), report)
         if unfinished_restore.read(request.env):

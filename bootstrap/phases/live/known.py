@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from ipaddress import IPv4Address
 
@@ -24,7 +24,7 @@ def remember(context: Context) -> tuple[str, ...]:
             "address": str(node.address),
             "roles": list(node.roles),
             "zookeeper_id": node.zookeeper_id,
-            "host": dict(entries.get(node.name, {})) if node.name in existing else None,
+            "host": _access(entries.get(node.name, {})) if node.name in existing else None,
             "host_keys": list(keys[node.name]),
         }
         for node in cluster.nodes
@@ -33,6 +33,11 @@ def remember(context: Context) -> tuple[str, ...]:
     node_records.update(cluster.env, NODES, records)
     deleted = " ".join(sorted(node_records.read(cluster.env, NODES).keys() - {node.name for node in cluster.nodes}))
     return (f"no longer in the topology, but not removed yet: bootstrap node remove {deleted}",) if deleted else ()
+
+
+def _access(entry: Mapping[str, object]) -> dict[str, object]:
+    """Return an entry of `driver.hosts` without its host key. The record has the verified keys."""
+    return {key: value for key, value in entry.items() if key != "host_key"}
 
 
 def as_it_runs(cluster: Cluster, names: Collection[str]) -> Cluster:

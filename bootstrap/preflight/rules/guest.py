@@ -118,14 +118,17 @@ def own_network(subject: Subject) -> Iterator[HostFinding]:
 
 
 def host_name(subject: Subject) -> Iterator[HostFinding]:
-    """Report a host with another name than its node. With a waiver, the run renames it."""
+    """Report a host with another name than its node. With `driver.rename` or a waiver, the run renames it."""
+    if subject.cluster.driver_settings.get("rename"):
+        return
+    consent = "driver: {rename: true}" if subject.cluster.driver == "ssh" else "waivers: {host-name: REASON}"
     found, wanted = subject.facts.hostname, subject.node.name
     if found not in ("", wanted) and not subject.trusts_us and not _is_another(subject):
         yield subject.error(
             f"the host name {found}",
             wanted,
             "services register with the host name",
-            "give the node that name in the topology, or let the run rename the host: `waivers: {host-name: REASON}`",
+            f"give the node that name in the topology, or let the run rename the host: `{consent}`",
         )
 
 

@@ -19,8 +19,9 @@ def address(subject: Subject) -> Iterator[HostFinding]:
         yield subject.error(
             f"addresses {own}",
             wanted,
-            "services bind to the address of the topology; behind address translation they could not",
-            "correct the address in the topology, or give it to the machine",
+            "services bind to the node's address, and a run records it only for a new host",
+            "correct the address in the topology, or give it to the machine; "
+            f"an outer address belongs in driver.hosts.{subject.node.name}.address",
         )
 
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Hashable, Iterable, Iterator
-from ipaddress import IPv4Network
+from collections.abc import Hashable, Iterable, Iterator, Mapping
+from ipaddress import IPv4Address, IPv4Network
 
-from bootstrap.topology import ranges
+from bootstrap.topology import _addresses, ranges
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.finding import FileFinding
 from bootstrap.topology.model import CREATING_DRIVERS
@@ -103,16 +103,17 @@ def network(draft: Draft) -> Iterator[FileFinding]:
         yield draft.finding(
             ("network",), text, "nodes cannot be in this network", "use a private one, such as 10.20.0.0/16"
         )
-    elif draft.network.prefixlen > 30 and not _is_the_only_host(draft, draft.network):
+    elif draft.network.prefixlen > 30 and not _is_one_host(draft, draft.network):
         yield draft.finding(("network",), text, "has no room for nodes", "use a prefix length of 30 or less")
 
 
 def addresses(draft: Draft) -> Iterator[FileFinding]:
     """Check that every address is in the network and can belong to a machine."""
-    if draft.network is None or draft.network.prefixlen > 30:
+    if draft.network is None or (draft.network.prefixlen > 30 and not _is_one_host(draft, draft.network)):
         return
+    rented = _rented(draft)
     for entry in draft.entries:
-        outside = [address for address in entry.addresses if address not in draft.network]
+        outside = [address for address in entry.addresses if address not in draft.network and address not in rented]
         if outside:
             others = " is" if len(outside) == 1 else f" and {len(outside) - 1} more are"
             yield draft.finding(
@@ -124,7 +125,7 @@ def addresses(draft: Draft) -> Iterator[FileFinding]:
         taken = reserved(draft.network, draft.driver)
         for address in entry.addresses:
             what = taken.get(int(address))
-            if what:
+            if what and address not in rented and not _is_one_host(draft, draft.network):
                 message = f"{address} is {what}"
                 yield draft.finding((*entry.keys, "address"), entry.pattern, message, "use another address")
 
@@ -195,7 +196,21 @@ def _label_fault(label: str) -> str:
     return f"{label} has {'a space' if wrong.isspace() else wrong} in it"
 
 
-def _is_the_only_host(draft: Draft, network: IPv4Network) -> bool:
+def _is_one_host(draft: Draft, network: IPv4Network) -> bool:
     """Return whether the network is one existing host. The neighbours of a public address are strangers."""
-    hosts = [IPv4Network(address) for entry in draft.entries for address in entry.addresses]
-    return draft.driver == "ssh" and hosts == [network]
+    return draft.driver == "ssh" and network.num_addresses == 1
+
+
+def _rented(draft: Draft) -> set[IPv4Address]:
+    """Return the addresses that a provider has chosen. Outside the network, the packet filter admits each alone."""
+    if draft.driver != "ssh":
+        return set()
+    hosts = draft.driver_settings.get("hosts")
+    entries = hosts.items() if isinstance(hosts, Mapping) else ()
+    with_outer = {name for name, entry in entries if isinstance(entry, Mapping) and entry.get("address")}
+    return {
+        address
+        for entry in draft.entries
+        for name, address in zip(entry.names, entry.addresses, strict=False)
+        if name in with_outer or entry.host_names or _addresses.is_public(address)
+    }

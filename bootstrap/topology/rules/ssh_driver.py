@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from bootstrap.topology import ranges
+from bootstrap.topology import _addresses, ranges
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, Keys, unknown
@@ -23,6 +23,7 @@ SETTINGS: Mapping[str, tuple[type, ...]] = {
     "sudo_password": (str,),
     "jump": (list,),
     "hosts": (dict,),
+    "rename": (bool,),
     "lab": (bool,),
 }
 FIXES: Mapping[type, str] = {
@@ -30,7 +31,7 @@ FIXES: Mapping[type, str] = {
     list: "write it as a list: [...]",
 }
 HOSTS_FIX = "write something like hosts: {server-1: {user: root}}"
-_HOST = ("user", "port", "key", "sudo_password", "host_key", "jump")
+_HOST = ("address", "user", "port", "key", "sudo_password", "host_key", "jump")
 _HOP = ("address", "user", "port", "key", "host_key")
 _PRINT = re.compile(r"SHA256:[A-Za-z0-9+/]{43}")
 _KEY_FIX = "write only the word SHA256:... that `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows on the host"
@@ -58,6 +59,7 @@ def hosts(draft: Draft) -> list[FileFinding]:
         fields = Fields(draft.file, keys, raw, found, fix="write {user: ..., host_key: ...}")
         fields.only(*_HOST)
         _host(fields)
+        _address(fields, str(key))
         for name in _expanded(draft, keys, str(key), found):
             if name not in names and draft.complete:
                 found.append(unknown(draft.file, keys, name, names, kind="node"))
@@ -90,6 +92,16 @@ def _host(fields: Fields) -> None:
     _port(fields)
     _host_key(fields)
     _jump(fields.file, (*fields.keys, "jump"), fields.raw.get("jump"), fields.findings)
+
+
+def _address(fields: Fields, pattern: str) -> None:
+    text = fields.text("address")
+    if text is None:
+        return
+    if not (_addresses.is_name(text) or _addresses.is_address(text)):
+        fields.add("address", text, "is neither a host name nor an IPv4 address", "write it without user and port")
+    elif ranges.is_range(pattern):
+        fields.add("address", text, "belongs to one host, not to a range", "give each of these hosts its own entry")
 
 
 def _jump(file: str, keys: Keys, raw: Any, found: list[FileFinding]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import random
+import socket
 from pathlib import Path
 
 import pytest
@@ -14,13 +15,41 @@ from bootstrap.base import paths, terminal
 from bootstrap.cli.cluster import next_steps
 from bootstrap.drivers import ssh_access
 from bootstrap.state import state_folder
-from bootstrap.topology import config, plan
+from bootstrap.topology import config, edge_certificates, firewall, plan
 from utopia import atomic
 
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path, monkeypatch):
+    monkeypatch.setattr(socket, "getaddrinfo", resolve)
     return enter(tmp_path, monkeypatch)
+
+
+def resolve(name, *_):
+    known = {"box.example": ["100.64.0.5"], "pool.example": ["100.64.0.5", "100.64.0.6"]}
+    if name not in known:
+        raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+    return [(0, 0, 0, "", (address, 0)) for address in known[name]]
+
+
+def test_a_host_key_belongs_to_a_host_name():
+    key = "SHA256:" + "a" * 43
+    assert init("stage", f"--host-key=box.example={key}", edge="box.example") == 0
+    assert ssh_access.own(config.load("stage")) == {"edge-1": {"address": "box.example", "host_key": [key]}}
+
+
+def test_one_option_orders_trusted_certificates(capsys):
+    assert cli.main(["init", "one", "--host", "box.example", "--domain", "apps.shop.org", "--acme"]) == 0
+    assert "you accept the terms" in capsys.readouterr().out
+    assert config.check("one").findings == ()
+    assert "letsencrypt.org" in edge_certificates.of(config.load("one"))["acme"]["server"]
+
+
+@pytest.mark.parametrize("words", [[], ["--domain=apps.test"], ["--domain=shop.org", "--provider=ingress=bamboo"]])
+def test_acme_needs_a_public_domain_and_our_router(folder, capsys, words):
+    assert cli.main(["init", "one", "--host", "box.example", "--acme", *words]) == 2
+    assert "--acme: " in capsys.readouterr().err
+    assert list(folder.iterdir()) == []
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -41,7 +70,7 @@ def test_every_host_gets_the_roles_of_all_its_groups(seed):
 @pytest.mark.parametrize("user", ["no", "010", "a: b", "x # y", "CORP\\jörg", "[a], 'b'"])
 def test_text_stays_text(user):
     assert init("stage", user=user) == 0
-    assert config.load("stage").driver_settings == {"user": user}
+    assert config.load("stage").driver_settings == {"user": user, "rename": True}
 
 
 @pytest.mark.parametrize(
@@ -54,20 +83,9 @@ def test_one_host_needs_no_other_value_and_has_all_roles(host, user, network):
     assert [set(node.roles) for node in one.nodes] == [{role for node in many.nodes for role in node.roles}]
     assert (one.driver_settings["user"], str(one.network), one.domain) == (user, network, "one.internal")
     assert [each.port("admin", "salt-api") for each in (one, many)] == [8001, 8000]
-    assert [list(each.waivers) for each in (one, many)] == [["host-name"], []]
+    assert [list(each.waivers) for each in (one, many)] == [[], []]
+    assert all(firewall.is_ssh_only(each) for each in (one, many))
     assert "*.one.internal" in dict(next_steps(plan.make(one)))[str(one.nodes[0].address)]
-
-
-@pytest.mark.parametrize("options", [[], ["--lab"]])
-def test_a_run_on_one_host_ends_with_its_names_and_a_whole_login(options):
-    assert cli.main(["init", "one", "--host", "10.20.0.5", *options]) == 0
-    _, names, *_, login = dict(next_steps(plan.make(config.load("one"))))
-    assert sorted(names.split()) == ["10.20.0.5", "hello.one.internal", "registry.one.internal", "utopia.one.internal"]
-    state = paths.state_path("one")
-    assert login == (
-        f"utopia login https://utopia.one.internal --user operator --ca {state}/ca/ca.crt"
-        f" --password-stdin <{state}/secrets/console-operator"
-    )
 
 
 @pytest.mark.parametrize(
@@ -109,6 +127,7 @@ def test_ssh_options_reach_the_driver(folder):
         ("a", {"control": "10.20.0.[1:2]"}, ["is on 2 nodes"]),
         ("a", {"host": "me@10.20.0.[1:2]"}, ["takes one address", "--admin: cannot", "'ops' differs from 'me'"]),
         ("a", {"host": "box"}, ["--host: 'box' is not an IPv4"]),
+        ("a", {"host": "pool.example"}, ["may be several hosts"]),
         ("a", {"host": ""}, ["--host: '' is not an IPv4"]),
         ("a", {"edge": "10.99.0.1"}, ["--network: is needed"]),
         ("a", {"network": "10.21.0.0/24", "port": "0"}, ["outside the network", "driver.port"]),

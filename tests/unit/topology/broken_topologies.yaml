@@ -1978,7 +1978,7 @@ cases:
     change:
       driver: {name: ssh, hosts: {edge-1: {password: secret}}}
     expect:
-      - 'driver.hosts.edge-1.password: unknown key password; known: user, port, key, sudo_password, host_key, jump'
+      - 'driver.hosts.edge-1.password: unknown key password; known: address, user, port, key, sudo_password, host_key, jump'
 
   - case: 'driver ssh: hosts on one kernel carry no production'
     change:
