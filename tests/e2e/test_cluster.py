@@ -9,7 +9,7 @@ import pytest
 from lab import SPEC, bootstrap, events, healthy, in_phase, on_node, say, start, wait_for
 
 from bootstrap.base.errors import ExitStatus
-from bootstrap.topology.model import Cluster
+from bootstrap.topology.model import Cluster, Node
 
 pytestmark = pytest.mark.e2e
 
@@ -39,7 +39,7 @@ def test_a_run_repairs_what_was_changed_manually(local: Cluster) -> None:
     """It changes no other node. ZooKeeper, whose configuration was changed, is restarted with the leader last."""
     limits, network = "/etc/security/limits.d/60-utopia.conf", "/etc/sysctl.d/60-utopia-network.conf"
     members = [node.name for node in local.with_role("zookeeper")]
-    leader = next(name for name in members if "leader" in _mode(name))
+    leader = next(node.name for node in local.with_role("zookeeper") if "leader" in _mode(node))
     since = {name: _since(name) for name in members}
     before, unchanged = on_node("edge-1", f"cat {limits}"), on_node("agent-2", f"cat {network}")
     on_node("edge-1", f"echo '# changed' >> {limits}")
@@ -85,9 +85,9 @@ def test_the_nodes_fetched_no_package_since_they_were_made(local: Cluster) -> No
     assert {node.name: on_node(node.name, fetched) for node in local.nodes} == {node.name: "" for node in local.nodes}
 
 
-def _mode(node: str) -> str:
-    ask = "exec 3<>/dev/tcp/$(hostname -i)/2181; printf srvr >&3; grep Mode <&3"
-    return on_node(node, f"bash -c '{ask}'")
+def _mode(node: Node) -> str:
+    ask = f"exec 3<>/dev/tcp/{node.address}/2181; printf srvr >&3; grep Mode <&3"
+    return on_node(node.name, f"bash -c '{ask}'")
 
 
 def _since(node: str) -> int:

@@ -43,8 +43,13 @@ AS_NOBODY = (
     *("setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", "--no-new-privs"),
     *("--inh-caps=-all,+dac_read_search", "--ambient-caps=-all,+dac_read_search", "--"),
 )
-# A file system tree of its own, which has cgroup v2 instead of v1.
-ON_CGROUP_V2 = ("unshare", "--mount", "sh", "-c", 'mount -t cgroup2 none /sys/fs/cgroup && exec "$@"', "sh")
+# A file system tree of its own, which has cgroup v2 without controllers, whichever version this machine has.
+NO_CONTROLLERS = """list=/sys/fs/cgroup/cgroup.controllers
+test -e $list || mount -t cgroup2 none /sys/fs/cgroup
+mount --bind /dev/null $list
+exec "$@"
+"""
+ON_CGROUP_V2 = ("unshare", "--mount", "sh", "-ec", NO_CONTROLLERS, "sh")
 
 
 def refused(run: Run, status: ExitStatus, *words: str) -> None:
@@ -109,9 +114,7 @@ def test_an_engine_that_this_user_may_not_use(local: Cluster, home: dict[str, st
     refused(run, ExitStatus.ENGINE, "this user may not use it", "adduser")
 
 
-@pytest.mark.skipif(Path("/sys/fs/cgroup/cgroup.controllers").exists(), reason="this machine has cgroup v2 itself")
 def test_cgroup_v2_without_controllers(local: Cluster, fresh: Path) -> None:
-    """Version 1 has them all on this machine."""
     run = run_as(ON_CGROUP_V2, "cluster", "--env", str(fresh), env={})
     refused(run, ExitStatus.PREFLIGHT, "cgroup v2 without cpu, memory, pids", "cgroup_disable=", "agent-1")
     assert FRESH not in docker("container", "ls", "--all", "--format={{.Names}}"), "nothing was made"
@@ -229,13 +232,18 @@ def test_a_state_that_fails_on_one_node(restored: Cluster) -> None:
 
 @pytest.mark.nightly
 def test_a_port_that_is_taken(restored: Cluster) -> None:
+    address = next(node.address for node in restored.nodes if node.name == "agent-2")
     on_node("agent-2", "systemctl stop mesos-agent")
-    on_node("agent-2", "systemd-run --unit=squatter python3 -m http.server 5051 --bind $(hostname -i)")
-    wait_for("the port is taken", lambda: on_node("agent-2", "ss -Hltn sport = :5051", check=False), within=60)
-    run = bootstrap("cluster", "--env", SPEC, "--only", "mesos-agent")
-    on_node("agent-2", "systemctl stop squatter")
+    try:
+        # Without --collect, a failed unit would stay, and fail every later run.
+        on_node("agent-2", f"systemd-run --collect --unit=squatter python3 -m http.server 5051 --bind {address}")
+        wait_for("the port is taken", lambda: on_node("agent-2", "ss -Hltn sport = :5051", check=False), within=60)
+        run = bootstrap("cluster", "--env", SPEC, "--only", "mesos-agent")
+    finally:
+        on_node("agent-2", "! systemctl is-active --quiet squatter || systemctl stop squatter")
+        repaired = bootstrap("cluster", "--env", SPEC, "--only", "mesos-agent")
     refused(run, ExitStatus.STATE, "agent-2", "5051", "python3")
-    bootstrap("cluster", "--env", SPEC, "--only", "mesos-agent").expect()
+    repaired.expect()
 
 
 @pytest.fixture
