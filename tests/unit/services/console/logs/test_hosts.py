@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from shop_console import Answers
 from small_console import small_console
 
 from services.console.errors import AwayError
@@ -20,14 +21,11 @@ TEXTS = {
     "5d3e": {"stdout": "three\n", "stderr": ""},
 }
 NOTE = "The log index is unavailable. Showing the last lines from the hosts, without stopped instances."
-
-
-class Marathon(Service):
-    async def request(self, _method: str, path: str, _body: Any = None, **_: Any) -> Answer:
-        if path == "/v2/info":
-            return Answer(200, {"frameworkId": "F"})
-        tasks = [{"id": TASK.format(name), "host": f"agent-{name}", "state": "TASK_RUNNING"} for name in TEXTS]
-        return Answer(200, {"app": {"id": "/shop/cart", "version": "1", "tasks": tasks}})
+TASKS = [{"id": TASK.format(name), "host": f"agent-{name}", "state": "TASK_RUNNING"} for name in TEXTS]
+MARATHON = {
+    "/v2/info": {"frameworkId": "F"},
+    "/v2/apps/shop/cart": {"app": {"id": "/shop/cart", "version": "1", "tasks": TASKS}},
+}
 
 
 class Mesos(Service):
@@ -50,7 +48,7 @@ class Mesos(Service):
 
 
 def shown(mesos: Mesos | None, wanted: Wanted) -> list[str]:
-    console = replace(small_console(), marathon=Marathon("Marathon", ()), mesos=mesos)
+    console = replace(small_console(), marathon=Answers(MARATHON), mesos=mesos)
 
     async def read() -> list[str]:
         found = []
