@@ -27,9 +27,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@v2  # tests install programs from conda-forge with it
-        with: {init-shell: none}
-      - run: sudo env "PATH=$PATH" make test
+      - run: sudo make test
       - uses: actions/upload-artifact@v6
         if: failure()
         with: {name: test-logs, path: build/tests/, retention-days: 7}

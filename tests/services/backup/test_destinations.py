@@ -50,6 +50,7 @@ def test_the_first_backup_creates_the_repository_over_sftp(tmp_path: Path) -> No
         assert site.run("take")["name"] == site.run("verify")["name"]
 
 
+@pytest.mark.nightly  # needs conda-forge
 def test_s3_needs_the_ca_the_keys_and_the_region(tmp_path: Path) -> None:
     with backup_servers.s3(tmp_path / "s3", "eu-north-7") as server:
         right = {**server, "region": "eu-north-7", "bucket_lookup": "path"}

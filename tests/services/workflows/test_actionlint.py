@@ -15,7 +15,7 @@ PACKAGE = "actionlint=1.7.12=h8bc977c_0"
 SHA256 = "0aab8d3b74827d79766c1516a1d1d21b590565ee2a4f74ef902c7caec4daaeba"  # of the program in this package
 FILES = sorted([*paths.CHECKOUT.glob(".github/workflows/*"), *paths.CHECKOUT.glob("examples/pipelines/*.yml")])
 
-pytestmark = pytest.mark.services
+pytestmark = [pytest.mark.services, pytest.mark.nightly]  # needs conda-forge
 
 
 def problems(*files: Path) -> tuple[int, str]:
