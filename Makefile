@@ -1,11 +1,12 @@
-# make cluster  a verified cluster of local machines      make test   everything that is tested
+# make cluster  a verified cluster of local machines      make test   the tests for every change
 ENV    ?= local
 BIN    := .venv/bin
-QUICK  := not release and not nightly
+# Runs the part of tests/parts.py that has the name of the target.
+PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-others release-local release-guests test-nightly nightly-services nightly-others nightly-local nightly-guests molecule test-box kvm-access bench bench-nomad bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases basic-programs programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status nightly-guests molecule test-box kvm-access bench bench-nomad bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -48,7 +49,7 @@ docs: .venv-docs/ready  ## the manual as a site with search, in build/site; a br
 	@echo "read it: python3 -m http.server --bind 127.0.0.1 --directory build/site"
 
 site: docs
-	@$(BIN)/python -m pytest -q tests/manual_site
+	@$(PYTEST) -q
 
 pictures: .venv/ready  ## the pictures of the dashboard in docs/; needs the running cluster local
 	@$(BIN)/python tests/pictures_of_local.py
@@ -56,40 +57,16 @@ pictures: .venv/ready  ## the pictures of the dashboard in docs/; needs the runn
 
 unit: unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler
 
-unit-bootstrap: .venv/ready
-	@$(BIN)/python -m pytest -q --ignore=tests/unit/services --ignore=tests/unit/artifacts --ignore=tests/unit/packaging --ignore=tests/unit/salt --ignore=tests/unit/salt_modules tests/unit
-
-unit-salt: .venv/ready
-	@$(BIN)/python -m pytest -q tests/unit/salt tests/unit/salt_modules
-
-unit-artifacts: .venv/ready
-	@$(BIN)/python -m pytest -q tests/unit/artifacts tests/unit/packaging
-
-unit-services: .venv/ready
-	@$(BIN)/python -m pytest -q --ignore=tests/unit/services/scheduler tests/unit/services
-
-unit-scheduler: .venv/ready
-	@$(BIN)/python -m pytest -q tests/unit/services/scheduler
-
-states: .venv/ready
-	@$(BIN)/python -m pytest -q tests/states
-
-releases: .venv/ready
-	@$(BIN)/python -m pytest -q tests/releases
+unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases: .venv/ready
+	@$(PYTEST) -q
 
 services: services-agents services-scheduler services-console services-router services-others  ## real programs on loopback
 
-services-agents: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 -m "$(QUICK)" tests/services/mesos
+services-agents services-scheduler services-console services-router services-others: .venv/ready
+	@$(PYTEST) -q --durations=25
 
-services-scheduler: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 -m "$(QUICK)" tests/services/scheduler
-
-services-console: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 -m "$(QUICK)" tests/services/console
-
-services-router: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 -m "$(QUICK)" tests/services/router
+basic-programs: .venv/ready
+	@$(BIN)/python tests/programs.py --basic
 
 programs: .venv/ready
 	@$(BIN)/python tests/programs.py
@@ -98,48 +75,33 @@ guest-disks: .venv/ready  ## what `make guest` boots
 	@$(BIN)/python tests/guest_disk.py
 
 guest: .venv/ready  ## a host with its own kernel and cgroup v2 joins the cluster `local`, and leaves it again
-	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_guests.py
-
-services-others: .venv/ready
-	@$(BIN)/python -m pytest -q --durations=25 -m "$(QUICK)" --ignore=tests/services/mesos --ignore=tests/services/scheduler --ignore=tests/services/console --ignore=tests/services/router tests/services
+	@$(PYTEST) -v --durations=25
 
 machines: .venv/ready  ## the machines of ENV with everything that they need, but without services
 	@$(BIN)/bootstrap cluster --env $(ENV) --only machines,artifacts
 
 e2e: e2e-local e2e-installed e2e-others  ## the cluster itself: converge, verify, break, recover
 
-e2e-local: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "local and $(QUICK)" tests/e2e
+e2e-local e2e-installed e2e-others: .venv/ready
+	@$(PYTEST) -v --durations=25
 
-e2e-installed: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 tests/e2e/test_laptop.py
+test-release:    ## upgrade, restore, rotation and node operations; removes `local`; PART=release-local runs one part
+test-nightly:    ## all other long tests, for hours; removes `local`; PART=nightly-local-damage runs one part
+test-all:        ## before a release: whatever of the three suites has not passed on the present code
+test-release test-nightly test-all: .venv/ready
+	@$(BIN)/python tests/run.py $@ $(if $(PART),--part=$(PART))
 
-e2e-others: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "not local and $(QUICK)" --ignore=tests/e2e/test_guests.py --ignore=tests/e2e/test_laptop.py tests/e2e
+test-status: .venv/ready  ## which parts have passed on the present code; fails unless all have
+	@$(BIN)/python tests/run.py test-all --show
 
-test-release: .venv/ready  ## before a release: upgrade, restore, rotation and node operations; removes `local`; PART=release-local runs one part
-	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py $@)
+release-%: .venv/ready
+	@$(PYTEST) -v --durations=25 --capture=sys
 
-release-others: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 --capture=sys -m "release and not local" tests/e2e
-
-release-local: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 --capture=sys -m "release and local" tests/e2e
+nightly-%: .venv/ready
+	@$(PYTEST) -v --durations=25
 
 destroy-local: .venv/ready
 	@$(BIN)/bootstrap destroy --env local
-
-test-nightly: .venv/ready  ## all other long tests, for hours; PART=nightly-local runs one part
-	@$(if $(PART),$(MAKE) --no-print-directory $(PART),$(BIN)/python tests/run.py $@)
-
-nightly-services: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m nightly tests/services
-
-nightly-others: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "nightly and not local" tests/e2e
-
-nightly-local: .venv/ready
-	@$(BIN)/python -m pytest -v --durations=25 -m "nightly and local" tests/e2e
 
 nightly-guests: .venv/ready
 	@$(BIN)/bootstrap cluster --env local

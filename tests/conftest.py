@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+import parts
 import pytest
 import pytest_timeout
 
@@ -11,12 +12,52 @@ from bootstrap.base.errors import OperatorError
 # creates a cluster. The limits only end a test that hangs: `@pytest.mark.timeout(SECONDS)` gives it another one.
 MINUTES = {"services": 20, "e2e": 90, "virtual": 180}
 OTHER_MINUTES = 10
+TESTS = Path(__file__).parent
+
+
+def pytest_addoption(parser):
+    parser.addoption("--part", help="run only this part of tests/parts.py, or all whose names start so")
+
+
+def _chosen(config):
+    """Return the parts that `--part` names, or none without that option."""
+    name = config.getoption("part")
+    if name and not parts.named(name):
+        raise pytest.UsageError(f"no part is named {name}; choose from: {', '.join(parts.PARTS)}")
+    return parts.named(name) if name else []
+
+
+def pytest_configure(config):
+    """Reject an unknown part before the collection."""
+    _chosen(config)
+
+
+def pytest_ignore_collect(collection_path, config):
+    """Import neither the tests nor the fixtures of other parts."""
+    if (chosen := _chosen(config)) and TESTS in collection_path.parents:
+        return not any(parts.collects(name, str(collection_path.relative_to(TESTS))) for name in chosen) or None
+    return None
+
+
+@pytest.hookimpl(trylast=True)  # other hooks add marks
+def pytest_collection_modifyitems(items, config):
+    """Deselect the tests of other parts. A test without a part would never run, so it is an error."""
+    if not (chosen := _chosen(config)):
+        return
+    kept, others = [], []
+    for item in items:
+        part = parts.part_of(str(item.path.relative_to(TESTS)), {mark.name for mark in item.iter_markers()})
+        if not part:
+            raise pytest.UsageError(f"no part runs {item.nodeid}: add one for its mark and folder to tests/parts.py")
+        (kept if part in chosen else others).append(item)
+    config.hook.pytest_deselected(items=others)
+    items[:] = kept
 
 
 def pytest_itemcollected(item):
     """Give each test a time limit, unless it has its own or `--timeout` sets one."""
     if not item.get_closest_marker("timeout"):
-        kind = item.path.relative_to(Path(__file__).parent).parts[0]
+        kind = item.path.relative_to(TESTS).parts[0]
         given = item.config.getoption("timeout")
         item.add_marker(pytest.mark.timeout(60 * MINUTES.get(kind, OTHER_MINUTES) if given is None else given))
 

@@ -1,12 +1,24 @@
 """Install the Debian packages of `make test` in one run of apt.
 
 Each test installs what it lacks, so this list only saves time: every run of apt reads all package lists again.
+`--basic` installs only BASIC, before each suite.
 """
 
 import subprocess
+import sys
 
 from bootstrap.base import engine
 
+# Program -> package. Tests use these without installing them, and a minimal Debian lacks them.
+BASIC = {
+    **engine.BUILDING_PROGRAMS,
+    "curl": "curl",
+    "ip": "iproute2",
+    "ps": "procps",
+    "ssh-keygen": "openssh-client",
+    "systemd-analyze": "systemd",
+    "tmux": "tmux",
+}
 PACKAGES = (
     *("default-jre-headless", "zookeeper", "libnetty-java", "libslf4j-java", "unzip"),
     *("libapr1", "libaprutil1", "libcurl4", "libsasl2-modules", "libserf-1-1", "libsvn1"),  # for Mesos
@@ -25,4 +37,6 @@ def install(packages, why):
 
 
 if __name__ == "__main__":
-    install(PACKAGES, "the tests use real programs")
+    engine.install(BASIC, print, why="the tests use real programs")
+    if sys.argv[1:] != ["--basic"]:
+        install(PACKAGES, "the tests use real programs")

@@ -1,12 +1,14 @@
-"""Run the parts of `make check`, `test`, `test-release` or `test-nightly`, and print how long each took.
+"""Run the parts of `make check`, `test`, `test-release`, `test-nightly` or `test-all`, and print how long each took.
 
 A part is a target of the Makefile. Lanes run at the same time, the parts of a lane one after another.
 When a part ends, its last line is printed. The whole output of failed parts comes at the end, where CI systems that
 shorten a log keep it. Follow a running part in build/tests/<part>.log. Its standard error is shown at once.
+The long suites leave out the parts that have passed on the present code.
 """
 
 from __future__ import annotations
 
+import argparse
 import subprocess
 import sys
 import time
@@ -15,6 +17,10 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 from threading import Lock
 from typing import NamedTuple
+
+import parts
+import results
+from results import FAILED, OK, OUTDATED, UNSUPPLIED, Result
 
 CHECKOUT = Path(__file__).resolve().parent.parent
 LOGS = CHECKOUT / "build" / "tests"
@@ -63,38 +69,36 @@ WITH_LOCAL: tuple[Lane, ...] = (
 )
 # A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs all processors.
 GUESTS: tuple[Lane, ...] = (("guest",),)
-# `make test` leaves `local` running. It is used first and then removed, so that only one cluster runs at a time.
-RELEASE: tuple[Lane, ...] = (("release-local", "destroy-local", "release-others"),)
-NIGHTLY: tuple[Lane, ...] = (("nightly-services", "nightly-others", "nightly-local", "nightly-guests"),)
+BASICS = Stage((("basic-programs",),), 1)
 STAGES = {
-    "check": (Stage(CHECK, 4),),
-    "test": (Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True), Stage(GUESTS, 1)),
-    "test-release": (Stage(RELEASE, 1),),
-    "test-nightly": (Stage(NIGHTLY, 1),),
+    "check": (BASICS, Stage(CHECK, 4)),
+    "test": (BASICS, Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True), Stage(GUESTS, 1)),
 }
+QUICK = [part for stage in STAGES["test"] for lane in stage.lanes for part in lane]
+RELEASE = parts.named("release")
+NIGHTLY = [*parts.named("nightly"), "nightly-guests"]  # the tests of `guest`, with each Debian release
+SUITES = {"test-release": RELEASE, "test-nightly": NIGHTLY, "test-all": [*QUICK, *RELEASE, *NIGHTLY]}
+FORMER = {"release-services": "nightly-services", "release-guests": "nightly-guests"}  # names until 0.3.0
+# Without `local`, only one cluster runs at a time, and no part inherits damage from another.
+BEFORE_LONG = ("basic-programs", "destroy-local")
 
 _printing = Lock()
 
 
-class Result(NamedTuple):
-    """The result of a part."""
-
-    part: str
-    seconds: float
-    status: int
-
-
-def run_part(part: str) -> Result:
-    """Run one target of the Makefile and print the last line of its output."""
+def run_part(part: str, before: Sequence[str] = ()) -> Result:
+    """Run one target of the Makefile after those of `before`. Store the result, and print the output's last line."""
     log = LOGS / f"{part}.log"
-    began = time.monotonic()
+    began, code = time.monotonic(), results.fingerprint(CHECKOUT)
+    results.write(LOGS, Result(part), code)  # an interrupted part has not passed
     with log.open("wb") as output:
-        command = ["make", "--no-print-directory", part]
+        command = ["make", "--no-print-directory", "--jobs=1", *before, part]
         status = subprocess.run(command, cwd=CHECKOUT, stdin=subprocess.DEVNULL, stdout=output, check=False).returncode
-    lines = log.read_text(errors="replace").splitlines()
+    text = log.read_text(errors="replace")
     with _printing:
-        print(f"--- {part}: {lines[-1] if lines else 'no output'}", flush=True)
-    return Result(part, time.monotonic() - began, status)
+        print(f"--- {part}: {text.splitlines()[-1] if text else 'no output'}", flush=True)
+    result = Result(part, time.monotonic() - began, results.verdict(part, status, text))
+    results.write(LOGS, result if code == results.fingerprint(CHECKOUT) else result._replace(verdict=OUTDATED), code)
+    return result
 
 
 def run_lane(lane: Lane) -> list[Result]:
@@ -115,25 +119,71 @@ def run_stage(stage: Stage) -> list[Result]:
         return [result for lane in lanes for result in lane.result()]
 
 
-def table(results: Sequence[Result], seconds: float) -> str:
-    """Return one line per part, and their common wall time."""
-    rows = [(result.part, result.seconds, "ok" if result.status == 0 else "FAILED") for result in results]
-    return "\n".join(
-        f"{part:<20}{wall:>6.0f} s  {verdict}" for part, wall, verdict in [*rows, ("together", seconds, "")]
-    )
+def table(rows: Sequence[Result], seconds: float) -> str:
+    """Return one line per part, and one for the time of all."""
+
+    def line(row: Result) -> str:
+        wall = f"{row.seconds:.0f} s" if row.seconds else ""
+        slow = f", but split it: over {parts.MINUTES} minutes" if row.seconds > 60 * parts.MINUTES else ""
+        return f"{row.part:<26}{wall:>8}  {row.verdict}{slow if row.verdict == OK else ''}"
+
+    return "\n".join(map(line, [*rows, Result("together", seconds, "")]))
 
 
-def main(stages: Sequence[Stage]) -> int:
-    """Run all stages, so that one run shows all failures. Return the exit status."""
-    LOGS.mkdir(parents=True, exist_ok=True)
-    began = time.monotonic()
-    results = [result for stage in stages for result in run_stage(stage)]
-    failed = [result.part for result in results if result.status]
-    for part in failed:
+def report(rows: Sequence[Result], seconds: float) -> None:
+    """Print the output of failed parts, and then the table."""
+    for part in (row.part for row in rows if row.verdict == FAILED):
         print(f"\n--- {part} FAILED\n{(LOGS / f'{part}.log').read_text(errors='replace')}")
-    print(f"\n{table(results, time.monotonic() - began)}", flush=True)
-    return int(bool(failed))
+    print(f"\n{table(rows, seconds)}", flush=True)
+
+
+def run_stages(stages: Sequence[Stage]) -> int:
+    """Run all stages, so that one run shows all failures. Return the exit status."""
+    began = time.monotonic()
+    rows = [result for stage in stages for result in run_stage(stage)]
+    report(rows, time.monotonic() - began)
+    return int(any(row.verdict == FAILED for row in rows))
+
+
+def known(names: Sequence[str]) -> list[Result]:
+    """Return the results of these parts on the present code."""
+    code = results.fingerprint(CHECKOUT)
+    return [results.read(LOGS, name, code) for name in names]
+
+
+def run_due(due: Sequence[str]) -> None:
+    """Run long parts one after another. Those of `make test` depend on each other, so they only run together."""
+    if set(due) & set(QUICK):
+        for stage in STAGES["test"]:
+            run_stage(stage)
+    for part in due:
+        if part not in QUICK:
+            run_part(part, BEFORE_LONG)
+
+
+def main(argv: Sequence[str]) -> int:
+    """Run or show a suite. Return 0 if it has passed."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("suite", choices=[*STAGES, *SUITES])
+    parser.add_argument("--part", help="run this long part, or all whose names start so, even if they have passed")
+    parser.add_argument("--show", action="store_true", help="only show what has passed on the present code")
+    args = parser.parse_args(argv)
+    LOGS.mkdir(parents=True, exist_ok=True)
+    if args.suite in STAGES:
+        if args.part or args.show:
+            parser.error(f"--part and --show need one of: {', '.join(SUITES)}")
+        return run_stages(STAGES[args.suite])
+    names = parts.named(FORMER.get(args.part, args.part), RELEASE + NIGHTLY) if args.part else SUITES[args.suite]
+    if not names:
+        parser.error(f"no long part is named {args.part}; choose from: {', '.join(RELEASE + NIGHTLY)}")
+    rows = known(names)
+    print(table(rows, sum(row.seconds for row in rows)), flush=True)
+    if not args.show and (due := [row.part for row in rows if args.part or row.verdict != OK]):
+        run_due(due)
+        rows = known(names)
+        report(rows, sum(row.seconds for row in rows))
+    return int(any(row.verdict not in (OK, UNSUPPLIED) for row in rows))
 
 
 if __name__ == "__main__":
-    sys.exit(main(STAGES[sys.argv[1]]))
+    sys.exit(main(sys.argv[1:]))

@@ -16,7 +16,32 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [release-others, release-local, nightly-services, nightly-others, nightly-local, nightly-guests]
+        part:
+          - release-history
+          - release-local
+          - release-others-upgrade
+          - release-others-growth
+          - release-others-rest
+          - nightly-services-console
+          - nightly-services-mesos
+          - nightly-services-images
+          - nightly-services-rest
+          - nightly-local-releases
+          - nightly-local-tasks
+          - nightly-local-damage
+          - nightly-local-faults
+          - nightly-local-machines
+          - nightly-local-rest
+          - nightly-others-backup
+          - nightly-others-rehearsal
+          - nightly-others-data
+          - nightly-others-hosts
+          - nightly-others-network
+          - nightly-others-company
+          - nightly-others-upgrade
+          - nightly-others-rest
+          - nightly-box
+          - nightly-guests
     steps:
       - uses: actions/checkout@v5
         with:
@@ -25,3 +50,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2  # tests install programs from conda-forge with it
         with: {init-shell: none}
       - run: sudo env "PATH=$PATH" make test-nightly PART=${{ matrix.part }}
+      - uses: actions/upload-artifact@v6
+        if: always()
+        with:
+          name: ${{ matrix.part }}
+          path: build/tests/
+          retention-days: 7

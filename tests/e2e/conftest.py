@@ -1,6 +1,7 @@
 """Set up the cluster `local` once, and share it between the end-to-end tests.
 
 Every test leaves the cluster healthy; `restored` waits for that with `bootstrap status`.
+After a long test has failed, the next one gets a new cluster.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+import parts
 import pytest
 import runtime_folder
 from lab import SPEC, bootstrap, changed_copy, healthy, say, wait_for
@@ -20,6 +22,7 @@ from bootstrap.topology import config
 from bootstrap.topology.model import Cluster
 
 runtime_folder.create()
+DAMAGED = pytest.StashKey[bool]()
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -27,6 +30,33 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
         if "local" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.local)
+
+
+def _suspect(item: pytest.Item) -> None:
+    """Record that a failed test may have left damage. `make test` has no time for a new cluster."""
+    if item.get_closest_marker("local") and any(map(item.get_closest_marker, parts.LONG)):
+        item.config.stash[DAMAGED] = item.stash[DAMAGED] = True
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item):
+    report = yield
+    if report.failed:
+        _suspect(item)
+    return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_teardown(item: pytest.Item):
+    """After a failure, end the fixtures of all scopes. The next test sets them up again, starting with `local`."""
+    try:
+        return (yield)
+    except BaseException:  # pytest.fail raises no Exception
+        _suspect(item)
+        raise
+    finally:
+        if DAMAGED in item.stash:
+            item.session._setupstate.teardown_exact(None)  # pytest has no public way
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -38,8 +68,12 @@ def own_logins(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 
 
 @pytest.fixture(scope="session")
-def local() -> Cluster:
+def local(pytestconfig: pytest.Config) -> Cluster:
     """Run `bootstrap cluster`, as a person would, and return the cluster `local`. If that fails, no other test runs."""
+    if pytestconfig.stash.get(DAMAGED, False):
+        say(f"bootstrap destroy --env {SPEC}, because a test has failed")
+        bootstrap("destroy", "--env", SPEC).expect()
+        pytestconfig.stash[DAMAGED] = False
     say(f"bootstrap cluster --env {SPEC}")
     run = bootstrap("cluster", "--env", SPEC, "--json")
     if run.status:

@@ -27,7 +27,8 @@ def test_hangs(cluster):
 
 
 def test_errors_have_their_lines_and_a_test_that_hangs_is_torn_down(tmp_path):
-    (tmp_path / "conftest.py").write_text((Path(__file__).parent.parent / "conftest.py").read_text())
+    for name in ("conftest.py", "parts.py"):
+        (tmp_path / name).write_text((Path(__file__).parent.parent / name).read_text())
     (tmp_path / "test_failing.py").write_text(FAILING)
     command = [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "-p", "pytest_timeout", "--assert=plain"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)

@@ -1,17 +1,24 @@
-"""How `make test` runs its parts."""
+"""How the suites run their parts, and continue."""
 
 from __future__ import annotations
 
-import re
+import subprocess
 from pathlib import Path
 
+import parts
 import pytest
+import results
 import run
 
 MAKEFILE = """
 good other: ; @echo '=== 3 passed in 0.1s ==='
 bad: ; @echo 'what failed'; echo '=== 1 failed in 0.1s ==='; exit 1
 late: ; @touch late
+basic-programs: ; @true
+destroy-local quick release-one nightly-a-one: ; @echo $@ >>ran; test ! -e $@.broken
+nightly-a-two: ; @echo $@ >>ran; test ! -e $@.broken
+nightly-skips nightly-others-supplied: ; @echo '=== 3 passed, 1 skipped, 2 deselected in 61.10s (0:01:01) ==='
+nightly-edits: ; @touch new.py
 """
 
 
@@ -20,11 +27,30 @@ def checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     (tmp_path / "Makefile").write_text(MAKEFILE)
     monkeypatch.setattr(run, "CHECKOUT", tmp_path)
     monkeypatch.setattr(run, "LOGS", tmp_path / "logs")
+    run.LOGS.mkdir()
+    (tmp_path / ".gitignore").write_text("logs\nlate\nran\n*.broken\n")
+    subprocess.run(["git", "init", "--quiet"], cwd=tmp_path, check=True)
     return tmp_path
 
 
+@pytest.fixture
+def suite(checkout: Path, monkeypatch: pytest.MonkeyPatch):
+    """Return a function that runs small suites. It returns the exit status, and the targets that ran."""
+    nightly = ["nightly-a-one", "nightly-a-two"]
+    monkeypatch.setattr(run, "STAGES", {"test": [run.Stage((("quick",),), 1)]})
+    monkeypatch.setattr(run, "QUICK", ["quick"])
+    monkeypatch.setattr(run, "NIGHTLY", [*nightly, "nightly-skips", "nightly-edits", parts.SUPPLIED])
+    monkeypatch.setattr(run, "SUITES", {"test-nightly": nightly, "test-all": ["quick", "release-one", *nightly]})
+
+    def call(*words: str) -> tuple[int, list[str]]:
+        (checkout / "ran").write_text("")
+        return run.main(words), (checkout / "ran").read_text().split()
+
+    return call
+
+
 def test_one_run_shows_all_failures(checkout: Path, capfd: pytest.CaptureFixture[str]) -> None:
-    assert run.main([run.Stage((("bad", "good"), ("other",)), 2), run.Stage((("late",),), 1)]) == 1
+    assert run.run_stages([run.Stage((("bad", "good"), ("other",)), 2), run.Stage((("late",),), 1)]) == 1
     printed = capfd.readouterr().out
     assert "--- good: === 3 passed in 0.1s ===" in printed
     assert printed.index("--- bad FAILED\nwhat failed\n") > printed.index("--- other: ")  # the whole output, at the end
@@ -34,17 +60,84 @@ def test_one_run_shows_all_failures(checkout: Path, capfd: pytest.CaptureFixture
 
 
 def test_one_worker_takes_lanes_in_their_order(capfd: pytest.CaptureFixture[str]) -> None:
-    assert run.main([run.Stage((("other",), ("good",), ("late",)), 1)]) == 0
+    assert run.run_stages([run.Stage((("other",), ("good",), ("late",)), 1)]) == 0
     parts = [line.split()[1] for line in capfd.readouterr().out.splitlines() if line.startswith("--- ")]
     assert parts == ["other:", "good:", "late:"]
 
 
-def test_every_part_is_a_target_of_our_makefile() -> None:
-    rules = re.findall(r"^([a-z0-9-]+):", (Path(run.__file__).parent.parent / "Makefile").read_text(), re.MULTILINE)
-    parts = {part for stages in run.STAGES.values() for stage in stages for lane in stage.lanes for part in lane}
-    assert parts | set(run.STAGES) <= set(rules)
+def test_our_makefile_runs_every_part_once() -> None:
+    names = run.SUITES["test-all"]
+    assert len(names) == len(set(names))
+    assert {part for lane in run.CHECK for part in lane} < set(run.QUICK)
+    assert sorted(selected(*(name for name in names if name != "nightly-guests"))) == sorted(parts.PARTS)
 
 
-def test_each_part_of_the_quick_check_runs_once_in_the_whole_test() -> None:
-    parts = [part for stage in run.STAGES["test"] for lane in stage.lanes for part in lane]
-    assert {parts.count(part) for lane in run.CHECK for part in lane} == {1}
+def test_the_targets_of_older_releases_select_tests() -> None:
+    names = ["release-others", "release-local", "nightly-others", "nightly-local"]
+    assert selected(*names, "release-services") == [*names, "nightly-services"]
+    assert all(map(parts.named, [*names, "nightly-services"]))
+
+
+def selected(*targets: str) -> list[str]:
+    """Return the parts that our Makefile would pass to pytest."""
+    words = subprocess.check_output(["make", "--dry-run", *targets], cwd=Path(run.__file__).parents[1], text=True)
+    return [word.removeprefix("--part=") for word in words.split() if word.startswith("--part=")]
+
+
+def test_a_suite_continues_with_what_has_not_passed(suite, checkout: Path) -> None:
+    both = ["destroy-local", "nightly-a-one", "destroy-local", "nightly-a-two"]
+    (checkout / "nightly-a-one.broken").touch()
+    assert suite("test-nightly") == (1, both)
+    (checkout / "nightly-a-one.broken").unlink()
+    assert suite("test-nightly") == (0, both[:2])
+    assert suite("test-nightly") == (0, [])
+    assert suite("test-nightly", "--part=nightly-a") == (0, both)
+    (checkout / "new.py").touch()
+    assert suite("test-nightly") == (0, both)
+
+
+def test_a_release_needs_all_three_suites(suite) -> None:
+    suite("test-nightly")
+    assert suite("test-all", "--show") == (1, [])
+    assert suite("test-all") == (0, ["quick", "destroy-local", "release-one"])
+    assert suite("test-all", "--show") == (0, [])
+    assert suite("test") == (0, ["quick"])
+
+
+def test_no_part_runs_beside_a_cluster_that_stays(suite, checkout: Path) -> None:
+    (checkout / "destroy-local.broken").touch()
+    assert suite("test-nightly") == (1, ["destroy-local"] * 2)
+
+
+@pytest.mark.parametrize(
+    ("part", "status", "verdict"),
+    [
+        ("nightly-skips", 1, results.SKIPPED),
+        (parts.SUPPLIED, 0, results.UNSUPPLIED),
+        ("nightly-edits", 1, results.OUTDATED),
+    ],
+)
+def test_what_is_no_pass(suite, capfd: pytest.CaptureFixture[str], part: str, status: int, verdict: str) -> None:
+    assert suite("test-nightly", f"--part={part}")[0] == status
+    assert capfd.readouterr().out.splitlines()[-2].endswith(verdict)
+
+
+def test_an_unknown_part_is_an_error(suite, capfd: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        suite("test-nightly", "--part=night")
+    assert "nightly-a-one" in capfd.readouterr().err
+
+
+def test_the_fingerprint_follows_the_files_and_not_git(checkout: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    file, seen = checkout / "Makefile", {results.fingerprint(checkout)}
+    subprocess.run(["git", "add", "."], cwd=checkout, check=True)
+    assert results.fingerprint(checkout) in seen
+    for change in (
+        lambda: file.write_text(""),
+        lambda: file.chmod(0o755),
+        file.unlink,
+        lambda: monkeypatch.setenv("PYTEST_ADDOPTS", "-k few"),
+    ):
+        change()
+        seen.add(results.fingerprint(checkout))
+    assert len(seen) == 5

@@ -7,6 +7,7 @@ import shlex
 from pathlib import Path
 from typing import Any
 
+import parts
 import pytest
 import run
 import yaml
@@ -53,9 +54,10 @@ def test_the_matrix_has_every_scenario() -> None:
 
 
 def test_the_night_has_every_part_of_the_long_tests() -> None:
-    stages = (*run.STAGES["test-release"], *run.STAGES["test-nightly"])
-    parts = [part for stage in stages for lane in stage.lanes for part in lane if part != "destroy-local"]
-    assert sorted(jobs(OURS / "nightly.yml")["nightly"]["strategy"]["matrix"]["part"]) == sorted(parts)
+    job = jobs(OURS / "nightly.yml")["nightly"]
+    assert sorted([*job["strategy"]["matrix"]["part"], parts.SUPPLIED]) == sorted(run.RELEASE + run.NIGHTLY)
+    assert job["steps"][0]["with"]["fetch-depth"] == 0
+    assert "setup-micromamba" in job["steps"][1]["uses"]
 
 
 @pytest.mark.parametrize("file", sorted([*OURS.iterdir(), *EXAMPLES.glob("*.yml")]), ids=lambda file: file.name)

@@ -1,0 +1,110 @@
+"""Which part of a suite runs a test. `pytest --part=NAME tests` and `make NAME` run that part.
+
+A test's mark chooses the suite. There, the part with the longest path that contains the test runs it.
+So a new file needs no entry. Give it one if its part would take more than MINUTES.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import NamedTuple
+
+MINUTES = 45
+LONG = ("release", "nightly")  # marks, and the first word of their parts
+
+
+class Part(NamedTuple):
+    """`paths`: below tests/. `local`: whether its tests use the cluster `local`; None takes both kinds."""
+
+    paths: tuple[str, ...]
+    local: bool | None = None
+
+
+def _e2e(*topics: str, local: bool | None = None) -> Part:
+    return Part(tuple(f"e2e/test_{topic}.py" for topic in topics), local)
+
+
+def _services(*folders: str) -> Part:
+    return Part(tuple(f"services/{folder}" for folder in folders))
+
+
+SUPPLIED = "nightly-others-supplied"  # its tests are skipped unless you supply their programs
+# tests/unit/conftest.py changes the whole process, so unit tests share no part with real services or clusters.
+PARTS = {
+    "unit-bootstrap": Part(("",)),
+    "unit-salt": Part(("unit/salt", "unit/salt_modules")),
+    "unit-artifacts": Part(("unit/artifacts", "unit/packaging")),
+    "unit-services": Part(("unit/services",)),
+    "unit-scheduler": Part(("unit/services/scheduler",)),
+    "states": Part(("states",)),
+    "releases": Part(("releases",)),
+    "site": Part(("manual_site",)),
+    "services-agents": _services("mesos"),
+    "services-scheduler": _services("scheduler"),
+    "services-console": _services("console"),
+    "services-router": _services("router"),
+    "services-others": Part(("services",)),
+    "e2e-local": Part(("e2e",), local=True),
+    "e2e-installed": _e2e("laptop"),
+    "e2e-others": Part(("e2e",), local=False),
+    "guest": _e2e("guests"),
+    # make test-release
+    "release-history": Part(("releases", "services")),
+    "release-local": Part(("e2e",), local=True),
+    "release-others-upgrade": _e2e("upgrade"),
+    "release-others-growth": _e2e("growth"),
+    "release-others-rest": Part(("e2e",), local=False),
+    # make test-nightly
+    "nightly-services-console": _services("console"),
+    "nightly-services-mesos": _services("mesos", "scheduler"),
+    "nightly-services-images": _services("drivers", "registry", "utopia"),
+    "nightly-services-rest": Part(("services",)),
+    "nightly-local-releases": _e2e("applications", "autoscaling", "canary", "live", "previews", local=True),
+    "nightly-local-tasks": _e2e("data_move", "jobs", "links", "real_applications", "secrets", local=True),
+    "nightly-local-damage": _e2e("damage", local=True),
+    "nightly-local-faults": _e2e("faults", "logs", "monitoring", "outages", local=True),
+    "nightly-local-machines": _e2e("debian_releases", "elasticsearch", "updates", local=True),
+    "nightly-local-rest": Part(("e2e",), local=True),
+    "nightly-others-backup": _e2e("backup", "zookeeper_lost", local=False),
+    "nightly-others-rehearsal": _e2e("rehearsal", local=False),
+    "nightly-others-data": _e2e("data_backup", "databases", local=False),
+    "nightly-others-hosts": _e2e("bare_hosts", "installed", local=False),
+    "nightly-others-network": _e2e("edge_address", "wireguard", local=False),
+    "nightly-others-company": _e2e("certificates", "company_login", "company_services", local=False),
+    "nightly-others-upgrade": _e2e("upgrade", local=False),
+    "nightly-others-rest": Part(("e2e",), local=False),
+    SUPPLIED: _e2e("log_providers", "marathon", "new_relic"),
+    "nightly-box": Part(("virtual",)),
+}
+
+
+def named(name: str, among: Collection[str] = PARTS) -> list[str]:
+    """Return the part with this name, or the parts whose names start with these words."""
+    return [part for part in among if f"{part}-".startswith(f"{name}-")]
+
+
+def part_of(path: str, marks: Collection[str]) -> str | None:
+    """Return the part that runs a test with these marks. `path`: its file or folder, below tests/."""
+    suite = _suite(marks)
+    found = {
+        len(own): name
+        for name, part in PARTS.items()
+        for own in part.paths
+        if _contains(own, path) and part.local in (None, "local" in marks) and _suite(name.split("-")) == suite
+    }
+    return found[max(found)] if found else None
+
+
+def collects(name: str, path: str) -> bool:
+    """Return whether a file or folder can have tests of this part."""
+    suite = _suite(name.split("-"))
+    leads_there = any(_contains(path, own) for own in PARTS[name].paths)
+    return leads_there or name in (part_of(path, [suite]), part_of(path, [suite, "local"]))
+
+
+def _suite(words: Collection[str]) -> str:
+    return next((mark for mark in LONG if mark in words), "")
+
+
+def _contains(folder: str, path: str) -> bool:
+    return not folder or f"{path}/".startswith(f"{folder}/")
