@@ -28,11 +28,16 @@ test: .venv/ready  ## everything that a change can break; uses and leaves the cl
 check: .venv/ready  ## fast: lint, types, unit tests, rendered states, compatibility with releases
 	@$(BIN)/python tests/run.py check
 
+# Programs in these folders import their neighbours.
+IMPORTS := packaging/mesos packaging/mesos/python packaging/services salt/*/files
+
 lint: .venv/ready
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
 	@$(BIN)/mypy
 	@$(BIN)/mypy --python-version 3.10 --package utopia  # laptops of developers
+	@MYPYPATH=$$(echo $(IMPORTS) | tr ' ' :) $(BIN)/mypy --explicit-package-bases --exclude open-files/build.py packaging salt
+	@$(BIN)/mypy packaging/open-files/build.py  # one run cannot have two modules named build
 	@$(BIN)/yamllint --strict .
 
 reference: .venv/ready  ## generate docs/reference/ and the JSON Schemas from the code
