@@ -48,6 +48,10 @@ def project(args: argparse.Namespace, screen: Screen, folder: Path) -> Project |
     try:
         found = loading.load(folder, shell, files=files, env_files=env_files, profiles=args.profile)
     except ComposeError as error:
+        if has_choice and not (args.team or args.no_pull):  # such a call worked before `init` read Compose files
+            screen.warn(f"the Compose project cannot be read, so only the Dockerfile counts: {error.problems[0]}")
+            screen.remark(f"To convert it, correct that, delete {_USUAL_FILE}, and run `utopia init` again.")
+            return None
         raise UtopiaError(
             "the Compose project cannot be read; nothing was changed",
             Exit.INVALID,
@@ -56,6 +60,8 @@ def project(args: argparse.Namespace, screen: Screen, folder: Path) -> Project |
         ) from None
     name, services = found.files[0].name, found.services.values()
     if is_wanted or any("build" in each for each in services):
+        if has_choice and len(services) > 1:
+            screen.remark(f"Each service of {name} gets a file. `--no-compose` writes one {_USUAL_FILE} instead.")
         return found
     has_code = bool(languages.found(SourceCode(folder)))
     if has_choice or (has_code and all(Image(name=each.get("image", "")).store for each in services)):

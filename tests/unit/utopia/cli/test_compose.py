@@ -81,3 +81,15 @@ def test_a_database_for_development_does_not_hide_the_source_code(monkeypatch):
     monkeypatch.setattr(init, "_detected", lambda *_: "name: detected\n")
     assert main(INIT) == Exit.OK
     assert "name: detected" in Path("utopia.yaml").read_text()
+
+
+def test_a_script_from_before_compose_files(monkeypatch, capsys):
+    Path("Dockerfile").write_text("FROM base\n")
+    monkeypatch.setattr(init, "_detected", lambda *_: "name: detected\n")
+    assert main(INIT) == Exit.OK
+    assert "`--no-compose` writes one utopia.yaml" in "".join(capsys.readouterr())
+    Path("docker-compose.yml").write_text("services: {web: {build: ., environment: ['A=${NOT_SET:?}']}}")
+    assert main(INIT) == Exit.INVALID
+    assert main(["init", "--yes"]) == Exit.OK
+    assert "only the Dockerfile counts" in capsys.readouterr().err
+    assert "name: detected" in Path("utopia.yaml").read_text()
