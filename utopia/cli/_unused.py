@@ -8,7 +8,7 @@ from typing import Any
 
 from utopia.errors import UsageError
 
-_OF_LOGIN = ("user", "password_stdin", "token_stdin", "ca")
+_OF_LOGIN = ("user", "password_stdin", "token_stdin", "ca", "address")
 _OF_PREVIEW = ("life", "tag", "build", "why", "wait", "no_rollback")
 _NEVER = {"login": ("app", "file"), "admin": ("app", "file"), "completion": ("env", "app", "file")}
 _READ_THE_FILE = ("init", "validate", "run", "plan", "deploy", "preview")  # the others need only the name in it

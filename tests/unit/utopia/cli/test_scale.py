@@ -28,6 +28,7 @@ def sent(monkeypatch):
         ("mail=9 sums=1", 20, [("mail", 9)]),
         ("mail=1 sums=many", 2, []),
         ("2 web=3", 2, []),
+        ("=3", 0, [(None, 3)]),
     ],
 )
 def test_processes_are_scaled_in_order_until_one_fails(sent, words, status, expected):
