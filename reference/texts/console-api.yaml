@@ -195,13 +195,13 @@ GET /v1/apps/{team}/{name}/config/history: >-
 GET /v1/apps/{team}/{name}/secrets: >-
   `secrets`, each with `name`, `revision`, `by`, `at`, `used`, `file` and `older`; `missing`. `live` is the revision for new
   instances, and `kept` has all stored ones. `state` is that of the newest, and `release` has tried it. `followers` are
-  applications that get the newest without a release.
+  applications that get the newest without a release. `reminders` warn of jobs that get a former value.
 GET /v1/apps/{team}/{name}/secrets/previews: "`secrets`, each with `name`, `revision`, `by`, `at` and `followers`."
 PATCH /v1/apps/{team}/{name}/secrets/previews: The answer of `GET`, after the change.
 POST /v1/apps/{team}/{name}/secrets/forget: The list of secrets, after the deletion of former values.
 POST /v1/apps/{team}/{name}/secrets/revert: The list of secrets, after the deletion of values that are newer than the live ones.
 PATCH /v1/apps/{team}/{name}/secrets: The answer of `GET`, after the change.
-GET /v1/apps/{team}/{name}/runs: "`jobs` with `next` and `last`, and `runs`, the newest first."
+GET /v1/apps/{team}/{name}/runs: "`jobs` with `next` and `last`, and `runs`, the newest first. `reminders` warn of jobs that get a former value of a secret."
 POST /v1/apps/{team}/{name}/runs: The run, with `warnings`.
 GET /v1/apps/{team}/{name}/runs/{run}: The run.
 DELETE /v1/apps/{team}/{name}/runs/{run}: The run, which is being stopped.

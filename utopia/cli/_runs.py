@@ -148,6 +148,8 @@ class Runs:
     def logs(self, name: str, *, follows: bool) -> int:
         """Show the output of a run, or of the last run of a job."""
         document = self.overview()
+        for text in document.get("reminders", ()):
+            self._screen.warn(text)
         found = _named(document, name)
         run = next((each for each in found if each["state"] != "skipped"), found[0] if found else None)
         if run is None:

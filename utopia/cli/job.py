@@ -95,6 +95,8 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     document = _runs(args, screen).overview()
     screen.json(document)
     screen.lines(runs.overview(document, time.time(), None if args.all else _SHOWN))
+    for text in document.get("reminders", ()):
+        screen.warn(text)
     return Exit.OK
 
 

@@ -95,6 +95,8 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     document = _context.console(args).get(app_path(app, "secrets"))
     screen.json(document)
     screen.lines(settings.secrets(document))
+    for text in document.get("reminders", ()):
+        screen.warn(text)
     behind = [each for each in document["secrets"] if _is_behind(each) and each.get("state") != "deploying"]
     if steps := dict(step for each in behind for step in secret_steps(each["name"], each.get("state", ""))):
         screen.lines(
@@ -202,6 +204,8 @@ def _report(
     steps = []
     if followers := sorted({app for each in rows for app in each.get("followers", ())} - {after["app"]}):
         screen.warn(f"new instances of {', '.join(followers)} get it at once, without a release or a watch")
+    for text in after.get("reminders", ()):
+        screen.warn(text)
     if any(map(_is_behind, rows)):
         older, waits = max(each["older"] for each in rows), any(each.get("state") == "waiting" for each in rows)
         text = (

@@ -13,6 +13,7 @@ from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import (
+    _open_calls,
     changed_secrets,
     drained,
     first_release,
@@ -68,6 +69,7 @@ async def app(request: web.Request) -> web.Response:
         reminders += await refused_calls.reminders(console, name)
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]
+    reminders += [f"{each.text} Next: utopia why" for each in await _open_calls.risks(console, spec.application)]
     reminders += await house.blocking(console, spec)
     reminders += drained.reminders(await drains.known(console)).get(name, [])
     return web.json_response({**document, **private, **({"reminders": reminders} if reminders else {})})

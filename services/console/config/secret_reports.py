@@ -7,7 +7,7 @@ from dataclasses import replace
 from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.platform.secrets import Secret
-from services.console.records import secret_state
+from services.console.records import _job_secrets, secret_state
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.newer_secrets import launches
@@ -49,7 +49,8 @@ def document(facts: Facts, found: list[Secret]) -> Json:
         for each in found
     ]
     missing = sorted(used.keys() - {each.name for each in found})
-    return {"app": facts.app, "exists": facts.live is not None, "secrets": rows, "missing": missing}
+    result = {"app": facts.app, "exists": facts.live is not None, "secrets": rows, "missing": missing}
+    return result | {"reminders": _job_secrets.warnings(facts.record, known.values())}
 
 
 def _use(standing: Standing, starts: list[float]) -> Json:

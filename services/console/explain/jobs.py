@@ -10,7 +10,7 @@ from typing import Any
 import orjson
 
 from services.console.errors import AwayError
-from services.console.explain import situation
+from services.console.explain import changed_secrets, situation
 from services.console.explain.evidence import SECONDS
 from services.console.explain.problem import Problem
 from services.console.phrases import duration, joined
@@ -32,7 +32,8 @@ async def overview(console: Console, app: str) -> Json:
         await situation.existing(console, app)
     last = {run.job: run for run in reversed(found.runs)}
     jobs = [{**job, "last": last[job["name"]].document() if job["name"] in last else None} for job in found.jobs]
-    return {"app": app, "jobs": jobs, "runs": [run.document() for run in found.runs]}
+    reminders = await changed_secrets.reminders(console, app) if jobs else []
+    return {"app": app, "jobs": jobs, "runs": [run.document() for run in found.runs], "reminders": reminders}
 
 
 async def failed(console: Console, app: str) -> list[Run]:

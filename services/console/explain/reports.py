@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from services.console import moved
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import (
+    _open_calls,
     autoscaling,
     canary,
     certificates,
@@ -177,7 +178,9 @@ async def explanation(console: Console, name: str) -> Json:
 
 
 async def _explanation(console: Console, name: str) -> Json:
-    return why.explain(await situation.gather(console, name))
+    found = await situation.gather(console, name)
+    document, bypass = why.explain(found), await _open_calls.risks(console, found.settings)
+    return document | {"risks": [*document["risks"], *(each.document() for each in bypass)]}
 
 
 async def current_release(console: Console, name: str, releases: list[Release]) -> int | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from services.console.records import _allow_bypass
 from services.console.rules.finding import Finding, Proposal
 from services.console.rules.neighbours import still_used
 from services.console.runs.scheduler import OURS, SWITCH
@@ -62,6 +63,12 @@ def callers_exist(proposal: Proposal) -> Iterator[Finding]:
             meant = [name for name in known.apps if name.endswith(f"/{entry}")]
             what = f"`callers` names {entry}, but there is no such {'application' if '/' in entry else 'team'} yet"
             yield Finding("callers", what + (f"; did you mean {some(meant)}?" if meant else ""), refuses=False)
+
+
+def allow_holds(proposal: Proposal) -> Iterator[Finding]:
+    """Warn if other applications can call this one despite its `edge.allow`."""
+    for text in _allow_bypass.warnings(proposal.spec.application, proposal.around.calls, proposal.around.environment):
+        yield Finding("edge.allow", text, next_steps=(_allow_bypass.STEP,), refuses=False)
 
 
 def stays_for_callers(proposal: Proposal) -> Iterator[Finding]:

@@ -39,6 +39,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     calls.are_admitted,
     calls.keeps_callers,
     calls.callers_exist,
+    calls.allow_holds,
     calls.stays_for_callers,
     image.is_of_team,
     image.exists,

@@ -79,4 +79,4 @@ def _affects_calls(before: Spec | None, spec: Spec) -> bool:
     app = spec.application
     if before and (before.application.callers or not app.instances):
         return True
-    return bool(app.callers) or any("/" in name for name in app.uses)
+    return bool(app.callers or app.edge.allow) or any("/" in name for name in app.uses)

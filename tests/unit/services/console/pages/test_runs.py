@@ -54,3 +54,11 @@ def test_a_silent_host_is_not_an_empty_output():
     platform.sandboxes.away = True
     text = ask(platform.console, RUN, token=token).text
     assert ("agent-01 does not answer" in text, "printed nothing" in text) == (True, False)
+
+
+def test_the_schedules_warn_of_an_old_secret(monkeypatch):
+    job = {"name": "bill", "schedule": "0 3 * * *", "timezone": "UTC", "next": None, "last": None}
+    found = {"app": "shop/cart", "jobs": [job], "runs": [], "reminders": ["the job bill still gets revision 1"]}
+    monkeypatch.setattr("services.console.explain.jobs.overview", mock.AsyncMock(return_value=found))
+    console = Platform().console
+    assert "Warning: the job bill still gets" in ask(console, "/apps/shop/cart/jobs", token=login(console)).text

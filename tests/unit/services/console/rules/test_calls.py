@@ -40,6 +40,12 @@ def test_a_plan_names_the_callers_that_it_shuts_out():
     assert "in `uses` of ads/banner" in lines(asyncio.run(made.plan("scale", instances=0)))[-1]
 
 
+@pytest.mark.parametrize(("closed", "allow", "count"), [(False, True, 1), (True, True, 0), (False, False, 0)])
+def test_a_plan_warns_where_calls_bypass_allow(closed, allow, count):
+    plan = asyncio.run(platform(closed=closed).deploy(**{"edge": {"allow": ["10.0.0.0/8"]}} if allow else {}))
+    assert sum("`edge.allow` does not keep" in line for line in lines(plan)) == count
+
+
 def test_the_original_marathon_has_no_private_applications():
     made = Planning(scheduler="marathon")
     with pytest.raises(ConsoleError, match="`private` cannot work"):
