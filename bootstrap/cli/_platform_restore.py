@@ -65,7 +65,7 @@ def _offer(restore: Proposal, args: argparse.Namespace, report: Report, **of_pla
     status = _show(restore, outcome, report, effects=lines)
     if isinstance(restore, Whole) and not outcome.errors:
         made = plan.make(restore.cluster)
-        if made.cluster.lab and made.pillar["console"] and (why := _login.ensure(made.cluster)):
+        if made.pillar["console"] and (why := _login.ensure(made.cluster)):
             report.warning(f"`utopia` could not log in: {why}")
         show_next_steps(made, report)
         if made.pillar["console"]:

@@ -102,7 +102,7 @@ def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
     _announce(args, checked, report)
     outcome = _execute(context, phases, report)
     login = ""
-    if made.cluster.lab and made.pillar["console"] and _is_complete(outcome) and not left_out:
+    if made.pillar["console"] and _is_complete(outcome) and not left_out:
         login = _login.ensure(made.cluster)
     if report.as_json:
         report.json(outcome.as_json())
@@ -186,50 +186,54 @@ def show_next_steps(plan: Plan, report: Report) -> None:
     """Print what to open and to run when the platform is complete."""
     report.line()
     rows = next_steps(plan)
-    width = max((len(what) for what, _ in rows if len(what) <= _WIDEST), default=0)
+    short = [what for what, _ in rows if len(what) <= _WIDEST and not what.startswith("curl ")]
+    width = max(map(len, short), default=0)
     for what, why in rows:
-        report.line(f"  {what:{width}}  {why}" if len(what) <= width else f"  {what}\n  {'':{width}}  {why}")
+        report.line(f"  {what:{width}}  {why}" if what in short else f"  {what}\n  {'':{width}}  {why}")
 
 
 def next_steps(plan: Plan) -> list[tuple[str, str]]:
     """Return what to open and to run next, and what for."""
-    from bootstrap.smoke import sample
+    from bootstrap.cli import _login
     from bootstrap.topology import config, edge_address
 
     common = edge_address.given(plan.cluster.settings)
     name = config.env_option(plan.cluster)
     env = "" if name == "local" else f" --env {name}"
-    hello = sample.url(plan.cluster) if any(phase.kind == "smoke" for phase in plan.phases) else ""
+    edges = () if _is_local(plan.cluster) else _login.addresses(plan.cluster)
+    host = edges[0] if edges and not common and len(plan.cluster.nodes) == 1 else ""
     bootstrap = _program("bootstrap")
     return [
         *([(common, f"the address of all edges: point *.{plan.cluster.domain} at it in your DNS")] if common else []),
-        *([] if common else _names_of_one_host(plan.cluster)),
-        *([(hello, "the sample application")] if hello else []),
+        *([(host, f"the host: for browsers, point *.{plan.cluster.domain} at it in your DNS")] if host else []),
+        *_sample(plan, edges),
         (f"{bootstrap} status{env}", "what runs, and what needs attention"),
         (f"{bootstrap} nodes{env}", "addresses and logins of all services"),
-        *_for_developers(plan),
+        *_for_developers(plan, edges),
     ]
 
 
-def _names_of_one_host(cluster: Cluster) -> list[tuple[str, str]]:
-    """Return how the URLs start to work: `init --host` may have chosen a domain that no DNS has."""
-    if _is_local(cluster) or len(cluster.nodes) > 1 or not cluster.with_role("ingress"):
+def _sample(plan: Plan, edges: tuple[str, ...]) -> list[tuple[str, str]]:
+    """Return the ways to the sample application: `init --host` may have chosen a domain that no DNS has."""
+    from bootstrap.smoke import sample
+    from bootstrap.topology import sites
+    from utopia.console._without_dns import curl
+
+    if not any(phase.kind == "smoke" for phase in plan.phases):
         return []
-    address = str(cluster.nodes[0].address)
-    sites = [role.site.name for role in cluster.roles.values() if role.site and cluster.with_role(role.name)]
-    line = " ".join([address, *(f"{name}.{cluster.domain}" for name in ("hello", *sites))])
-    return [
-        (address, f"the host: point *.{cluster.domain} at it in your DNS"),
-        (line, "without DNS: add this line to /etc/hosts, and later the name of each application"),
-    ]
+    rows = [(url, "the sample application")] if (url := sample.url(plan.cluster)) else []
+    if edges:
+        url = f"{sites.url(plan.cluster, sample.HELLO.strip('/'), scheme='http')}/"
+        rows.append((curl(url, edges[0]), "reaches the sample application without DNS"))
+    return rows
 
 
 def _is_local(cluster: Cluster) -> bool:
     return cluster.lab and cluster.driver != "ssh"
 
 
-def _for_developers(plan: Plan) -> list[tuple[str, str]]:
-    """Return the dashboard and the first command of a developer. On existing hosts, the operator logs in first."""
+def _for_developers(plan: Plan, edges: tuple[str, ...]) -> list[tuple[str, str]]:
+    """Return the dashboard and the first command of a developer. Without a saved login, that is the login."""
     from bootstrap.cli import _login
 
     if not plan.pillar["console"]:
@@ -237,12 +241,16 @@ def _for_developers(plan: Plan) -> list[tuple[str, str]]:
     utopia, url = _program("utopia"), plan.pillar["console"]["url"]
     password = paths.state_path(plan.env) / "secrets" / _login.PASSWORD
     dashboard = url, f"the dashboard: log in as {_login.OPERATOR}, with the password in {password}"
-    if _is_local(plan.cluster):
-        init = f"{utopia} init", "in the folder of your application, or in an empty one: prepare its deployment"
-        return [dashboard, init]
-    ca, file = (shlex.quote(str(path)) for path in (paths.state_path(plan.env) / "ca" / "ca.crt", password))
-    login = f"{utopia} login {url} --user {_login.OPERATOR} --ca {ca} --password-stdin <{file}"
-    return [dashboard, (login, "the same login; leave --ca out once you have installed a certificate")]
+    option = _login.option(plan.cluster)
+    if option is not None or _is_local(plan.cluster):
+        why = "in the folder of your application, or in an empty one: prepare its deployment"
+        return [dashboard, (f"{utopia} init{option or ''}", why)]
+    words = ["login", url, "--user", _login.OPERATOR, "--ca", str(_login.ca_file(plan.cluster))]
+    words += [word for each in edges for word in ("--address", each)]
+    return [
+        dashboard,
+        (f"{utopia} {shlex.join(words)} --password-stdin <{shlex.quote(str(password))}", "the same login"),
+    ]
 
 
 def _program(name: str) -> str:

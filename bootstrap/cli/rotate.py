@@ -75,7 +75,7 @@ def _show(made: Plan, args: argparse.Namespace, names: tuple[str, ...], outcome:
     status = _operation.show(outcome, report, done=done, failed=failed, key=key, names=names, stage=stage or None)
     if outcome.errors or names == (rotation.WIREGUARD_KEYS,):  # these keys are in no backup
         return status
-    logged_out = made.cluster.lab and made.pillar["console"] and {rotation.CA, _login.PASSWORD} & set(names)
+    logged_out = made.pillar["console"] and {rotation.CA, _login.PASSWORD} & set(names)
     if logged_out and (problem := _login.ensure(made.cluster)):
         report.warning(f"`utopia` could not log in: {problem}. The next `bootstrap cluster` tries again.")
     if rotation.CA in names:

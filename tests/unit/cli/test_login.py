@@ -1,87 +1,129 @@
-"""`bootstrap cluster` logs the operator of a lab in to its console."""
+"""`bootstrap cluster` saves the operator's login, and ends with commands that work without DNS."""
 
 from __future__ import annotations
 
+import json
 import socket
-from pathlib import Path
+import time
+from dataclasses import replace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
+from self_signed import certificate
 
-from bootstrap.base.process import Result
+from bootstrap import cli
 from bootstrap.cli import _login
+from bootstrap.cli.cluster import next_steps
+from bootstrap.health import net
+from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import config
+from bootstrap.topology import config, plan
 from utopia.console import client, environments
 from utopia.console.environments import Environment
-from utopia.errors import Exit, UtopiaError
 
 URL = "https://utopia.localhost:10443"
-REGISTRY = "127.0.0.1:10500"
+ONE = "https://utopia.one.internal"
 
 
 @pytest.fixture(autouse=True)
-def folders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def tokens(tmp_path, monkeypatch):
+    """Return the tokens that the console accepts."""
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
-    Secrets("local").create([_login.PASSWORD])
+    monkeypatch.chdir(tmp_path)
+    valid = []
+
+    def send(method, _address, _port, _path, *, headers=None, **_more):
+        if method == "GET":
+            return net.Answer(200 if headers["Authorization"].split()[1] in valid else 401, {}, b"{}")
+        valid.append(f"token-{time.monotonic_ns()}")
+        return net.Answer(200, {}, json.dumps({"token": valid[-1], "expires": time.time() + 30 * 86400}).encode())
+
+    monkeypatch.setattr(net, "send", send)
+    return valid
+
+
+def set_up(env):
+    Secrets(env).create([_login.PASSWORD])
+    assert Authority(env).ca_pem
+    return config.load(env)
 
 
 @pytest.fixture
-def calls(monkeypatch: pytest.MonkeyPatch) -> list[tuple[list[str], bytes]]:
-    """Return the started programs with their input. Each one succeeds."""
-    found: list[tuple[list[str], bytes]] = []
-
-    def run(argv: list[str], *, stdin: bytes, **_more: Any) -> Result:
-        found.append((argv, stdin))
-        return Result(argv[0], 0, "", "")
-
-    monkeypatch.setattr(_login, "run", run)
-    return found
+def one():
+    """Return a production host behind a translated address."""
+    assert cli.main(["init", "one", "--host", "10.20.0.5"]) == 0
+    cluster = set_up("one")
+    hosts = {cluster.nodes[0].name: {"address": "host.example.com"}}
+    return replace(cluster, driver_settings={**cluster.driver_settings, "hosts": hosts})
 
 
-def answer(monkeypatch: pytest.MonkeyPatch, valid: bool) -> None:
-    def get(_self: client.Console, _path: str) -> Any:
-        if not valid:
-            raise UtopiaError("not logged in", Exit.NO_PERMISSION)
-        return {"name": "dev1"}
-
-    monkeypatch.setattr(client.Console, "get", get)
+def test_the_login_has_the_outer_address_and_the_ca(one, tokens):
+    assert [_login.ensure(one), _login.ensure(one)] == ["", ""]
+    saved = environments.chosen("")
+    assert (saved.url, saved.addresses, saved.registry) == (ONE, ("host.example.com",), "registry.one.internal")
+    assert ([saved.token], saved.ca) == (tokens, Authority("one").ca_pem.decode())
 
 
-def test_a_valid_login_is_kept(calls: list[Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    environments.save(Environment("local", URL, token="t", person="dev1", registry=REGISTRY))
-    answer(monkeypatch, valid=True)
-    assert _login.ensure(config.load("local")) == ""
-    assert calls == []
+def test_a_lab_has_an_ordinary_login_without_addresses():
+    assert _login.ensure(set_up("local")) == ""
+    saved = environments.chosen("")
+    assert (saved.url, saved.addresses, saved.automatic) == (URL, (), False)
+
+
+@pytest.mark.parametrize("change", [{"token": "revoked"}, {"expires": time.time() + 3600}])
+def test_it_is_renewed(one, tokens, change):
+    _login.ensure(one)
+    environments.save(replace(environments.chosen(""), addresses=("former",), **change))
+    _login.ensure(one)
+    assert (environments.chosen("").token, environments.chosen("").addresses) == (tokens[1], ("host.example.com",))
 
 
 @pytest.mark.parametrize(
     "saved",
     [
-        None,
-        Environment("local", URL, token="old", registry=REGISTRY),
-        Environment("local", "https://other", registry=REGISTRY),
-        Environment("local", URL),  # the environment had no registry then
+        Environment("one", ONE, "expired", "dev1"),
+        Environment("one", ONE, "expired", "operator"),
+        Environment("one", "https://utopia.other.test", "t", "operator", automatic=True),
     ],
 )
-def test_otherwise_the_operator_logs_in(
-    calls: list[tuple[list[str], bytes]], monkeypatch: pytest.MonkeyPatch, saved: Environment | None
-) -> None:
-    if saved:
-        environments.save(saved)
-    answer(monkeypatch, valid=saved is not None and saved.token != "old")
-    assert _login.ensure(config.load("local")) == ""
-    ((argv, stdin),) = calls
-    assert argv[1:6] == ["-P", "-m", "bootstrap.base.developer_cli", "login", URL]
-    assert len(stdin.strip()) == 64, "the password comes over standard input"
-    assert stdin.decode().strip() not in " ".join(argv)
+def test_the_login_of_a_person_or_of_a_namesake_stays(one, tokens, saved):
+    environments.save(saved)
+    assert (_login.ensure(one), environments.saved(), tokens) == ("", {"one": saved}, [])
 
 
-def test_a_failure_is_one_line(monkeypatch: pytest.MonkeyPatch) -> None:
-    failed = Result("utopia", 7, "", "error: the console does not respond\n  next:  try again\n")
-    monkeypatch.setattr(_login, "run", lambda *_args, **_more: failed)
-    assert _login.ensure(config.load("local")) == "the console does not respond"
+def test_a_person_in_a_lab_only_gets_its_new_registry():
+    environments.save(Environment("local", URL, "own", "dev1"))
+    _login.ensure(set_up("local"))
+    assert (environments.chosen("").token, environments.chosen("").registry) == ("own", "127.0.0.1:10500")
+
+
+def test_a_company_certificate_is_trusted_and_its_key_stays_behind(one, monkeypatch):
+    given, file = certificate("*.one.internal").decode(), Secrets("one").path("given-certificate-main")
+    file.touch(0o600)
+    file.write_text(given)
+    monkeypatch.setattr(_login.edge_certificates, "names", lambda _cluster: ["main"])
+    assert _login.ensure(one) == ""
+    assert environments.chosen("").ca == Authority("one").ca_pem.decode() + given.partition("-----BEGIN PRIV")[0]
+
+
+def test_a_failure_is_only_a_reason(one, monkeypatch):
+    monkeypatch.setattr(net, "send", Mock(side_effect=net.UnansweredError("refuses connections")))
+    assert _login.ensure(one).endswith(": refuses connections")
+    environments.save(Environment("local", URL))
+    (environments.folder() / "environments.json").write_text("{")
+    assert _login.ensure(one).endswith("is damaged")
+    assert "--address host.example.com --password-stdin <" in next_steps(plan.make(one))[-1][0]
+
+
+def test_the_last_lines_need_no_dns_and_name_the_environment(one):
+    environments.save(Environment("local", URL))
+    _login.ensure(one)
+    steps = list(dict(next_steps(plan.make(one))))
+    [curl] = [each.split() for each in steps if each.startswith("curl ")]
+    assert (curl[2], curl[-1]) == ("::host.example.com:", "http://hello.one.internal/")
+    assert (steps[-1], environments.chosen("").name) == ("utopia init -e one", "local")
 
 
 def test_a_removed_environment_is_forgotten() -> None:
