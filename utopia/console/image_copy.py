@@ -62,11 +62,12 @@ class Repository:
 
     def failure(self, cause: str, status: int = Exit.UNREACHABLE) -> UtopiaError:
         """Return the error that names this registry."""
+        step = "when that is repaired, the same command continues the copy"
         return UtopiaError(
             "the image cannot be copied; nothing was changed",
             status,
             cause=f"{self.address}/{self.name}: {cause}",
-            next_steps=["when that is repaired, the same command continues the copy"],
+            next_steps=["check the name and the tag of the image, or push it" if cause == "manifest unknown" else step],
         )
 
 

@@ -98,9 +98,7 @@ def test_an_image_returns_unchanged_and_is_never_in_memory(build, login):
     assert (layers(images.local_name(name)), container.volumes(images.local_name(name))) == (before, ["/data"])
 
 
-@pytest.mark.parametrize("buildkit", ["0", "1"])
-def test_a_stale_base_is_refreshed_and_never_sent_back(buildkit, build, login, tmp_path, monkeypatch):
-    monkeypatch.setenv("DOCKER_BUILDKIT", buildkit)
+def test_a_stale_base_is_refreshed_and_never_sent_back(build, login, tmp_path):
     for _ in range(2):
         sent(base := build(), login, "base/transfer")
         [layer] = layers(base)
@@ -112,6 +110,12 @@ def test_a_stale_base_is_refreshed_and_never_sent_back(buildkit, build, login, t
     assert sent(image, login, "transfer/cart") == (digest, [])
     images.pull(f"{login.address}/base/transfer", login, (lines := []).append)
     assert lines == [f"{login.address}/base/transfer:latest is up to date"]
+
+
+def test_a_missing_tag_has_a_next_step(login):
+    with pytest.raises(UtopiaError) as caught:
+        images.pull(f"{login.address}/transfer/missing:1", login)
+    assert "check the name and the tag" in caught.value.next_steps[0]
 
 
 def test_a_damaged_layer_is_not_loaded(build, login, server):

@@ -1,5 +1,7 @@
 """Saved environments: only their owner can read them, and which one a command uses."""
 
+import json
+import random
 import stat
 
 import pytest
@@ -67,3 +69,24 @@ def test_a_token_that_fits_no_header_is_refused_and_not_shown(settings, monkeypa
         environments.chosen(PROD.url)
     assert "no token has" in error.value.cause
     assert "hidden" not in str(error.value.document())
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_an_automatic_login_never_takes_over_and_earlier_releases_read_the_file(settings, seed):
+    chance = random.Random(seed)
+    environments.save(PROD)
+    for _ in range(30):
+        known, before, name = environments.saved(), environments.default(), chance.choice(["prod", "b", "c"])
+        if name in known:
+            environments.forget(name)
+        else:
+            environments.save(Environment(name, PROD.url, addresses=("edge",), automatic=chance.random() < 0.6))
+            assert environments.saved()[name].addresses == ("edge",)
+        own, now = json.loads((settings / "environments.json").read_text()), environments.default()
+        assert all(
+            list(each) == ["name", "url", "token", "person", "expires", "ca", "registry"] for each in own.values()
+        )
+        if own:
+            assert now == (next(iter(own)) if len(own) == 1 else "")
+        else:
+            assert now == ((before if before in environments.saved() else "") if known else name)
