@@ -8,12 +8,11 @@ import threading
 from collections.abc import Sequence
 from urllib.parse import urlsplit
 
-from utopia.console.connection import Connection, opened
+from utopia.console.connection import OTHER_NAME, Connection, opened
 from utopia.console.environments import Environment
 
 _BY_NAME = ""
 _PROBE_SECONDS = 2.0
-_OTHER_NAME = 62  # OpenSSL's X509_V_ERR_HOSTNAME_MISMATCH
 _answered: dict[str, str] = {}  # URL -> the address of its last connection
 
 
@@ -89,7 +88,7 @@ def _reason(errors: dict[str, OSError]) -> OSError:
     for way, error in errors.items():
         text = "no answer in time" if isinstance(error, TimeoutError) else error.strerror or str(error)
         if isinstance(error, ssl.SSLCertVerificationError):
-            if error.verify_code != _OTHER_NAME:
+            if error.verify_code != OTHER_NAME:
                 return error
             text = "the certificate has another name"
         texts.append(f"{f'at {way}' if way else 'by DNS'}: {text}")

@@ -12,6 +12,7 @@ from typing import Any
 
 Connect = Callable[[tuple[str, int], float], socket.socket]  # like socket.create_connection
 
+OTHER_NAME = 62  # OpenSSL's X509_V_ERR_HOSTNAME_MISMATCH
 _LOOPBACK = ("127.0.0.1", "::1")
 
 
@@ -75,8 +76,8 @@ def opened(url: str, ca: str, seconds: float, address: str = "", connect: Connec
     connection = Connection(url, ca, seconds, address, connect)
     try:
         connection.connect()
-    except ssl.SSLCertVerificationError:
-        if not ca:
+    except ssl.SSLCertVerificationError as error:
+        if not ca or error.verify_code == OTHER_NAME:
             raise
         # Operators may have installed a public certificate since the login. Loading all CAs is slow.
         return opened(url, "", seconds, address, connect)

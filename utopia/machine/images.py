@@ -14,13 +14,13 @@ from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from utopia._transfer import choice, pulling, pushing
+from utopia.console._registry import Repository
 from utopia.console.environments import Environment
-from utopia.console.image_copy import Repository
 from utopia.definition import Build
 from utopia.errors import Exit, UtopiaError
 from utopia.image_name import ImageName
 from utopia.machine import docker, recipe
+from utopia.machine._transfer import choice, pulling, pushing
 from utopia.machine.docker import Show, silent
 
 _BUILT = "utopia-build"  # the repository of built images on this machine

@@ -14,13 +14,13 @@ from dataclasses import replace
 import pytest
 from self_signed import certificate
 
-from utopia._transfer import choice
-from utopia._transfer import registry as api
 from utopia.cli._request import registry_of
+from utopia.console import _registry as api
+from utopia.console._registry import Repository
 from utopia.console.environments import Environment
-from utopia.console.image_copy import Repository
 from utopia.errors import UtopiaError
 from utopia.machine import container, docker, images
+from utopia.machine._transfer import choice
 
 pytestmark = pytest.mark.services
 NAME = "registry.transfer.invalid"

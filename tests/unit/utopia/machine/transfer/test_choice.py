@@ -4,9 +4,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from utopia._transfer import choice
 from utopia.console.environments import Environment
 from utopia.errors import Exit, UtopiaError
+from utopia.machine._transfer import choice
 
 
 @pytest.fixture

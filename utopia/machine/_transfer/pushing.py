@@ -13,11 +13,11 @@ import tarfile
 from collections.abc import Iterator, Sequence
 from typing import IO
 
-from utopia._transfer import cache, registry
-from utopia._transfer.registry import OCI, Json, Manifest
-from utopia.console.image_copy import Repository
+from utopia.console import _registry
+from utopia.console._registry import OCI, Json, Manifest, Repository
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import docker
+from utopia.machine._transfer import cache
 from utopia.machine.docker import Show
 
 _COMPRESSIONS = {b"\x1f\x8b\x08": "gzip", b"\x28\xb5\x2f": "zstd"}  # by the first bytes
@@ -28,16 +28,16 @@ def push(image: str, target: Repository, tags: Sequence[str], show: Show) -> str
     """Push the image with this id, and return its digest. The first tag belongs to this image only."""
     manifest = _earlier(image, target, tags[0]) or _exported(image, target, show)
     for tag in tags:
-        registry.publish(target, tag, manifest)
-    return registry.digest_of(manifest.content)
+        _registry.publish(target, tag, manifest)
+    return _registry.digest_of(manifest.content)
 
 
 def _earlier(image: str, target: Repository, tag: str) -> Manifest | None:
     """Return the manifest of an earlier push. Docker compresses differently, and a new digest is a new release."""
-    if not registry.has(target, "manifests", tag):
+    if not _registry.has(target, "manifests", tag):
         return None
-    found = registry.manifest(target, tag)
-    ids = found.document.get("config", {}).get("digest"), registry.digest_of(found.content)  # classic, containerd
+    found = _registry.manifest(target, tag)
+    ids = found.document.get("config", {}).get("digest"), _registry.digest_of(found.content)  # classic, containerd
     return found if f"sha256:{image.removeprefix('sha256:')}" in ids else None
 
 
@@ -70,8 +70,8 @@ def _sent(archive: tarfile.TarFile, target: Repository, show: Show) -> Manifest:
             blob = _layer(_member(archive, name), target, title, show)
             cache.remember(target.address, diff_id, {"blob": blob, "repository": target.name})
         layers.append(blob)
-    config = {"mediaType": f"{OCI}.config.v1+json", "digest": registry.digest_of(content), "size": len(content)}
-    registry.upload(target, config, iter([content]))
+    config = {"mediaType": f"{OCI}.config.v1+json", "digest": _registry.digest_of(content), "size": len(content)}
+    _registry.upload(target, config, iter([content]))
     kind = f"{OCI}.manifest.v1+json"
     document = {"schemaVersion": 2, "mediaType": kind, "config": config, "layers": layers}
     return Manifest(json.dumps(document, sort_keys=True).encode(), kind)
@@ -88,7 +88,7 @@ def _known(target: Repository, diff_id: str) -> Json | None:
     if not (facts := cache.recall(target.address, diff_id)):
         return None
     blob: Json = facts["blob"]
-    exists = registry.has(target, "blobs", blob["digest"]) or registry.mount(
+    exists = _registry.has(target, "blobs", blob["digest"]) or _registry.mount(
         target, blob["digest"], facts["repository"]
     )
     return blob if exists else None
@@ -99,7 +99,7 @@ def _layer(file: IO[bytes], target: Repository, title: str, show: Show) -> Json:
         return _stored(file, compression, target, title, show)
     with cache.scratch() as packed:
         with gzip.GzipFile("", "wb", 6, packed, mtime=0) as packer:  # without name and time, the digest repeats
-            packer.writelines(registry.counted(_pieces(file), file.seek(0, 2), f"compressing {title}", show))
+            packer.writelines(_registry.counted(_pieces(file), file.seek(0, 2), f"compressing {title}", show))
         return _stored(packed, "gzip", target, title, show)
 
 
@@ -109,14 +109,14 @@ def _stored(file: IO[bytes], compression: str, target: Repository, title: str, s
         seen.update(piece)
     digest, size = f"sha256:{seen.hexdigest()}", file.tell()
     blob = {"mediaType": f"{OCI}.layer.v1.tar+{compression}", "digest": digest, "size": size}
-    if registry.has(target, "blobs", digest):
+    if _registry.has(target, "blobs", digest):
         show(f"the registry has {title}")
     else:
-        registry.upload(target, blob, registry.counted(_pieces(file), size, f"sending {title}", show))
+        _registry.upload(target, blob, _registry.counted(_pieces(file), size, f"sending {title}", show))
     return blob
 
 
 def _pieces(file: IO[bytes]) -> Iterator[bytes]:
     file.seek(0)
-    while piece := file.read(registry.PIECE):
+    while piece := file.read(_registry.PIECE):
         yield piece

@@ -6,12 +6,12 @@ import json
 import tarfile
 from collections.abc import Iterable, Iterator
 
-from utopia._transfer import cache, registry
-from utopia._transfer.registry import OCI, Json
-from utopia.console.image_copy import Repository
+from utopia.console import _registry
+from utopia.console._registry import OCI, Json, Repository
 from utopia.errors import Exit
 from utopia.image_name import ImageName
 from utopia.machine import docker
+from utopia.machine._transfer import cache
 from utopia.machine.docker import Show
 
 _AS_OCI = {"application/vnd.docker.image.rootfs.diff.tar.gzip": f"{OCI}.layer.v1.tar+gzip"}
@@ -25,7 +25,7 @@ def loaded_name(image: ImageName) -> str:
 def pull(source: Repository, image: ImageName, show: Show) -> None:
     """Load the image, unless this machine's copy is the same as the registry's."""
     manifest, name = _for_the_hosts(source, image.digest or image.tag or "latest"), loaded_name(image)
-    digest, config = manifest["config"]["digest"], b"".join(registry.download(source, manifest["config"]))
+    digest, config = manifest["config"]["digest"], b"".join(_registry.download(source, manifest["config"]))
     if _id(name) in (digest, cache.recall(source.address, digest).get("id", digest)):
         show(f"{name} is up to date")
     else:
@@ -47,7 +47,7 @@ def _id(name: str) -> str:
 
 
 def _for_the_hosts(source: Repository, reference: str) -> Json:
-    document = registry.manifest(source, reference).document
+    document = _registry.manifest(source, reference).document
     if "manifests" not in document:
         return document
     for part in document["manifests"]:
@@ -63,7 +63,7 @@ def _archive(source: Repository, layers: list[Json], config: bytes, name: str, s
     files = {digest: f"{number}.tar" for number, digest in enumerate(unique)}
     for number, (digest, layer) in enumerate(unique.items(), 1):
         title = f"receiving layer {number} of {len(unique)}"
-        pieces = registry.counted(registry.download(source, layer), layer["size"], title, show)
+        pieces = _registry.counted(_registry.download(source, layer), layer["size"], title, show)
         yield from _member(files[digest], layer["size"], pieces)
     entry = {"Config": "config.json", "RepoTags": [name], "Layers": [files[layer["digest"]] for layer in layers]}
     for file, content in (("config.json", config), ("manifest.json", json.dumps([entry]).encode())):

@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import http.client
 import json
+import ssl
 import time
-from collections.abc import Callable, Iterable, Iterator
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from typing import Any, NamedTuple
 from urllib.parse import quote, urlencode, urlsplit
 
-from utopia.errors import Exit
+from utopia.console import _edges
+from utopia.console.environments import Environment
+from utopia.errors import Exit, UtopiaError
 from utopia.sizes import byte_size
-
-if TYPE_CHECKING:
-    from utopia.console.image_copy import Repository
 
 Json = dict[str, Any]
 
@@ -29,6 +32,55 @@ _MANIFESTS = (
 )
 _ACCEPT = {"Accept": ", ".join(_MANIFESTS)}
 _PROGRESS_SECONDS = 2.0
+_CONNECT_SECONDS = 10.0
+_SILENCE_SECONDS = 300.0  # a registry checks a whole layer before it answers
+_STATUSES = {400: Exit.INVALID, 401: Exit.NO_PERMISSION, 403: Exit.NO_PERMISSION, 404: Exit.INVALID}
+
+
+@dataclass(frozen=True, slots=True)
+class Repository:
+    """`name` in the registry at `address`, with the login of its environment."""
+
+    environment: Environment
+    address: str
+    name: str
+
+    def path(self, kind: str, reference: str) -> str:
+        """Return the path of a manifest or a blob."""
+        return quote(f"/v2/{self.name}/{kind}/{reference}", safe="/:")
+
+    @contextmanager
+    def answer(
+        self,
+        method: str,
+        path: str,
+        headers: Mapping[str, str] | None = None,
+        body: bytes | Iterator[bytes] | None = None,
+    ) -> Iterator[http.client.HTTPResponse]:
+        """Yield a successful answer, or the 404 for a HEAD. Raise UtopiaError."""
+        login = base64.b64encode(f"token:{self.environment.token}".encode()).decode()
+        try:
+            with closing(_edges.connect(self.environment, f"https://{self.address}", _CONNECT_SECONDS)) as opened:
+                opened.sock.settimeout(_SILENCE_SECONDS)
+                opened.request(method, path, body, {"Authorization": f"Basic {login}", **(headers or {})})
+                response = opened.getresponse()
+                if response.status >= http.client.MULTIPLE_CHOICES and (method, response.status) != ("HEAD", 404):
+                    raise self.failure(_refusal(response), _STATUSES.get(response.status, Exit.UNREACHABLE))
+                yield response
+        except ssl.SSLCertVerificationError as error:
+            raise self.failure(f"its certificate is not trusted: {error.verify_message}") from error
+        except (OSError, http.client.HTTPException) as error:
+            raise self.failure(str(error) or type(error).__name__) from error
+
+    def failure(self, cause: str, status: int = Exit.UNREACHABLE) -> UtopiaError:
+        """Return the error that names this registry."""
+        step = "when that is repaired, the same command continues the copy"
+        return UtopiaError(
+            "the image cannot be copied; nothing was changed",
+            status,
+            cause=f"{self.address}/{self.name}: {cause}",
+            next_steps=["check the name and the tag of the image, or push it" if cause == "manifest unknown" else step],
+        )
 
 
 class Manifest(NamedTuple):
@@ -110,3 +162,10 @@ def counted(pieces: Iterable[bytes], size: int, title: str, show: Callable[[str]
         if time.monotonic() - shown >= _PROGRESS_SECONDS:
             show(f"{title}, {byte_size(done)} of {byte_size(size)}")
             shown = time.monotonic()
+
+
+def _refusal(response: http.client.HTTPResponse) -> str:
+    try:
+        return str(json.loads(response.read(PIECE))["errors"][0]["message"])
+    except (ValueError, LookupError, TypeError):  # a page of the edge, or the answer to a HEAD
+        return f"status {response.status} {response.reason}"
