@@ -15,7 +15,10 @@ _SECONDS = 1.0  # a healthy admin node answers within hundredths of a second
 
 
 def ensure(cluster: Cluster, report: Report) -> None:
-    """Update a folder that is out of date or incomplete, or raise why that failed. Only then does this use SSH."""
+    """Update a folder that is out of date or incomplete, or raise why that failed. Only then does this need root."""
+    from bootstrap.drivers import _routes
+
+    _routes.use(cluster)
     if not _is_behind(cluster):
         return
     from bootstrap.base import paths

@@ -17,7 +17,7 @@ def wrongly_open(cluster: Cluster, node: Node, listening: Collection[int]) -> li
     if not _is_at_its_address(cluster, node) or own_address(node) in {str(each.address) for each in cluster.nodes}:
         return []
     targets = [(str(node.address), port) for port in firewall.closed_to_operators(cluster, node) if port in listening]
-    return [port for (_address, port), why in open_ports(targets).items() if not why]
+    return [port for (_address, port), why in open_ports(targets, direct=True).items() if not why]
 
 
 def _is_at_its_address(cluster: Cluster, node: Node) -> bool:

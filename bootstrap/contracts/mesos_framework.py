@@ -19,6 +19,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self
 from urllib.parse import urlsplit
 
+from bootstrap.ssh._tunnel import web
+
 Json = dict[str, Any]
 TERMINAL = {"TASK_FINISHED", "TASK_FAILED", "TASK_KILLED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE"}
 _CPUS, _MEM = 0.1, 64  # of a task
@@ -200,7 +202,7 @@ class MesosFramework:
         headers = {"Content-Type": "application/json", "Accept": "application/json", **self._authorization}
         headers |= {"Mesos-Stream-Id": self._stream} if self._stream else {}
         for _ in range(3):
-            connection = http.client.HTTPConnection(self.master, timeout=timeout)
+            connection = web.Connection(self.master, timeout=timeout)
             connection.request("POST", "/api/v1/scheduler", json.dumps(message), headers)
             response = connection.getresponse()
             if response.status != 307:

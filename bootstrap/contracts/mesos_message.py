@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import http.client
 
+from bootstrap.ssh._tunnel import web
+
 STRANGER = "master@192.0.2.1:5050"  # an address of documentation: no machine has it
 SECONDS = 5.0
 
@@ -32,11 +34,11 @@ def send(
 ) -> tuple[int, str]:
     """Send `message` to `process` (master or slave(1)) in the name of `sender`. Return status and text of the answer.
 
-    202 says that it was taken. `source`: the address to send it from.
+    202 says that it was taken. `source`: an address of this computer, to send it from there without SSH.
     """
-    connection = http.client.HTTPConnection(
-        address, port, timeout=SECONDS, source_address=(source, 0) if source else None
-    )
+    connection: http.client.HTTPConnection = web.Connection(address, port, timeout=SECONDS)
+    if source:
+        connection = http.client.HTTPConnection(address, port, timeout=SECONDS, source_address=(source, 0))
     headers = {"Libprocess-From": sender, "Connection": "close"}
     try:
         connection.request("POST", f"/{process}/mesos.internal.{message}", body, headers)

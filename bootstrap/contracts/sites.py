@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import http.client
-import socket
 import ssl
+from contextlib import closing
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.ssh._tunnel import web
 from bootstrap.topology import sites
 from bootstrap.topology.model import Cluster
 
@@ -27,8 +27,6 @@ def through_edges(cluster: Cluster, role: str, path: str) -> dict[tuple[str, str
 
 
 def _status(context: ssl.SSLContext, address: str, port: int, host: str, path: str) -> int:
-    plain = socket.create_connection((address, port), SECONDS)
-    connection = http.client.HTTPConnection(host)
-    with plain, context.wrap_socket(plain, server_hostname=address) as connection.sock:
-        connection.request("GET", path)
+    with closing(web.Connection(address, port, timeout=SECONDS, context=context)) as connection:
+        connection.request("GET", path, headers={"Host": host})
         return connection.getresponse().status

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import ssl
 from collections.abc import Callable, Iterator
@@ -21,6 +20,7 @@ from bootstrap.salt import api as salt_api
 from bootstrap.salt.api import SaltApi
 from bootstrap.salt.client import HTTP_SECONDS
 from bootstrap.salt.files import ARTIFACTS
+from bootstrap.ssh._tunnel import web
 from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
@@ -127,7 +127,7 @@ def test_certificate_of_others_is_refused(node: Node, port: Callable[[str], int]
     """Clients that trust only public authorities reject these certificates"""
     public = ssl.create_default_context()
     for name in ("salt-api", "artifacts"):
-        connection = http.client.HTTPSConnection(str(node.address), port(name), timeout=30, context=public)
+        connection = web.Connection(str(node.address), port(name), timeout=30, context=public)
         with pytest.raises(ssl.SSLCertVerificationError):
             connection.request("GET", "/")
         connection.close()

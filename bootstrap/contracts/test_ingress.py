@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import re
-import socket
 import ssl
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -26,6 +25,7 @@ from bootstrap.smoke import sample
 from bootstrap.smoke.edge import Edge
 from bootstrap.smoke.marathon import Marathon
 from bootstrap.smoke.proof import Proof
+from bootstrap.ssh import _tunnel
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import edge_certificates
 from bootstrap.topology.model import Cluster, Node
@@ -101,7 +101,7 @@ def test_certificate(
         if any(covered in (name, f"*.{name.partition('.')[2]}") for covered, _ in served):
             continue
         with (
-            socket.create_connection((str(node.address), ports["https"]), SECONDS) as plain,
+            _tunnel.connect((str(node.address), ports["https"]), SECONDS) as plain,
             context.wrap_socket(plain, server_hostname=name) as spoken,
         ):
             assert spoken.version() in ("TLSv1.2", "TLSv1.3"), name
@@ -112,7 +112,7 @@ def _shown(node: Node, port: int, name: str) -> str:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     with (
-        socket.create_connection((str(node.address), port), SECONDS) as plain,
+        _tunnel.connect((str(node.address), port), SECONDS) as plain,
         context.wrap_socket(plain, server_hostname=name) as spoken,
     ):
         return hashlib.sha256(spoken.getpeercert(binary_form=True) or b"").hexdigest()

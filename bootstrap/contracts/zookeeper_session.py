@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import socket
 import ssl
 import uuid
 from collections.abc import Iterator
@@ -15,6 +14,7 @@ from kazoo.handlers.threading import SequentialThreadingHandler
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.ssh import _tunnel
 from bootstrap.topology.model import Cluster, Node
 
 ROLE = "zookeeper"
@@ -24,8 +24,7 @@ class _Handler(SequentialThreadingHandler):  # type: ignore[misc]  # kazoo has n
     """Trusts only the given CA. Kazoo's own handler also reads all public CAs, for each connection."""
 
     def create_connection(self, *, address: tuple[str, int], hostname: str, timeout: float, ca: str, **_: Any) -> Any:
-        with socket.create_connection(address, timeout) as plain:
-            plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with _tunnel.connect(address, timeout) as plain:
             return ssl.create_default_context(cafile=ca).wrap_socket(plain, server_hostname=hostname)
 
 

@@ -1,6 +1,6 @@
 """Query the running services and report their state, one module per service.
 
-A check is `check(view) -> list[Health]`. It queries the service over the network, with a timeout, without SSH and
+A check is `check(view) -> list[Health]`. It queries the service over the network, with a timeout, without root and
 without changes. `checks()` maps roles to checks.
 """
 

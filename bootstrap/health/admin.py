@@ -45,7 +45,10 @@ def _node(view: View, node: Node) -> list[Health]:
         Health(ROLE, node.name, "failed", f"{unit} {why or 'does not answer in time'}", view.journal(node.name, unit))
         for unit, why in wrong
     ]
-    if len(wrong) == len(jobs) and view.cluster.with_role(backup.ROLE):
+    # Silence may be the network's. Only a machine that answers, and runs none of them, may be a new one.
+    if sum("refuses connections" in (why or "") for _, why in wrong) == len(jobs) and view.cluster.with_role(
+        backup.ROLE
+    ):
         step = f"if {node.name} has lost its disk, restore a backup instead: {paths.doc('operate/backup.md')}"
         found[0] = replace(found[0], next_step=step)
     return found

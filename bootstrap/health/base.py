@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import resource
 from concurrent.futures import ThreadPoolExecutor
 
 from bootstrap.health import proof
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import open_ports
+from bootstrap.ssh import _tunnel
+from bootstrap.ssh._tunnel.streams import allow_sockets
 from bootstrap.topology import links, wireguard
 from bootstrap.topology.model import Node
 from services.common.node_proof import Proof
@@ -15,33 +16,25 @@ from services.common.node_proof import Proof
 ROLE = "base"
 _ENGINE, _AGENT = "docker", "mesos-agent"
 _OF_ANY_NODE = ("filter", "hosts", "resolver", "proof")  # steps; the others are those of agents
-_OPEN_FILES = 10_240  # the most that macOS allows
 _WITHOUT_PROOF = ("0.1.0", "0.2.0", "0.3.0")
 
 
 def check(view: View) -> list[Health]:
     """Check every node of the environment."""
     port = view.cluster.port(ROLE, "ssh")
-    targets = [(str(node.address), port) for node in view.cluster.nodes]
-    _allow_sockets()
+    # A login proves more, and its sshd may listen only at an outer address.
+    targets = [(str(node.address), port) for node in view.cluster.nodes if not _tunnel.is_linked(str(node.address))]
+    allow_sockets()  # each node gets two connections at once
     with ThreadPoolExecutor(1) as pool:
         ssh = pool.submit(open_ports, targets, greeting=b"SSH-2.0-", seconds=view.seconds)
         proofs = {} if view.cluster.upgrade_from in _WITHOUT_PROOF else proof.last(view.cluster, view.seconds)
     found = []
     for node in view.cluster.nodes:
-        if why := ssh.result()[str(node.address), port]:
+        if why := not _tunnel.is_linked(str(node.address)) and ssh.result().get((str(node.address), port)):
             found.append(Health(ROLE, node.name, "failed", f"SSH {why}", view.converge))
         else:
             found += _judge(view, node, proofs.get(node.name, Proof({}, {}, None)))
     return found
-
-
-def _allow_sockets() -> None:
-    """Raise the usual limit of 1024 open files: each node gets two connections at once."""
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    wanted = _OPEN_FILES if hard == resource.RLIM_INFINITY else min(hard, _OPEN_FILES)
-    if 0 < soft < wanted:
-        resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
 
 def _judge(view: View, node: Node, result: Proof) -> list[Health]:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 from collections.abc import Sequence
 
+from bootstrap.base.errors import OperatorError
 from bootstrap.health.model import View
+from bootstrap.ssh import _tunnel
 from bootstrap.ssh import config as ssh_config
 
 _SECONDS = 1.0
@@ -35,6 +38,12 @@ def last(view: View, node: str, unit: str) -> int | None:
 
 def over_ssh(view: View, node: str, words: Sequence[str], seconds: float) -> str:
     """Return the output of a command, or "" if there is none in time."""
+    address = next((str(each.address) for each in view.cluster.nodes if each.name == node), "")
+    if _tunnel.is_linked(address):  # another login would take too long from a distance
+        try:
+            return _tunnel.output(address, f"timeout {seconds:g} sh -c {shlex.quote(' '.join(words))}").strip()
+        except OperatorError:
+            return ""
     config = ssh_config.path_of(view.cluster.env)
     if not config.exists():
         return ""

@@ -7,12 +7,14 @@ from pathlib import Path
 from typing import Literal
 
 from bootstrap.base import paths
+from bootstrap.drivers import _routes
 from bootstrap.health.net import SECONDS, Login
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import Cluster
 
 # `unasked`: unknown, because it cannot be queried from outside. `firing`: an alert, or a warning.
-State = Literal["ok", "degraded", "failed", "unasked", "firing"]
+# `unknown`: it should be known, but this computer gets no answer.
+State = Literal["ok", "degraded", "failed", "unasked", "firing", "unknown"]
 STOPPED = "its machine does not run"  # replaces the detail of every finding about such a node
 
 
@@ -30,7 +32,7 @@ class Health:
     @property
     def wrong(self) -> bool:
         """Return whether someone must act."""
-        return self.state in ("degraded", "failed") or self.severity == "critical"
+        return self.state in ("degraded", "failed", "unknown") or self.severity == "critical"
 
 
 @dataclass(frozen=True)
@@ -44,6 +46,9 @@ class View:
     operator: Login | None = None
     seconds: float = SECONDS
     logins: Mapping[str, Login] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        _routes.use(self.cluster)
 
     def journal(self, node: str, unit: str) -> str:
         """Return the command that shows the log of a unit."""

@@ -9,7 +9,6 @@ import http.client
 import json
 import queue
 import resource
-import socket
 import ssl
 import threading
 import time
@@ -21,6 +20,9 @@ from types import MappingProxyType
 from typing import Any, TypeVar
 
 from bootstrap.health.kept_connections import KEPT
+from bootstrap.ssh import _tunnel
+from bootstrap.ssh._tunnel import web
+from bootstrap.ssh._tunnel.errors import NoWayError
 
 SECONDS = 1.5  # for one connection attempt or one read
 _AT_ONCE = 5000  # concurrent connection attempts, if the limit of open files allows it
@@ -133,31 +135,39 @@ def send(
     try:
         if keeps and (kept := KEPT.take((address, port, ca))):
             with suppress(ConnectionError, ssl.SSLError, http.client.HTTPException):  # the service has closed it
-                kept.sock.settimeout(seconds)
+                kept.sock.settimeout(_tunnel.stretched(seconds))
                 return exchange(kept)
-        if ca:
-            context = ssl.create_default_context(cafile=str(ca))
-            return exchange(http.client.HTTPSConnection(address, port, timeout=seconds, context=context))
-        return exchange(http.client.HTTPConnection(address, port, timeout=seconds))
+        context = ssl.create_default_context(cafile=str(ca)) if ca else None
+        return exchange(web.Connection(address, port, timeout=seconds, context=context))
     except (OSError, http.client.HTTPException) as error:
-        raise UnansweredError(words(error)) from None
+        raise UnansweredError(_why(address, error)) from None
 
 
 def ask(address: str, port: int, question: bytes, *, seconds: float = SECONDS) -> str:
     """Send `question` and read until the other side closes. Raise UnansweredError."""
     try:
-        with socket.create_connection((address, port), timeout=seconds) as connection:
+        with _tunnel.connect((address, port), seconds) as connection:
             connection.sendall(question)
             parts = []
             while part := connection.recv(65536):
                 parts.append(part)
     except OSError as error:
-        raise UnansweredError(words(error)) from None
+        raise UnansweredError(_why(address, error)) from None
+    if not parts and (trouble := _tunnel.trouble(address)):
+        raise UnansweredError(words(NoWayError(trouble)))
     return b"".join(parts).decode(errors="replace")
+
+
+def _why(address: str, error: Exception) -> str:
+    """Return an error in plain words. If SSH has broken meanwhile, the service is not to blame."""
+    trouble = None if isinstance(error, ssl.SSLCertVerificationError) else _tunnel.trouble(address)
+    return words(NoWayError(trouble) if trouble else error)
 
 
 def words(error: Exception) -> str:
     """Return a network error in plain words."""
+    if isinstance(error, NoWayError):
+        return str(error)
     if isinstance(error, ssl.SSLCertVerificationError):
         foreign = f"its certificate is not of this environment's CA ({error.verify_message})"
         return _CERTIFICATE.get(error.verify_code, foreign)
@@ -188,25 +198,28 @@ def gather(jobs: Mapping[Key, Callable[[], Value]], seconds: float) -> dict[Key,
 
     for key, job in jobs.items():
         threading.Thread(target=work, args=(key, job), daemon=True).start()
-    end = time.monotonic() + seconds
-    for _ in jobs:
+    begun, missing = time.monotonic(), len(jobs)
+    while missing:
         try:
-            key, value, error = done.get(timeout=max(0.001, end - time.monotonic()))
+            key, value, error = done.get(timeout=max(0.001, _tunnel.time_left(begun, seconds)))
         except queue.Empty:
+            if _tunnel.time_left(begun, seconds) > 0:
+                continue
             break
         if error:
             raise error
         results[key] = value
+        missing -= 1
     return results
 
 
 def open_ports(
-    targets: Iterable[tuple[str, int]], *, greeting: bytes = b"", seconds: float = SECONDS
+    targets: Iterable[tuple[str, int]], *, greeting: bytes = b"", seconds: float = SECONDS, direct: bool = False
 ) -> dict[tuple[str, int], str]:
     """Return "" for each address and port that accepts connections, else the reason, within about `seconds`.
 
     `greeting`: the first bytes that the service must send. A proxy in between may accept connections for a machine that
-    does not exist. One thread handles thousands of targets.
+    does not exist. One thread handles thousands of targets. `direct`: from this computer, and not through SSH.
     """
     wanted = list(dict.fromkeys(targets))
     found = dict.fromkeys(wanted, "was not asked in time")
@@ -214,15 +227,19 @@ def open_ports(
     async def one(target: tuple[str, int], slots: asyncio.Semaphore) -> None:
         async with slots:
             try:
-                found[target] = await asyncio.wait_for(_greeted(target, greeting), seconds)
+                found[target] = await _greeted(target, greeting, seconds, direct=direct)
             except OSError as error:  # includes TimeoutError
                 found[target] = words(error)
 
     async def every() -> None:
         files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
-        slots = asyncio.Semaphore(max(1, min(_AT_ONCE, files - 100)))
+        slots = asyncio.Semaphore(
+            max(1, min(_AT_ONCE, files // 4 if any(_tunnel.carries(a) for a, _ in wanted) else files - 100))
+        )
         tasks = [asyncio.create_task(one(target, slots)) for target in wanted]
-        _, late = await asyncio.wait(tasks, timeout=seconds + 0.1)
+        begun, late = time.monotonic(), set(tasks)
+        while late and (left := _tunnel.time_left(begun, seconds + 0.1)) > 0:
+            _, late = await asyncio.wait(late, timeout=left)
         for task in late:
             task.cancel()
 
@@ -231,10 +248,11 @@ def open_ports(
     return found
 
 
-async def _greeted(target: tuple[str, int], greeting: bytes) -> str:
-    reader, writer = await asyncio.open_connection(*target)
+async def _greeted(target: tuple[str, int], greeting: bytes, seconds: float, *, direct: bool) -> str:
+    reader, writer = await _tunnel.open_connection(target, seconds, survey=True, direct=direct)
     try:
-        received = await reader.readexactly(len(greeting))
+        async with asyncio.timeout(_tunnel.stretched(seconds)):
+            received = await reader.readexactly(len(greeting))
     except asyncio.IncompleteReadError:
         return "closes the connection at once"
     finally:

@@ -5,14 +5,16 @@ from __future__ import annotations
 import asyncio
 import resource
 from collections.abc import Sequence
+from contextlib import closing
 from dataclasses import replace
 
-from bootstrap.health.net import SECONDS, open_ports, words
+from bootstrap.health.net import SECONDS, _why, open_ports
+from bootstrap.ssh import _tunnel
 from bootstrap.topology.firewall import PROOF_PORT
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.sites import INGRESS
 from services.common import node_proof
-from services.common.node_proof import Proof
+from services.common.node_proof import _CONNECT_SECONDS, _LONGEST, Proof
 
 _FRESH_SECONDS = 300.0  # longer than the node itself waits
 _FRESH_AT_ONCE = 100  # each agent calls the registry
@@ -23,6 +25,8 @@ _NO_EDGE = "edges"  # the step that fails if no edge answers the agent
 def last(cluster: Cluster, seconds: float) -> dict[str, Proof]:
     """Return the last result of every node, within about `seconds`. A missing one has a problem."""
     at_once = max(1, min(5000, resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 2 - 100))
+    if any(_tunnel.carries(str(node.address)) for node in cluster.nodes):
+        at_once = max(1, at_once // 2)  # such a connection has two sockets
     found = asyncio.run(_fetch(cluster.nodes, seconds, at_once, fresh=False))
     has_edge = any(found[edge.name].failing is not None for edge in cluster.with_role(INGRESS))
     return found if has_edge else _without_edges(found)
@@ -48,15 +52,29 @@ def _without_edges(found: dict[str, Proof]) -> dict[str, Proof]:
     return found | excused
 
 
+async def _ask(address: str, seconds: float, *, fresh: bool) -> Proof:
+    target = (address, PROOF_PORT)
+    reader, writer = await _tunnel.open_connection(target, min(seconds, _CONNECT_SECONDS), survey=not fresh)
+    answer = b""
+    with closing(writer):
+        writer.write(b"%s /proof HTTP/1.0\r\n\r\n" % (b"POST" if fresh else b"GET"))
+        async with asyncio.timeout(_tunnel.stretched(seconds)):
+            while part := await reader.read(_LONGEST - len(answer)):
+                answer += part
+    if not answer and _tunnel.trouble(address):
+        raise ConnectionResetError
+    return node_proof.parse(answer.partition(b"\r\n\r\n")[2])
+
+
 async def _fetch(nodes: Sequence[Node], seconds: float, at_once: int, *, fresh: bool) -> dict[str, Proof]:
     places = asyncio.Semaphore(at_once)
 
     async def one(node: Node) -> Proof:
         try:
-            async with asyncio.timeout(None if fresh else seconds), places:
-                return await node_proof.fetch(str(node.address), PROOF_PORT, seconds, fresh=fresh)
+            async with asyncio.timeout(None if fresh or _tunnel.carries(str(node.address)) else seconds), places:
+                return await _ask(str(node.address), seconds, fresh=fresh)
         except (OSError, ValueError) as error:
-            why = words(error) if isinstance(error, OSError) else "is answered by something else"
+            why = _why(str(node.address), error) if isinstance(error, OSError) else "is answered by something else"
             return Proof({"proof": f"no proof that it works: node-proof (port {PROOF_PORT}) {why}"}, {}, None)
 
     return dict(zip((node.name for node in nodes), await asyncio.gather(*map(one, nodes)), strict=True))

@@ -1,6 +1,6 @@
 """Query every service of an environment at once, and return its state within three seconds.
 
-This uses the network (`bootstrap.health`), no SSH, and changes nothing.
+Existing hosts also get the time for SSH logins and for their distance. This needs no root, and changes nothing.
 """
 
 from __future__ import annotations
@@ -13,7 +13,8 @@ from typing import Any
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
-from bootstrap.health import STOPPED, Health, View, backup, notices
+from bootstrap.drivers import _routes
+from bootstrap.health import STOPPED, Health, View, _unknown, backup, notices
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, Login, gather
@@ -81,6 +82,8 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     """
     started = time.monotonic()
     view = View(older_defaults.as_running(cluster), operator(cluster.env), logins=logins(cluster.env))
+    _routes.log_in(view.cluster)
+    lost = _unknown.unreachable(cluster)
     borne = {"base", *(role for node in cluster.nodes for role in node.roles)}
     checks = {role: check for role, check in health.checks().items() if role in borne}
     jobs: dict[str, Callable[[], list[Health]]] = {role: partial(check, view) for role, check in checks.items()}
@@ -100,10 +103,11 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         del answers[name]
     found: list[Health] = []
     for role, answer in answers.items():
-        late = Health(role, "", "failed", f"not all of it answered within {seconds:g} s", view.converge)
+        late = Health(role, "", "unknown", f"not all of it answered within {seconds:g} s", view.command("verify"))
         found += [late] if answer is None else answer
     asked = {(entry.role, entry.node) for entry in found}
     found += [entry for entry in _unasked(cluster) if (entry.role, entry.node) not in asked]
+    found = _unknown.correct(view, found, lost | _unknown.unreachable(cluster))
     found = [_explain(entry, stopped, view) for entry in found]
     if len(stopped) == len(cluster.nodes):
         found = [Health("base", "", "failed", f"none of its {len(stopped)} machines runs", view.converge)]

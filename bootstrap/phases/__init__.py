@@ -82,6 +82,9 @@ class Context:
         accept_switch: Iterable[str] = (),
         accept_change: Iterable[str] = (),
     ) -> None:
+        from bootstrap.drivers import _routes
+
+        _routes.use(plan.cluster)
         self.plan = plan
         self.absent = self.left_out = frozenset(absent)
         self.dead: dict[str, str] = {}
@@ -205,6 +208,9 @@ class Context:
 
     @machines.setter
     def machines(self, machines: tuple[Machine, ...]) -> None:
+        from bootstrap.drivers import _routes
+
+        _routes.use(self.cluster)  # a new machine may have the address of one that this run has visited
         with self._lock:
             self._machines, self._hosts = machines, None
 

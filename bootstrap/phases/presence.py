@@ -39,7 +39,9 @@ def silent(context: Context, machines: Sequence[Machine]) -> dict[str, str]:
     direct = [machine for machine in machines if not machine.through]
     for start in range(0, len(direct), _AT_ONCE):
         batch = direct[start : start + _AT_ONCE]
-        found = open_ports(((each.address, each.port) for each in batch), greeting=b"SSH-", seconds=SECONDS)
+        found = open_ports(
+            ((each.address, each.port) for each in batch), greeting=b"SSH-", seconds=SECONDS, direct=True
+        )
         for each in batch:
             if why := found[each.address, each.port]:
                 dead[each.node] = f"{each.address}:{each.port} {why}"

@@ -26,6 +26,7 @@ from bootstrap.salt import master as salt_master
 from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
 from bootstrap.ssh import file_tree, packet_filter
+from bootstrap.ssh._tunnel.errors import behind
 from bootstrap.state import pinned_values, state_folder
 from bootstrap.topology import engines
 from bootstrap.topology.model import ADMIN_ROLE, CA_FILE
@@ -229,7 +230,10 @@ class _Bootstrap:
             try:
                 self.context.salt.login()
             except SaltError as error:
-                if not revived and time.monotonic() > deadline - bound / 2:
+                if behind(error):  # SSH fails, so a restart of Salt cannot help
+                    if time.monotonic() > deadline - bound / 2:
+                        raise
+                elif not revived and time.monotonic() > deadline - bound / 2:
                     self._restart([admin], "salt-master salt-api")  # they run but do not answer
                     deadline, revived = time.monotonic() + bound, True
                 elif time.monotonic() > deadline:

@@ -12,6 +12,8 @@ from typing import Any
 from urllib.error import HTTPError, URLError
 
 from bootstrap.base.errors import SaltError
+from bootstrap.ssh._tunnel import web
+from bootstrap.ssh._tunnel.errors import behind
 
 _EXPIRED = 10  # OpenSSL's X509_V_ERR_CERT_HAS_EXPIRED
 
@@ -34,7 +36,7 @@ class Client(pepper.Pepper):  # type: ignore[misc]
         self._opener = urllib.request.OpenerDirector()
         context = ssl.create_default_context(cafile=str(ca))
         for handler in (
-            urllib.request.HTTPSHandler(context=context),
+            web.Handler(context),
             urllib.request.HTTPDefaultErrorHandler(),
             urllib.request.HTTPErrorProcessor(),
             urllib.request.UnknownHandler(),
@@ -59,6 +61,9 @@ class Client(pepper.Pepper):  # type: ignore[misc]
 
 def failure(error: Exception, url: str) -> SaltError:
     """Return the error for an API that does not answer, with its likely cause."""
+    if ssh := behind(error):
+        what = f"the state of Salt's API is unknown: {ssh.what}"
+        return SaltError(what, where=ssh.where, lines=ssh.lines, cause=ssh.cause, next_step=ssh.next_step)
     reason = error.reason if isinstance(error, URLError) and not isinstance(error, HTTPError) else error
     text, cause = str(reason) or type(reason).__name__, "salt-api is not running, or the network between is down"
     next_step = "bootstrap ssh <admin node> -- journalctl -u salt-api -u salt-master -n 30"
@@ -70,7 +75,7 @@ def failure(error: Exception, url: str) -> SaltError:
             cause = "the certificate has expired, or the clock of this computer is wrong"
         next_step = "run `bootstrap cluster --only salt`, which renews the certificate over SSH"
     elif isinstance(reason, TimeoutError):
-        cause = "salt-api accepted the connection and did not answer: the master is overloaded or hangs"
+        cause = "it did not answer in time: the master is overloaded or hangs, or the network between drops packets"
     elif isinstance(error, (ValueError, KeyError, IndexError)):
         cause = "the answer is not what salt-api answers: another service listens there"
     return SaltError(

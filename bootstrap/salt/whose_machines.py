@@ -9,8 +9,10 @@ import ssl
 from typing import TYPE_CHECKING
 
 from bootstrap.base import paths
+from bootstrap.ssh import _tunnel
 from bootstrap.state import state_folder
 from bootstrap.state.certificates import ca_name, is_issued_by, issuer_name
+from bootstrap.topology import parts
 from bootstrap.topology.model import ADMIN_ROLE, CA_FILE, Cluster
 
 if TYPE_CHECKING:
@@ -28,6 +30,10 @@ def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
     state_folder.check(cluster)
     ours = paths.state_path(cluster.env) / "ca" / "ca.crt"
     for admin in cluster.with_role(ADMIN_ROLE):
+        if admin in parts.existing(cluster).nodes and not (
+            _tunnel.carries(str(admin.address)) or admin.address.is_loopback
+        ):
+            continue  # the command calls no service, and from here this address may be another machine's
         port = cluster.port(ADMIN_ROLE, _SERVED)
         certificate = shown(str(admin.address), port, seconds)
         if certificate is None or issuer_name(certificate) != ca_name(cluster.env):
@@ -49,7 +55,10 @@ def refuse_by_file(cluster: Cluster, hosts: Hosts) -> None:
 
 def shown(address: str, port: int, seconds: float) -> bytes | None:
     """Return a server's certificate without verification, because its issuer is the question. Nothing is sent."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     try:
-        return ssl.get_server_certificate((address, port), timeout=seconds).encode()
+        with _tunnel.connect((address, port), seconds) as plain, context.wrap_socket(plain) as spoken:
+            return ssl.DER_cert_to_PEM_cert(spoken.getpeercert(binary_form=True) or b"").encode()
     except OSError:
         return None

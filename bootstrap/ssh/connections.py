@@ -11,10 +11,12 @@ import socket
 import threading
 import time
 from collections.abc import Iterable
+from pathlib import Path
 
 import fabric
 import paramiko
 
+from bootstrap.base import paths
 from bootstrap.ssh import errors as ssh_errors
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh import known_hosts
@@ -22,6 +24,7 @@ from bootstrap.topology.model import Machine
 
 CONNECT_SECONDS = 10
 _AGAIN_SECONDS = 0.5
+_LOGINS: dict[tuple[str, str], float] = {}  # environment and node -> time of the last one; the tunnel then tries again
 
 # The kinds of host keys to request, one by one.
 _KEY_KINDS = (
@@ -43,8 +46,17 @@ class Connections:
         self._connections: dict[str, fabric.Connection] = {}
         self._hops: dict[Machine, fabric.Connection] = {}
         self._hop_lock = threading.RLock()
-        self.key = ssh_keys.ensure(env)
-        self.known = known_hosts.record(env, self._machines)
+        self.key = self._own_key()
+        self.known = self._record(self._machines)
+
+    def _own_key(self) -> Path:
+        return ssh_keys.ensure(self.env)
+
+    def _record(self, machines: Iterable[Machine]) -> Path:
+        return known_hosts.record(self.env, machines)
+
+    def _trust(self, client: paramiko.SSHClient, _machine: Machine) -> None:
+        client.load_host_keys(str(self.known))
 
     @property
     def open(self) -> tuple[str, ...]:
@@ -56,6 +68,7 @@ class Connections:
         connection = self._connections.get(machine.node)
         if connection is None or not connection.is_connected:
             connection = self._connections[machine.node] = self._open_patiently(machine)
+            _LOGINS[self.env, machine.node] = time.monotonic()
         return _transport(connection)
 
     def drop(self, node: str) -> None:
@@ -114,7 +127,7 @@ class Connections:
         with self._hop_lock:
             connection = self._hops.get(hop)
             if connection is None or not connection.is_connected:
-                self.known = known_hosts.record(self.env, [*self._machines, hop])
+                self.known = self._record([*self._machines, hop])
                 connection = self._hops[hop] = self._open_patiently(hop)
             return _transport(connection)
 
@@ -148,7 +161,7 @@ class Connections:
             },
         )
         # Fabric accepts any host key by default. Both lines are needed on every connection.
-        connection.client.load_host_keys(str(self.known))
+        self._trust(connection.client, machine)
         connection.client.set_missing_host_key_policy(paramiko.RejectPolicy())
         if connection.client.get_host_keys().lookup(known_hosts.lookup_name(machine)) is None:
             raise ssh_errors.no_key(machine, self.known)
@@ -165,6 +178,29 @@ class Connections:
             # Paramiko reads each key file as RSA, ECDSA and Ed25519, and raises the error of its last attempt.
             raise paramiko.AuthenticationException("no key was accepted") from error
         return connection
+
+
+class _Unrecorded(Connections):
+    """Trusts the keys that each machine comes with. It knows only some nodes, so it writes nothing."""
+
+    def __init__(self, env: str) -> None:
+        super().__init__(env, ())
+
+    def another(self, machine: Machine) -> fabric.Connection:
+        """Return a new connection, which the caller closes. Only jump hosts are shared."""
+        return self._open_patiently(machine)
+
+    def _own_key(self) -> Path:
+        return paths.state_path(self.env) / "ssh" / "id_ed25519"
+
+    def _record(self, _machines: Iterable[Machine]) -> Path:
+        return self.key.with_name("known_hosts")
+
+    def _trust(self, client: paramiko.SSHClient, machine: Machine) -> None:
+        name = known_hosts.lookup_name(machine)
+        for key in machine.host_keys:
+            if entry := paramiko.hostkeys.HostKeyEntry.from_line(f"{name} {key}"):
+                client.get_host_keys().add(name, entry.key.get_name(), entry.key)
 
 
 def _transport(connection: fabric.Connection) -> paramiko.Transport:

@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING
 from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, UnreachableError
 from bootstrap.base.process import Result
+from bootstrap.ssh import _tunnel
 from bootstrap.topology import firewall
-from bootstrap.topology.model import Cluster, Node
+from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
 from utopia import atomic
 
 if TYPE_CHECKING:
@@ -19,6 +20,12 @@ if TYPE_CHECKING:
 CONTROL = "/usr/lib/utopia/firewall"  # salt/firewall/files/firewall
 ROLLBACK_SECONDS = 60  # after which a node takes its old rules back
 _ADMITTED = "operator-address"  # in the state folder: the address that the nodes know
+_NONE, _OUTDATED = "ssh-only", "outdated"  # instead of an address
+# Needs no root. The filter admits only addresses of IPv4.
+_IS_STRANGER = """from=${SSH_CONNECTION%% *}
+case $from in *:* | '') exit ;; esac
+grep -qsF "operator { $from }" /var/lib/utopia/firewall/admitted.nft
+[ $? != 1 ] || echo stranger"""
 
 
 def put_in_force(hosts: Hosts, node: Node) -> bool:
@@ -53,6 +60,9 @@ def let_in(cluster: Cluster, hosts: Hosts) -> None:
 
     If a node does not answer, the next command tries again.
     """
+    if firewall.is_ssh_only(cluster):
+        atomic.write(paths.state_dir(cluster.env) / _ADMITTED, _NONE + "\n")
+        return
     own = own_address(cluster.nodes[0])
     if not firewall.filtered(cluster) or _known(cluster) == own:
         return
@@ -81,7 +91,27 @@ def opening(port: int) -> str:
 def is_new_address(cluster: Cluster) -> bool:
     """Return whether this computer has another address than the one that the nodes let in."""
     known = _known(cluster)
-    return known is not None and own_address(cluster.nodes[0]) not in (known, "") and bool(firewall.filtered(cluster))
+    if known is None or _admits_no_computer(cluster) or not firewall.filtered(cluster):
+        return False
+    return known == _OUTDATED or own_address(cluster.nodes[0]) not in (known, "")
+
+
+def _admits_no_computer(cluster: Cluster) -> bool:
+    """Return whether `ssh_only` is set, or is still in force from the last run."""
+    return firewall.is_ssh_only(cluster) or _known(cluster) == _NONE
+
+
+def _compare_outer_address(cluster: Cluster) -> None:
+    """Ask a node whether it admits this computer: only it sees a router's new address. Raise OperatorError."""
+    if _admits_no_computer(cluster) or not (paths.state_path(cluster.env) / "ca" / "ca.crt").is_file():
+        return
+    filtered = set(firewall.filtered(cluster))
+    addresses = (
+        str(node.address) for node in (*cluster.with_role(ADMIN_ROLE), *cluster.nodes) if node.name in filtered
+    )
+    asked = next(filter(_tunnel.carries, addresses), None)
+    if asked and _tunnel.output(asked, _IS_STRANGER).endswith("stranger\n"):
+        atomic.write(paths.state_dir(cluster.env) / _ADMITTED, _OUTDATED + "\n")
 
 
 def own_address(node: Node) -> str:
@@ -96,7 +126,7 @@ def own_address(node: Node) -> str:
 
 def _session(hosts: Hosts, node: Node) -> str:
     """Return what the filter must let in: this computer as the node sees it and as it sees itself, and sshd's port."""
-    client, _, _, port = hosts.run(node.name, "echo $SSH_CONNECTION").out.split()
+    client, _, _, port = hosts.run(node.name, "echo $SSH_CONNECTION").out.split()[-4:]
     addresses = {client, own_address(node)} - {""}
     return " ".join([*(f"operator={each}" for each in sorted(addresses) if ":" not in each), f"ssh={port}"])
 

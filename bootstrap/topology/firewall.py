@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from bootstrap.topology import component_settings, edge_address, sites
-from bootstrap.topology.model import BASE_ROLE, CALLERS, Cluster, Node, Role
+from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CALLERS, Cluster, Node, Role
 
 COMPONENT = "firewall"
 OFF = "`settings: {firewall: {enabled: false}}`"  # for messages
@@ -17,6 +17,7 @@ EVERY_NODE, _OPERATOR, USERS, NETWORK = CALLERS
 PROOF_PORT, PROOF_CONTAINER_PORT = 841, 842
 INTERNAL_PORT = 844  # in a closed environment, the edges answer for NAME.TEAM only here
 _AGENT, _MASTER, _MARATHON = "mesos-agent", "mesos-master", "marathon"
+_NEIGHBOURS = (ADMIN_ROLE, _MASTER)  # they ask other nodes on behalf of `bootstrap`: see ssh/_tunnel
 _TASKS = "31000-32000"  # the range of an agent, if the topology does not set one
 _SERVICES = "10000-20000"  # service ports of applications at the edges
 _RANGE = re.compile(r"\[([0-9]+-[0-9]+)\]")
@@ -56,7 +57,7 @@ class Rule:
 
 # Not in the role table: who calls this port depends on the other roles of its node.
 _OF_PROOFS = (
-    Rule(BASE_ROLE, "proof", str(PROOF_PORT), "tcp", (_OPERATOR,)),
+    Rule(BASE_ROLE, "proof", str(PROOF_PORT), "tcp", (*_NEIGHBOURS, _OPERATOR)),
     Rule(sites.INGRESS, "proof", str(PROOF_PORT), "tcp", (_AGENT, _OPERATOR)),
     Rule(_AGENT, "proof", str(PROOF_PORT), "tcp", (_MARATHON, _OPERATOR)),
     Rule(_AGENT, "proof-container", str(PROOF_CONTAINER_PORT), "tcp", (sites.INGRESS, _OPERATOR)),
@@ -174,6 +175,7 @@ def _drivers(cluster: Cluster, roles: Mapping[str, Role]) -> Iterator[Rule]:
 
 def _addresses(cluster: Cluster, name: str) -> list[str]:
     if name == NETWORK:
-        return [str(cluster.network)]
+        outside = [str(node.address) for node in cluster.nodes if node.address not in cluster.network]
+        return [str(cluster.network), *outside] if len(outside) < len(cluster.nodes) else outside
     nodes = cluster.nodes if name == EVERY_NODE else cluster.with_role(name)
     return [str(node.address) for node in nodes]

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bootstrap.base.errors import RefusedError
 from bootstrap.phases import Context
+from bootstrap.ssh import _tunnel
 from bootstrap.topology import console
 from utopia.console.client import Console, app_path
 from utopia.console.environments import Environment
@@ -23,7 +24,8 @@ def move(context: Context, address: str, app: str, say: Callable[[str], None]) -
     place = Environment(context.cluster.env, url, ca=context.authority.ca_pem.decode())
     try:
         login = {"name": "operator", "password": context.secrets.value("console-operator")}
-        api = Console(replace(place, token=Console(place).post("/v1/login", login)["token"]))
+        token = Console(place, connect=_tunnel.connect).post("/v1/login", login)["token"]
+        api = Console(replace(place, token=token), connect=_tunnel.connect)
         plan = api.post(app_path(app, "plan"), {"do": "move", "to": ""})
         started = plan["running"] or api.post(
             app_path(app, "deployments"), {"do": "move", "to": plan["move"]["to"], "base": plan["base"]}

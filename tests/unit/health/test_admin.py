@@ -10,7 +10,13 @@ from bootstrap.topology import config
 
 
 @pytest.mark.parametrize(
-    ("roles", "master", "named"), [(["backup"], "refuses", True), (["backup"], "", False), ([], "refuses", False)]
+    ("roles", "master", "named"),
+    [
+        (["backup"], "refuses connections", True),
+        (["backup"], "does not answer in time", False),
+        (["backup"], "", False),
+        ([], "refuses connections", False),
+    ],
 )
 def test_a_restore_is_named_if_nothing_answers_and_backups_exist(monkeypatch, roles, master, named):
     def get(*_arguments, **_options):

@@ -14,10 +14,12 @@ from typing import Any
 
 import pytest
 
+from bootstrap import health
 from bootstrap.base.errors import ExitStatus, SaltError
 from bootstrap.base.process import Result
 from bootstrap.cli import main
 from bootstrap.contracts import verification as verify
+from bootstrap.health import metrics, notices
 from bootstrap.salt import whose_machines
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state import state_folder
@@ -98,6 +100,13 @@ def test_nobody_there_proves_nothing(shown: Callable[..., Cluster]) -> None:
     cluster = shown("ours")
     role = replace(cluster.roles[ADMIN_ROLE], ports=(Port("salt-api", 1, "tcp"),))
     whose_machines.refuse(replace(cluster, roles={**cluster.roles, ADMIN_ROLE: role}))
+
+
+@pytest.fixture(autouse=True)
+def _status_calls_no_other_service(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(health, "checks", dict)
+    monkeypatch.setattr(notices, "SOURCES", ())
+    monkeypatch.setattr(metrics, "ask", lambda _view: metrics.Metrics())
 
 
 COMMANDS = (["preflight"], ["verify"], ["status"], ["ssh", "admin-1"], ["backup"])
