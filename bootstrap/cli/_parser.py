@@ -33,7 +33,7 @@ class Parser(AbbreviatingParser):
         wrong = _CHOICE.search(message)
         if wrong is None:
             raise UsageError(message, next_step=f"{self.prog} --help")
-        known = re.findall(r"'([^']*)'", wrong["known"])
+        known = [word.strip("'") for word in wrong["known"].split(", ")]  # not every Python quotes them
         next_step = suggest(wrong["given"], known, f"{self.prog} ")
         if option := re.match(r"argument (--[a-z-]+):", message):
             raise UsageError(f"{option[1]} cannot be `{wrong['given']}`", next_step=suggest(wrong["given"], known, ""))

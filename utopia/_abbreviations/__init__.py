@@ -9,6 +9,10 @@ from typing import Any
 class AbbreviatingParser(argparse.ArgumentParser):
     """The base of both programs' parsers. `prog` must be the whole command, such as "utopia job run"."""
 
+    def __init__(self, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self.color = False  # Python 3.14 colours the help in a terminal, and suggestions read the options from it
+
     def _get_option_tuples(self, option_string: str) -> list[Any]:
         """Return the options that a word can abbreviate. argparse rejects the word if there are several."""
         matches = super()._get_option_tuples(option_string)

@@ -30,6 +30,12 @@ def test_a_mistake_gets_a_suggestion(line: str, what: str, next_step: str, capsy
     assert err == f"error: {what}\n  next:  {next_step}\n"
 
 
+def test_colours_hide_no_option(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setenv("PYTHON_COLORS", "1")
+    assert cli.main(["cluster", "--evn", "local"]) == 2
+    assert "did you mean `--env`?" in capsys.readouterr().err
+
+
 def test_nothing_is_suggested_for_what_is_like_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     assert cli.main(["xyzzy"]) == 2
     assert "next:  choose from: artifacts, backup, cluster" in capsys.readouterr().err
