@@ -32,7 +32,7 @@ API_USER = "bootstrap"
 _USERS = "/etc/salt/api-users"
 _HEAD = "# Managed by bootstrap - edit bootstrap/salt/files.py\n"
 
-# Salt 3008.3 leaves a task of its event bus pending at each job. asyncio prints two errors for it.
+# Salt 3008.7 leaves a task of its event bus pending when a listener closes. asyncio prints two errors for it.
 _QUIETER = {"asyncio": "critical"}
 
 _UNIT = """\
@@ -203,7 +203,7 @@ def _master(address: str, port: int, workers: int) -> dict[str, Any]:
         "log_level_logfile": "quiet",  # the journal has the output of stderr
         "log_granular_levels": _QUIETER,
         "external_auth": {
-            "file": {"^filename": _USERS, "^hashtype": "sha512", API_USER: [".*", "@runner"]},
+            "file": {"^filename": _USERS, "^hashtype": "sha512", API_USER: [".*", "@runner", "@events"]},
         },
         "netapi_enable_clients": ["local_async", "runner"],
         "rest_cherrypy": {

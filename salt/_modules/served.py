@@ -24,7 +24,7 @@ def highstate(sums, test, pillar=None):
     client = _KnowingClient(opts, sums)
     try:
         with (
-            __salt__["shortcuts.taken"](sums, test),
+            __salt__["shortcuts.taken"](sums),
             salt.state.HighState(opts, pillar, context=dict(__context__), file_client=client) as run,
         ):
             run.push_active()

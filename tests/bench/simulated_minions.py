@@ -9,7 +9,6 @@ import asyncio
 import functools
 import json
 import os
-import runpy
 import sys
 import tempfile
 import traceback
@@ -20,6 +19,7 @@ import salt.config
 import salt.payload
 import yaml
 import zmq.asyncio
+from cryptography.hazmat.primitives import serialization
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "states"))
 import render
@@ -151,6 +151,7 @@ async def main(root):
 
 
 if __name__ == "__main__":
-    runpy.run_path(str(Path(__file__).resolve().parents[2] / "bootstrap/salt/launcher.py"))["_remember_keys"]()
+    # The simulated minions share one key. Checking its primes for each of them would take minutes.
+    serialization.load_pem_private_key = functools.cache(serialization.load_pem_private_key)
     with tempfile.TemporaryDirectory() as scratch:
         asyncio.run(main(scratch))

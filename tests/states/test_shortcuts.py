@@ -8,38 +8,33 @@ import salt_venv
 from bootstrap.base import paths
 
 PROGRAM = """
-import hashlib, json, os, pathlib, sys
-import jinja2, salt.config, salt.state, salt.utils.hashutils
+import hashlib, json, pathlib, sys
+import jinja2, salt.config, salt.state
 
 folder, work, seen = pathlib.Path(sys.argv[2]), [], {}
-template, target, artifact = (folder / name for name in ("template", "target", "artifact"))
+template, target = folder / "template", folder / "target"
 opts = dict(salt.config.minion_config(None)) | {"file_client": "local", "cachedir": f"{folder}/cache"}
 opts |= {"grains": {"os": "Debian", "os_family": "Debian", "kernel": "Linux"}}
 (folder / "cache").mkdir()
 state = salt.state.State(opts, initial_pillar={"none": 0})
 ours = {"__opts__": opts}
 exec(pathlib.Path(sys.argv[1]).read_text(), ours)
-ours.update(ARTIFACTS=str(artifact), QUIET_SECONDS=-1)
-compile_anew, hash_anew = jinja2.Environment.compile, salt.utils.hashutils.get_hash
+compile_anew = jinja2.Environment.compile
 jinja2.Environment.compile = lambda *args: work.append("compiled") or compile_anew(*args)
-salt.utils.hashutils.get_hash = lambda path, *args: work.extend(["read"] * (path == artifact)) or hash_anew(path, *args)
 
-def run(name, word="password", served="base/template", test=True):
+def run(name, word="password", served="base/template"):
     work.clear()
     low = {"state": "file", "fun": "managed", "name": str(target), "__id__": "a", "__sls__": "a", "__env__": "base"}
-    with ours["taken"]({served: hashlib.sha256(template.read_bytes()).hexdigest()}, test):
+    with ours["taken"]({served: hashlib.sha256(template.read_bytes()).hexdigest()}):
         result = state.call(low | {"source": str(template), "template": "jinja", "context": {"word": word}})
         assert result["result"], result
-        assert salt.utils.hashutils.get_hash(artifact) == hashlib.sha256(artifact.read_bytes()).hexdigest()
     assert not any(b"password" in file.read_bytes() for file in folder.glob("cache/utopia-*"))
     seen[name] = [target.read_text(), *work]
 
-template.write_text("a {{ word }}"), artifact.write_text("good")
-run("first"), run("second"), run("real", test=False), run("slot", "__slot__:salt:test.echo(b)")
+template.write_text("a {{ word }}")
+run("first"), run("second"), run("other data", "b")
 run("of the operator", served="site/template")
-before = artifact.stat()
-template.write_text("b {{ word }}"), artifact.write_text("evil")
-os.utime(artifact, ns=(before.st_atime_ns, before.st_mtime_ns))
+template.write_text("b {{ word }}")
 run("edited")
 for file in folder.glob("cache/utopia-*"):
     file.write_bytes(file.read_bytes()[:-5])
@@ -52,11 +47,10 @@ def test_work_is_repeated_only_after_a_change(tmp_path):
     module = paths.SALT / "_modules" / "shortcuts.py"
     command = [salt_venv.ensure() / "bin" / "python", "-BP", "-c", PROGRAM, module, tmp_path]
     assert json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout) == {
-        "first": ["a password", "compiled", "read"],
+        "first": ["a password", "compiled"],
         "second": ["a password"],
-        "real": ["a password", "read"],
-        "slot": ["a b"],
+        "other data": ["a b"],
         "of the operator": ["a password", "compiled"],
-        "edited": ["b password", "compiled", "read"],
-        "damaged": ["b password", "compiled", "read"],
+        "edited": ["b password", "compiled"],
+        "damaged": ["b password", "compiled"],
     }

@@ -135,7 +135,7 @@ def test_what_an_interrupted_run_left_is_made_anew(lock, pip):
 def test_the_lock_has_a_hash_for_every_requirement():
     text = wheelhouse.LOCK.read_text().replace("\\\n", " ")
     requirements = [line for line in text.splitlines() if "==" in line and not line.lstrip().startswith("#")]
-    assert any(line.startswith("salt==3008.3 ") for line in requirements)
+    assert any(line.startswith("salt==3008.7 ") for line in requirements)
     assert [line for line in requirements if "--hash=sha256:" not in line] == []
 
 
