@@ -10,7 +10,7 @@ import re
 import tempfile
 import uuid
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -115,7 +115,8 @@ def _pull(image: str, registry: Registry, show: Show) -> None:
     is_ours, name = image.startswith(f"{registry.address}/"), ImageName.of(image)
 
     def by_engine(show: Show) -> None:
-        with registry.login() if is_ours else nullcontext({}) as login:
+        with ExitStack() as stack:
+            login = stack.enter_context(registry.login()) if is_ours else {}
             what = f"the image {image} cannot be pulled"
             docker.watch(["pull", *_platform(), image], show, what=what, environment=login)
 

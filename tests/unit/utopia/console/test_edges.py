@@ -13,9 +13,11 @@ import self_signed
 from scripted_console import ScriptedConsole
 
 from utopia import cli
+from utopia.cli import _deployment
 from utopia.console import _edges, _without_dns, client, environments
 from utopia.console.client import AwayError, Console, UntrustedError
 from utopia.console.environments import Environment
+from utopia.screen.output import Screen
 
 NAME = "utopia.one.invalid"
 LOGIN = {"token": "t", "expires": 0, "person": {"name": "dev1", "teams": ["shop"], "operator": False}}
@@ -87,9 +89,11 @@ def test_a_caller_can_open_the_sockets(one, edge):
     assert client.Console(place, lambda *_: socket.create_connection(edge.server.server_address)).get("/v1/me")
 
 
-def test_the_printed_curl_works_until_dns_does(one, dns):
+def test_the_printed_curl_works_until_dns_does(one, dns, monkeypatch, capsys):
     url = f"{one.url.replace('utopia', 'cart')}/v1/me"
-    _, command = _without_dns.request(one, url)
+    monkeypatch.setattr(_deployment, "follow", lambda *_, **_more: [{"end": {"status": 0, "text": "", "url": url}}])
+    assert _deployment.Deployment(screen=Screen(), console=Console(one), app="shop/cart").follow(1) == 0
+    command = capsys.readouterr().out.splitlines()[-1]
     assert b"dev1" in subprocess.run(["sh", "-c", command], capture_output=True, check=True).stdout
     dns["cart.one.invalid"] = "127.0.0.1"
     assert _without_dns.request(one, url) == []
