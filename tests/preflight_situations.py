@@ -39,6 +39,7 @@ def sound(node: Node, cluster: Cluster = CLUSTER) -> NodeFacts:
     """Return the facts of a machine that has everything it needs, and nothing else."""
     fqdn = f"{node.name}.{cluster.domain}"
     return NodeFacts(
+        version="13",
         machine_id=f"id-of-{node.name}",
         boot_id=f"boot-of-{node.name}",
         cgroups=Cgroups(v1=cgroups.V1),

@@ -15,6 +15,7 @@ from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gathe
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.under_way import UnderWay
+from bootstrap.preflight._provider_images import AGENT_PORTS
 from bootstrap.topology import firewall
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import BASE_ROLE, Cluster, Node
@@ -40,6 +41,9 @@ SERVICE_USERS = {
 SERVICE_USERS |= {"prometheus", "utopia-exporter", "elasticsearch-exporter", "utopia-console", "docker-registry"}
 # Ports of the edge that applications may use for TCP services.
 SERVICES_FROM = 10000
+# Units that no state writes. All others belong to the host's provider or owner.
+_NEEDED = re.compile(r"(salt|utopia|mesos)-|(ssh|chrony|docker|containerd|newrelic-infra|systemd-journald)\.")
+_OFFSET = re.compile(r"^System time\s*: ([0-9.]+) seconds", re.MULTILINE)
 _LLMNR = 5355  # of systemd-resolved, which belongs to the host
 
 
@@ -50,8 +54,10 @@ def test_units(facts: Facts) -> None:
 
 
 def test_no_failed_units(facts: Facts) -> None:
-    """systemd has no failed unit"""
-    failed = [line.split()[0] for line in facts.lines("unit-failed")]
+    """No unit that the platform needs has failed"""
+    ours = {line.removeprefix("./").rpartition(".")[0] for line in facts.lines("our-units")}
+    units = [line.split()[0] for line in facts.lines("unit-failed")]
+    failed = [unit for unit in units if _NEEDED.match(unit) or re.sub(r"(?<=@).*|\.\w+$", "", unit) in ours]
     assert not failed, f"failed: {', '.join(failed)}"
 
 
@@ -74,6 +80,7 @@ def test_ports(
     agent, edge = "mesos-agent" in node.roles, "ingress" in node.roles
     allowed |= firewall.opened_ports(cluster) | {firewall.PROOF_PORT, firewall.PROOF_CONTAINER_PORT}
     allowed |= {_LLMNR, *([firewall.INTERNAL_PORT] if edge else [])}
+    allowed |= {port for port, process in AGENT_PORTS.items() if _runs(facts, port, process)}
     # Without our filter, no setting lists the fixed ports of applications in the host's network.
     tasks_from = TASKS_FROM if node.name in firewall.filtered(cluster) else 0
     strange = sorted(
@@ -149,13 +156,15 @@ def test_sysctl(facts: Facts, node: Node, made: Plan, component_settings: Callab
 
 @formerly("facts", "node", "made")
 def test_clock(facts: Facts, node: Node, made: Plan, hosts: Callable[[str], Host]) -> None:
-    """Its clock is synchronised, or in a lab equal to that of this computer"""
-    if not _in_lab(made, node) and not SYNCHRONISED.search(facts.text("ntp")):
+    """Its clock follows its time servers (machines of a lab have the clock of their host)"""
+    if _in_lab(made, node):
+        return
+    if not SYNCHRONISED.search(facts.text("ntp")):
         _await_time_source(hosts(node.name))
         facts = gather(hosts(node.name), node.name, script([node.name], ()))  # the clock may have jumped
-    clock = float(facts.text("clock"))
-    off = max(facts.asked_at - clock, clock - facts.answered_at, 0.0)
-    assert off < CLOCK_SECONDS, f"its clock is {off:.1f} s off"
+    off = _OFFSET.search(facts.text("ntp"))
+    assert off, "`chronyc tracking` shows no offset"
+    assert float(off[1]) < CLOCK_SECONDS, f"its clock is {float(off[1]):.1f} s off; `chronyc makestep` sets it"
 
 
 def test_swap(facts: Facts, node: Node, made: Plan) -> None:
@@ -202,6 +211,10 @@ def test_secrets_elsewhere(leaks: Leaks) -> None:
 @settles
 def _await_time_source(host: Host) -> None:
     assert SYNCHRONISED.search(host.run(SECTIONS["ntp"]).stdout), "the clock is not synchronised"
+
+
+def _runs(facts: Facts, port: int, process: str) -> bool:
+    return ("tcp", "", port) in facts.listening and bool(facts.processes(rf"/{process}\b"))
 
 
 def _in_lab(made: Plan, node: Node) -> bool:

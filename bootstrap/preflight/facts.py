@@ -55,6 +55,7 @@ class Owner:
     updates: str = ""
     daemon: Mapping[str, Any] | None = field(default_factory=dict, repr=False)
     engine: Mapping[str, Any] = field(default_factory=dict)
+    packaged_syslog: bool = False  # whether all files of rsyslog are as their packages have them
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from bootstrap.base.errors import OperatorError, UnreachableError
 from bootstrap.preflight import facts, needs, shared
 from bootstrap.preflight.facts import NodeFacts
 from bootstrap.preflight.needs import Way
+from bootstrap.preflight.rules.identity import harmless_names
 from bootstrap.preflight.rules.system import PACKAGES
 from bootstrap.topology.model import Cluster, Node
 
@@ -85,7 +86,7 @@ def _static(cluster: Cluster, node: Node) -> dict[str, Any]:
     wanted = needs.of(cluster, node)
     return {
         "paths": list(wanted.paths),
-        "names": [node.name, f"{node.name}.{cluster.domain}"],
+        "names": [node.name, f"{node.name}.{cluster.domain}", *harmless_names(cluster, node)],
         "address": str(node.address),
         "modules": list(wanted.modules),
         "packages": list(PACKAGES),

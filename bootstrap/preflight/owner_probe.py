@@ -14,6 +14,7 @@ from typing import Any
 
 _MARK = b"managed by Salt"
 _SETTING = re.compile(r"^[ \t]*(?:-?([\w./-]+)[ \t]*=|\*[ \t]+\S+[ \t]+(nofile)\b)[ \t]*([^#\n]*)", re.MULTILINE)
+_SYSLOG = ("/etc/rsyslog.conf", "/etc/rsyslog.d/*.conf", "/etc/systemd/system/rsyslog.service.d/*.conf")
 _ROUTED = re.compile(r"(wg|tun|tailscale|virbr|lxcbr|lxdbr|incusbr|podman)[0-9]+")
 
 
@@ -34,6 +35,7 @@ def owner(order: dict[str, Any], running: list[str]) -> dict[str, Any]:
             for key, limit, value in _SETTING.findall(_bytes(path).decode(errors="replace"))
         ],
         "routed": sorted(filter(_ROUTED.fullmatch, os.listdir("/sys/class/net"))) if forwards else [],
+        "packaged_syslog": not _edited([path for pattern in _SYSLOG for path in glob.glob(pattern)]),
         "updates": _updates(),
         "daemon": _daemon(order["docker"]) if order.get("docker") else {},
         # Only a running engine is asked, because a request would start a stopped one.

@@ -53,6 +53,20 @@ def replaced(name, by, folders, user):
     return _result(name, True, f"replaced by {by}{kept}", {name: "removed"})
 
 
+def displaced(name):
+    """Stop the package's own service `name` before our unit takes its name. Some providers' images run it."""
+    if _unit(name).exists() or not _active(name):
+        return _result(name, True, "the package's service does not run")
+    if __opts__["test"]:
+        return _result(name, None, "the package's service would be stopped")
+    try:
+        _systemctl("stop", "syslog.socket", name)  # the socket would start it again
+        _systemctl("disable", "--quiet", name)  # also removes the alias syslog.service
+    except ValueError as error:
+        return _result(name, False, str(error))
+    return _result(name, True, "stopped the package's service", {name: "stopped"})
+
+
 def _remove_aggregator(folder):
     own = _configuration("fluentd")
     if own.exists() and "@type forward" in own.read_text(encoding="utf-8"):

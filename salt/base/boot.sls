@@ -33,3 +33,15 @@ let cloud-init keep the identity of the machine:
     - name: /etc/cloud/cloud.cfg.d/60-utopia.cfg
     - source: salt://base/files/cloud.cfg
     - makedirs: True
+{%- if salt['file.find']('/usr/bin/google_set_hostname') %}
+
+keep the host name when the network comes up:
+  file.managed:
+    - names:
+      - /etc/dhcp/dhclient-enter-hooks.d/utopia-host-name
+      - /etc/networkd-dispatcher/routable.d/google_hostname.sh
+    - source: salt://base/files/keep-host-name
+    - makedirs: True
+    - mode: '0755'
+    - dir_mode: '0755'
+{%- endif %}

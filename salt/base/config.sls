@@ -28,6 +28,12 @@ write the network settings of the kernel:
     - template: jinja
     - context: {{ {'settings': base.sysctl} | json }}
 
+# The last file wins at a boot, and providers have files such as 99-hetzner.conf.
+give precedence to the network settings of the kernel:
+  file.symlink:
+    - name: /etc/sysctl.d/99-utopia-network.conf
+    - target: /etc/sysctl.d/60-utopia-network.conf
+
 apply the network settings of the kernel:
   machine.tuned:
     - name: /etc/sysctl.d/60-utopia-network.conf

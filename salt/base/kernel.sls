@@ -8,6 +8,12 @@ write the kernel settings of the host:
     - template: jinja
     - context: {{ {'settings': base.sysctl_host} | json }}
 
+# The last file wins at a boot, and providers have files such as 99-hetzner.conf.
+give precedence to the kernel settings of the host:
+  file.symlink:
+    - name: /etc/sysctl.d/99-utopia-host.conf
+    - target: /etc/sysctl.d/61-utopia-host.conf
+
 apply the kernel settings of the host:
   machine.tuned:
     - name: /etc/sysctl.d/61-utopia-host.conf

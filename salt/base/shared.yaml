@@ -15,8 +15,10 @@ base:
     - /etc/apt/apt.conf.d/60-utopia
     - /etc/chrony/conf.d/60-utopia.conf
     - /etc/cloud/cloud.cfg.d/60-utopia.cfg
+    - /etc/dhcp/dhclient-enter-hooks.d/utopia-host-name
+    - /etc/networkd-dispatcher/routable.d/google_hostname.sh
     - /etc/security/limits.d/60-utopia.conf
-    - /etc/sysctl.d/6?-utopia-*.conf
+    - /etc/sysctl.d/??-utopia-*.conf
     - /etc/systemd/journald.conf.d/60-utopia.conf
     - /etc/systemd/system-preset/10-utopia.preset
   overrides:

@@ -14,6 +14,10 @@ create the folder of the log shipper:
     - require:
       - log_shipper: replace fluentd by rsyslog
 
+stop the rsyslog of the host:
+  log_shipper.displaced:
+    - name: rsyslog
+
 configure rsyslog:
   file.managed:
     - name: /etc/log-shipper/rsyslog.conf

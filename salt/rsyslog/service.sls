@@ -8,6 +8,7 @@ write the rsyslog unit:
     - context: {{ {'rsyslog': rsyslog} | json }}
     - require:
       - log_shipper: replace fluentd by rsyslog
+      - log_shipper: stop the rsyslog of the host
 
 # Release 0.1.0 could send through a relay. Until the shipper's restart, lines wait in its buffer.
 remove the log relay:

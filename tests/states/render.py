@@ -60,6 +60,7 @@ class Tree:
         self.state = self.highstate.state
         self.state.functions["machine.cgroup"] = lambda: CGROUP
         self.state.functions["hosts_file.others"] = list
+        self.state.functions["uplink.first_docker_settings"] = dict
         self.state.functions["machine.time_servers"] = list
         if Path(salt_folder, "_modules").exists():
             docker = sys.modules[self.state.functions["docker_settings.merged"].__module__]

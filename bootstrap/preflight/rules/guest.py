@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bootstrap.preflight import shared
+from bootstrap.preflight import _provider_images, shared
 from bootstrap.preflight.finding import HostFinding
 from bootstrap.preflight.subject import Subject
 from bootstrap.topology import component_settings, firewall
@@ -13,6 +13,7 @@ from utopia.names import some
 
 _ORIGINALS = "/var/lib/utopia/originals"
 _OPEN_UDP = (68, 123, 546)  # as in salt/firewall/files/firewall.nft, with all ports from _ANSWERS_FROM
+_SYSLOG = "rsyslog.service"
 _ANSWERS_FROM = 32768
 _NOT_MISSED = ("sshd", "systemd-resolve", "avahi-daemon")  # SSH stays open; the others only announce the host's name
 
@@ -34,7 +35,16 @@ def own_files(subject: Subject) -> Iterator[HostFinding]:
             "the run would replace the whole content",
             f"move it away, or accept that with `waivers: {{own-files: REASON}}`; a copy then stays in {_ORIGINALS}",
         )
-    if units := [unit for unit in subject.facts.owner.units if unit in new["units"]]:
+    units = [unit for unit in subject.facts.owner.units if unit in new["units"]]
+    if _SYSLOG in units and subject.facts.owner.packaged_syslog:
+        units.remove(_SYSLOG)
+        yield subject.warning(
+            f"a running {_SYSLOG} with only the configuration of packages",
+            "no service of that name",
+            "with the provider rsyslog, the log shipper takes its place, and /var/log/syslog gets no more lines",
+            "nothing to do: `journalctl` has these lines",
+        )
+    if units:
         yield subject.error(
             f"your own running {', '.join(units)}",
             "no service of that name",
@@ -72,12 +82,16 @@ def own_settings(subject: Subject) -> Iterator[HostFinding]:
     }
     last = {(kind, key): (path, value) for kind, path, key, value in subject.facts.owner.settings}
     for (kind, key), (path, value) in last.items():
+        if (path, key, value) in _provider_images.SETTINGS:
+            continue
         if key in ours[kind] and value.split() != str(ours[kind][key]).split():
             yield subject.error(
                 f"{key} = {value} in {path}",
                 str(ours[kind][key]),
                 "the run would set its own value, and the two files would compete at each boot",
-                "remove the line there, or write your value into `settings.base` if that has the setting",
+                "remove the line there: containers need forwarding"
+                if key == "net.ipv4.ip_forward"
+                else "remove the line there, or write your value into `settings.base` if that has the setting",
             )
 
 
@@ -94,6 +108,7 @@ def own_network(subject: Subject) -> Iterator[HostFinding]:
         f"{row.port}/{row.protocol} of {row.process or 'the kernel'}": row
         for row in facts.listening
         if not (row.loopback or row.port in known or row.process in _NOT_MISSED)
+        and _provider_images.AGENT_PORTS.get(row.port) != row.process
         and not (row.protocol == "udp" and (row.port in _OPEN_UDP or row.port >= _ANSWERS_FROM))
     }
     accept = "or accept that with `waivers: {own-network: REASON}`"

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from bootstrap.preflight.finding import ERROR, WARNING, HostFinding
 from bootstrap.preflight.subject import Fleet, Subject
+from bootstrap.topology.model import Cluster, Node
 
 CLOCK_WARNING, CLOCK_ERROR = 0.5, 5.0  # seconds
 
@@ -25,12 +26,22 @@ def address(subject: Subject) -> Iterator[HostFinding]:
         )
 
 
+def harmless_names(cluster: Cluster, node: Node) -> list[str]:
+    """Return the names whose addresses DNS may also give a node: one that only a wildcard has, and its outer one."""
+    outer = ((cluster.driver_settings.get("hosts") or {}).get(node.name) or {}).get("address")
+    return [f"utopia-wildcard-check.{cluster.domain}", *([outer] if outer else [])]
+
+
 def names(subject: Subject) -> Iterator[HostFinding]:
     """Report wrong names. Mesos and Marathon register with the address of their own name."""
     wanted = str(subject.node.address)
     # Our own hosts file has the former address of a node that has moved, and the run corrects it.
     is_ours = subject.trusts_us and subject.facts.hostname == subject.node.name
+    harmless = harmless_names(subject.cluster, subject.node)
+    accepted = {wanted, *(text for name in harmless for text in subject.facts.forward.get(name, ()))}
     for name, found in subject.facts.forward.items():
+        if name in harmless:
+            continue
         if any(text.startswith("127.") for text in found):
             yield subject.warning(
                 f"{name} resolves to {', '.join(found)}",
@@ -38,7 +49,7 @@ def names(subject: Subject) -> Iterator[HostFinding]:
                 "what registers with its own name would be known as loopback to the others",
                 "nothing to do: the run corrects /etc/hosts, and so does each boot",
             )
-        elif found and wanted not in found and name != subject.facts.hostname and not is_ours:
+        elif found and accepted.isdisjoint(found) and name != subject.facts.hostname and not is_ours:
             yield subject.error(
                 f"{name} resolves to {', '.join(found)}",
                 wanted,

@@ -60,7 +60,7 @@ class Hosts:
         address = next(machine.address for machine in MACHINES if machine.node == node)
         place = {"exists": False, "mount": "/", "device": "1:1", "type": "ext4", "options": ["rw"], "entries": []}
         wanted = needs.of(CLUSTER, next(one for one in CLUSTER.nodes if one.name == node)).paths
-        system = {"id": "debian", "version": "12", "name": "Debian", "machine": "x86_64", "init": "systemd"}
+        system = {"id": "debian", "version": "13", "name": "Debian", "machine": "x86_64", "init": "systemd"}
         return {
             "system": {**system, "kernel": "6", "python": "3.11", "machine_id": node, "boot_id": node},
             "cgroups": {"v1": sorted(cgroups.V1), "v2": None, "freezer": True},

@@ -122,3 +122,11 @@ def test_a_dry_run_changes_nothing(node):
     node.write(RSYSLOG)
     node.state.__opts__["test"] = True
     assert (node.replace("rsyslog", "fluentd")["result"], node.commands, node.files()) == (None, [], RSYSLOG)
+
+
+def test_only_the_rsyslog_of_a_package_is_displaced(load, tmp_path):
+    host = Node(load, tmp_path)
+    assert host.state.displaced("rsyslog")["changes"]
+    host.write(RSYSLOG)
+    assert not host.state.displaced("rsyslog")["changes"]
+    assert host.commands == ["systemctl stop syslog.socket rsyslog", "systemctl disable --quiet rsyslog"]

@@ -7,7 +7,7 @@ import random
 import pytest
 import yaml
 
-from bootstrap.topology import node_edit, ranges
+from bootstrap.topology import node_edit, ranges, yaml_edit
 
 TEXT = """\
 driver:
@@ -85,3 +85,23 @@ def test_the_other_nodes_keep_their_addresses_and_their_order(seed: int) -> None
     before = members(text)
     leaving = chance.sample([each for each, _ in before], chance.randint(1, 12))
     assert members(node_edit.without(text, leaving)) == [each for each in before if each[0] not in leaving]
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_nodes_get_addresses_of_their_own_in_every_style(seed: int) -> None:
+    chance, document = random.Random(seed), yaml.safe_load(TEXT)
+    document["driver"] = chance.choice([{"name": "ssh"}, {"hosts": None}, {"hosts": {}}, document["driver"]])
+    styles = (yaml.safe_dump(document, default_flow_style=style) for style in (True, False))
+    text = [TEXT, TEXT.replace("\n", "\r\n"), *styles][seed % 4]
+    own = {name: f"10.9.0.{index}" for index, (name, _) in enumerate(chance.sample(members(text), 3))}
+    values = {("nodes", name, "address"): address for name, address in own.items()}
+    values |= {("driver", "hosts", name, "address"): "no" for name in own}
+    edited = yaml_edit.set_nested(node_edit.apart(text, own), values)
+    assert members(edited) == list((dict(members(text)) | own).items())
+    assert {yaml.safe_load(edited)["driver"]["hosts"][name]["address"] for name in own} == {"no"}
+    assert edited.count("#") >= text.count("#")
+
+
+def test_an_address_is_not_written_into_a_shared_entry() -> None:
+    with pytest.raises(ValueError, match="anchors"):
+        yaml_edit.set_nested("a: &same {user: x}\nb: *same\n", {("b", "address"): "box"})
