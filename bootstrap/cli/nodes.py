@@ -24,12 +24,15 @@ def add_arguments(_parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the lists. Connect to nothing."""
-    from bootstrap.topology import config, plan
+    from bootstrap.topology import config, firewall, parts, plan
 
     made = plan.make(config.load(args.env))
     report.table(["node", "address", "roles"], [row[:3] for row in node_rows(made.cluster, {})])
     report.line()
     report.table(["what", "where", "login"], url_rows(made))
+    if parts.existing(made.cluster).nodes or firewall.is_ssh_only(made.cluster):
+        report.line()
+        report.line("To open the services' pages on this computer, through SSH: bootstrap tunnel")
     if report.as_json:
         nodes = [{"name": n.name, "address": str(n.address), "roles": list(n.roles)} for n in made.cluster.nodes]
         urls = [{"what": what, "where": where, "login": login} for what, where, login in url_rows(made)]

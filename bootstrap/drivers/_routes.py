@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from functools import partial
+from ipaddress import IPv4Address
+from typing import Any
 
 from bootstrap import drivers
 from bootstrap.base.errors import UnreachableError
@@ -46,6 +50,16 @@ def log_in(cluster: Cluster) -> None:
     use(cluster)
     many = len(cluster.nodes) > FEW_NODES
     _tunnel.log_in(str(node.address) for node in cluster.nodes if not (many and "mesos-agent" in node.roles))
+
+
+def recorded(cluster: Cluster, name: str, facts: Mapping[str, Any]) -> AbstractContextManager[None]:
+    """Return a block in which a former node's address leads to the host of its record, with the recorded keys."""
+    node = Node(name, IPv4Address(facts["address"]), ())
+    if _is_this_computer(node):
+        return nullcontext()
+    settings = {**cluster.driver_settings, "hosts": {name: {**facts["host"], "host_key": facts.get("host_keys")}}}
+    former = replace(cluster, driver="ssh", driver_settings=settings, nodes=(node,))
+    return _tunnel.visit(Host(name, str(node.address), partial(_machine, former, node)))
 
 
 def _is_this_computer(node: Node) -> bool:

@@ -44,7 +44,9 @@ def correct(view: View, found: Sequence[Health], lost: Mapping[str, OperatorErro
         elif not entry.node and entry.role in roles and any(words in entry.detail for words in _MISSED):
             known = f"; as seen from here: {entry.detail}" if entry.state == "degraded" else ""
             corrected.append(Health(entry.role, "", "unknown", f"not all of its nodes can be asked{known}"))
-        elif NO_WAY in entry.detail and not (entry.node and entry.role in _REPORTED):
+        elif (NO_WAY in entry.detail or "was not asked" in entry.detail) and not (
+            entry.node and entry.role in _REPORTED
+        ):
             corrected.append(replace(entry, state="unknown", next_step="" if lost else view.command("verify")))
         else:
             corrected.append(entry)

@@ -17,7 +17,7 @@ from bootstrap.drivers import _routes
 from bootstrap.health import STOPPED, Health, View, _unknown, backup, notices
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
-from bootstrap.health.net import EXPIRED, Login, gather
+from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
 from bootstrap.health.notices import Notice
 from bootstrap.salt import whose_machines
 from bootstrap.state.secrets import Secrets
@@ -28,6 +28,7 @@ from bootstrap.topology.older import names as older_names
 from bootstrap.topology.release_record import Record
 
 DEADLINE = 2.3  # seconds; with the start of the program, the answer arrives within three
+_PER_HUNDRED_HOSTS = 0.5  # more seconds: their connections all pass through one neighbour
 OPERATOR = "mesos-operator"  # secret; the principal is `operator`
 LOGINS = ("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator", backup.SECRET)
 
@@ -81,7 +82,10 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     Raise UsageError or SaltError if the machines belong to another state folder.
     """
     started = time.monotonic()
-    view = View(older_defaults.as_running(cluster), operator(cluster.env), logins=logins(cluster.env))
+    surveying = len(parts.existing(cluster).nodes) // 100 * _PER_HUNDRED_HOSTS
+    view = View(
+        older_defaults.as_running(cluster), operator(cluster.env), SECONDS + surveying, logins=logins(cluster.env)
+    )
     _routes.log_in(view.cluster)
     lost = _unknown.unreachable(cluster)
     borne = {"base", *(role for node in cluster.nodes for role in node.roles)}
@@ -96,6 +100,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     noticed: list[Notice] = []
     sources = {f"notices {index}": source for index, source in enumerate((*notices.SOURCES, backup.unconfigured))}
     jobs |= {name: partial(_notices, source, view, noticed) for name, source in sources.items()}
+    seconds += surveying
     answers = gather(jobs, seconds)
     if strange:
         raise strange[0]

@@ -8,6 +8,7 @@ from typing import Any
 
 import paramiko
 
+from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, RefusedError, UnreachableError
 from bootstrap.base.events import amount
 from bootstrap.health.net import open_ports
@@ -62,14 +63,17 @@ def refuse_dead_admin(context: Context) -> None:
     """Raise UnreachableError if the admin node is dead."""
     admin = state_copy.admin_of(context.cluster)
     if admin in context.dead:
-        start = "start it, then" if admin in context.hosts.nodes else "bootstrap cluster --only machines; then"
-        anew = "restore --part admin" if context.cluster.with_role("backup") else f"node replace {admin}"
+        start = (
+            "check the way to it and that it runs, then"
+            if admin in context.hosts.nodes
+            else "bootstrap cluster --only machines; then"
+        )
         raise UnreachableError(
             f"{admin} does not answer over SSH; no node was changed",
             where=f"node {admin}",
             lines=_lines(context.dead),
             cause="the admin node has the lock and the Salt master, so every change needs it",
-            next_step=f"{start} run the same command again; if it is lost: bootstrap {anew}",
+            next_step=f"{start} run the same command again; more in {paths.doc('operate/incidents.md#unknown')}",
         )
 
 

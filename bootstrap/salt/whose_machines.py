@@ -53,12 +53,12 @@ def refuse_by_file(cluster: Cluster, hosts: Hosts) -> None:
         state_folder.refuse_other(cluster.env, admin, CA_FILE, wanted, read.out.split()[0])
 
 
-def shown(address: str, port: int, seconds: float) -> bytes | None:
+def shown(address: str, port: int, seconds: float, *, direct: bool = False) -> bytes | None:
     """Return a server's certificate without verification, because its issuer is the question. Nothing is sent."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     try:
-        with _tunnel.connect((address, port), seconds) as plain, context.wrap_socket(plain) as spoken:
+        with _tunnel.connect((address, port), seconds, direct=direct) as plain, context.wrap_socket(plain) as spoken:
             return ssl.DER_cert_to_PEM_cert(spoken.getpeercert(binary_form=True) or b"").encode()
     except OSError:
         return None

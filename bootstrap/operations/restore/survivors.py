@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 from bootstrap import drivers
+from bootstrap.drivers import _routes
 from bootstrap.operations.restore import bare
 from bootstrap.salt import whose_machines
+from bootstrap.ssh import _tunnel
 from bootstrap.state import restored_folder, shared_files, unfinished_restore
 from bootstrap.state.certificates import is_issued_by
+from bootstrap.state.node_records import Facts
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import parts, release_record
 from bootstrap.topology.model import ADMIN_ROLE, Cluster
@@ -39,17 +43,27 @@ def answering(cluster: Cluster, folders: Iterable[Mapping[str, bytes]]) -> list[
 
     The addresses of machines that a driver creates mean nothing on another computer, so they are not called.
     """
-    asked = {
-        (node, str(facts["address"]), cluster.port(role, port), files.get(shared_files.CA, b""))
-        for files in folders
-        for node, facts in restored_folder.nodes_of(files).items()
-        for role, port in _PORTS.items()
-        if facts["host"] is not None and role in facts["roles"]
-    }
+    lines: set[str] = set()
     with ThreadPoolExecutor(_AT_ONCE) as pool:
-        return sorted(set(pool.map(lambda each: _answer(*each), asked)) - {""})
+        for files in folders:
+            hosts = {
+                node: facts for node, facts in restored_folder.nodes_of(files).items() if facts["host"] is not None
+            }
+            lines.update(*pool.map(partial(_answers, cluster, files.get(shared_files.CA, b"")), hosts, hosts.values()))
+    return sorted(lines - {""})
 
 
-def _answer(node: str, address: str, port: int, ca: bytes) -> str:
-    certificate = whose_machines.shown(address, port, _SECONDS)
+def _answers(cluster: Cluster, ca: bytes, node: str, facts: Facts) -> list[str]:
+    address = str(facts["address"])
+    ports = [cluster.port(role, port) for role, port in _PORTS.items() if role in facts["roles"]]
+    with _routes.recorded(cluster, node, facts):
+        lines = [_answer(node, address, port, ca) for port in ports]
+        if not _tunnel.trouble(address):
+            return lines
+    # A restore may come from a computer without a login there. A certificate is public, and nothing is sent.
+    return [_answer(node, facts["host"].get("address", address), port, ca, direct=True) for port in ports]
+
+
+def _answer(node: str, address: str, port: int, ca: bytes, *, direct: bool = False) -> str:
+    certificate = whose_machines.shown(address, port, _SECONDS, direct=direct)
     return f"{node} still answers at {address}:{port}" if certificate and is_issued_by(certificate, ca) else ""

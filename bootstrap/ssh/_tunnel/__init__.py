@@ -9,8 +9,9 @@ import asyncio
 import socket
 import threading
 import time
-from collections.abc import Coroutine, Iterable, Mapping
+from collections.abc import Coroutine, Iterable, Iterator, Mapping
 from concurrent.futures import Future
+from contextlib import contextmanager
 from functools import cache
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -40,14 +41,28 @@ def route(env: str, through_ssh: Mapping[str, ways.Way], direct: Iterable[str] =
     _ways.update({address: (env, way) for address, way in through_ssh.items()})
 
 
+@contextmanager
+def visit(host: ways.Host) -> Iterator[None]:
+    """Lead an address to another host inside the block: two machines can have the same private address."""
+    key, before = f"visit-{host.address}", _ways.get(host.address)
+    _ways[host.address] = key, ways.Way(host, ())
+    try:
+        yield
+    finally:
+        del _ways[host.address]
+        _ways.update({host.address: before} if before else {})
+        if key in _links:
+            _loop().call_soon_threadsafe(_links.pop(key).close)
+
+
 def carries(address: str) -> bool:
     """Return whether an address is reached through SSH."""
     return address in _ways
 
 
-def connect(target: tuple[str, int], seconds: float) -> socket.socket:
+def connect(target: tuple[str, int], seconds: float, *, direct: bool = False) -> socket.socket:
     """Return a connection, as `socket.create_connection` does. Raise OSError; NoWayError if SSH is the cause."""
-    if not carries(target[0]):
+    if direct or not carries(target[0]):
         connection = socket.create_connection(target, seconds)
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return connection

@@ -85,9 +85,15 @@ async def _from(links: Links, host: Host, target: tuple[str, int], seconds: floa
 
 
 async def _from_neighbour(links: Links, way: Way, target: tuple[str, int], seconds: float) -> socket.socket | None:
-    if others := [host for host in way.neighbours if host is not way.own]:
-        with suppress(OSError):  # proves nothing
-            return await _from(links, await _first(links, others), target, min(seconds, _NEIGHBOUR_SECONDS))
+    others = [host for host in way.neighbours if host is not way.own]
+    while others:
+        others.remove(host := await _first(links, others))
+        try:
+            return await _from(links, host, target, min(seconds, _NEIGHBOUR_SECONDS))
+        except ConnectionRefusedError:
+            continue  # the port may be open to a neighbour with other roles
+        except OSError:
+            break
     return None
 
 

@@ -8,6 +8,7 @@ import pytest
 from golden_files import GOLDEN, of_node
 from node_network import BRIDGE, CONTAINER, HOSTS
 
+from bootstrap.base import paths
 from bootstrap.ssh import packet_filter
 from bootstrap.topology import registry, role_table
 
@@ -42,3 +43,21 @@ def test_a_new_port_of_salt_is_opened_once_and_only_to_operators(host: Any) -> N
     rules = host.run("agent", "".join(map(packet_filter.opening, (SALT, MOVED, MOVED))) + "nft list ruleset").stdout
     assert [rules.count(f"dport {port} ") for port in (SALT, MOVED)] == [1, 1]
     assert [host.reaches(caller, HOST, MOVED) for caller in ("operator", "stranger")] == [True, False]
+
+
+def test_ssh_only_closes_the_ports_of_admitted_computers_until_it_is_taken_back(host: Any) -> None:
+    rules = of_node(GOLDEN / "one-host", "one/admin-1")["/etc/utopia/firewall.nft"]
+    template = (paths.SALT / "firewall/files/firewall.nft").read_text().splitlines(keepends=True)
+    mark = template[template.index("{%- if firewall.ssh_only %}\n") + 1]
+    opened = []
+    for text in (mark + rules.replace(mark, ""), rules.replace(mark, "")):
+        host.write("agent", text)
+        for command in ("try", "confirm", f"admit operator={HOSTS['operator']}"):
+            host.control("agent", command)
+        opened.append({port for port in PORTS if host.reaches("operator", HOST, port)})
+    assert opened[0] - {4505, 4506, role_port("artifacts")} == {22, *EDGE}  # this operator is in the nodes' network
+    assert {SALT, 5050, 9090} <= opened[1]
+
+
+def role_port(name: str) -> int:
+    return next(port.number for port in role_table.shipped()["admin"].ports if port.name == name)

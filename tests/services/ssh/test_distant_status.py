@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 
 import pytest
 
 from bootstrap import cli
-from bootstrap.health import proof, status
+from bootstrap.health import View, base, proof, status
 from bootstrap.operations import address
 from bootstrap.ssh import hosts, packet_filter
+from bootstrap.ssh._tunnel.streams import allow_sockets
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config
 
@@ -104,3 +106,30 @@ def test_a_new_outer_address_is_admitted(site, sshd_package, monkeypatch, admitt
     monkeypatch.setattr(hosts.Hosts, "run", without_root)
     address.follow(cluster)
     assert ["admit operator=127.0.0.1 " in command for command in as_root] == [True] * told
+
+
+def test_a_thousand_distant_agents_give_their_proofs_over_one_login(site):
+    cluster = site.create(
+        {"admin-1": ("admin",)} | {f"agent-{n}": ("mesos-agent",) for n in range(1000)}, round_trip=0.3
+    )
+    addresses = [str(node.address) for node in cluster.nodes]
+
+    async def prove(reader, writer):
+        await reader.readuntil(b"\r\n\r\n")
+        writer.write(b'HTTP/1.0 200 OK\r\n\r\n{"problems": {}, "unproven": {}, "failing": {}}')
+        writer.close()
+
+    async def greet(_reader, writer):
+        writer.write(b"SSH-2.0-\r\n")
+        writer.close()
+
+    async def check():
+        async with (
+            await asyncio.start_server(prove, addresses, proof.PROOF_PORT),
+            await asyncio.start_server(greet, addresses, cluster.port("base", "ssh")),
+        ):
+            return await asyncio.to_thread(base.check, View(cluster))
+
+    allow_sockets()
+    assert {(entry.state, entry.detail) for entry in asyncio.run(check()) if entry.role == "base"} == {("ok", "SSH")}
+    assert site.relays["agents"].connections == 0

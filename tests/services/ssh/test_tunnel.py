@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 import socket
 import threading
@@ -16,6 +17,7 @@ from loopback_sshd import Sshd
 from bootstrap.base import paths
 from bootstrap.base.errors import HostKeyError
 from bootstrap.health import net
+from bootstrap.operations.restore import survivors
 from bootstrap.salt import client, whose_machines
 from bootstrap.ssh import _tunnel
 from bootstrap.ssh._tunnel import links, streams
@@ -158,3 +160,14 @@ def test_a_thousand_nodes_need_a_login_only_where_one_does_not_answer(site):
     found = net.open_ports(targets, seconds=SECONDS)
     assert {target: why for target, why in found.items() if why} == {targets[-1]: "refuses connections"}
     assert [relay.connections for relay in site.relays.values()] == [1, 1]
+
+
+def test_a_restore_finds_an_old_host_by_its_recorded_access(site):
+    cluster = site.create(ONE)
+    address, port = site.pages(cluster.nodes[0], cluster.port("admin", "salt-api"), {}, tls=True)
+    host = cluster.driver_settings["hosts"].pop("admin-1")
+    _tunnel.close()
+    facts = {"address": address, "roles": ["admin"], "host": host, "host_keys": [host.pop("host_key")]}
+    files = {"shared/nodes.json": json.dumps({"admin-1": facts}).encode(), "ca/ca.crt": Authority("far").ca_pem}
+    assert survivors.answering(cluster, [files]) == [f"admin-1 still answers at {address}:{port}"]
+    assert not _tunnel.carries(address)

@@ -1,0 +1,109 @@
+"""`bootstrap tunnel`: bring the pages of the services to this computer."""
+
+from __future__ import annotations
+
+import argparse
+import signal
+import sys
+import threading
+from contextlib import ExitStack, suppress
+from typing import TYPE_CHECKING
+
+from bootstrap.base.errors import ExitStatus, UsageError
+from bootstrap.base.report import Report
+
+if TYPE_CHECKING:
+    from bootstrap.topology.model import Cluster, Node, Page
+
+HELP = "Bring the pages of Mesos, Prometheus and other services to this computer, until Ctrl-C"
+
+
+def add_arguments(_parser: argparse.ArgumentParser) -> None:
+    """Add no options."""
+
+
+def run(args: argparse.Namespace, report: Report) -> ExitStatus:
+    """Print the addresses, and serve them until the command is interrupted."""
+    from bootstrap.topology import config
+
+    cluster = config.load(args.env)
+    _reach(cluster, report)
+    with ExitStack() as cleanup, suppress(KeyboardInterrupt):
+        urls = _serve(cluster, cleanup)
+        report.table(["what", "where", "login"], [(url["what"], url["where"], url["login"]) for url in urls])
+        report.line("These addresses work until you press Ctrl-C.")
+        if report.as_json:
+            report.json({"env": cluster.env, "urls": urls})
+        sys.stdout.flush()
+        while True:
+            signal.pause()
+    return ExitStatus.OK
+
+
+def _pages(cluster: Cluster) -> list[tuple[str, Node, Page]]:
+    """Return the pages that have a login, with role and node. The edges already serve the console and the registry."""
+    return [
+        (role.name, node, page)
+        for role in cluster.roles.values()
+        for node in cluster.with_role(role.name)
+        for page in role.pages
+        if page.secret in role.secrets and not role.site
+    ]
+
+
+def _reach(cluster: Cluster, report: Report) -> None:
+    """Raise an error if no page can work, and warn about each node that SSH does not reach."""
+    from bootstrap.base import paths
+    from bootstrap.cli import _fresh
+    from bootstrap.drivers import _routes
+    from bootstrap.health import _unknown
+    from bootstrap.operations import address
+    from bootstrap.salt import whose_machines
+    from bootstrap.ssh import _tunnel
+
+    nodes = {node.name: str(node.address) for _, node, _ in _pages(cluster)}
+    if not nodes:
+        raise UsageError(f"no role of {cluster.env} has a page with a login", next_step="bootstrap nodes")
+    if not (paths.state_path(cluster.env) / "ca" / "ca.crt").is_file():
+        raise UsageError(
+            f"this computer has no passwords of {cluster.env}",
+            cause="it is not set up, or was set up from another computer",
+            next_step="bootstrap cluster; or else bootstrap state fetch",
+        )
+    _routes.use(cluster)
+    _tunnel.log_in(nodes.values())
+    lost = _unknown.unreachable(cluster)
+    if nodes.keys() <= lost.keys():
+        raise next(iter(lost.values()))
+    for error in lost.values():
+        report.warning(f"{error.what}; each request for its pages tries again")
+    address.follow(cluster)
+    _fresh.ensure(cluster, report)
+    whose_machines.refuse(cluster)
+
+
+def _serve(cluster: Cluster, cleanup: ExitStack) -> list[dict[str, str]]:
+    import ssl
+
+    from bootstrap.base import paths
+    from bootstrap.health.net import Login
+    from bootstrap.ssh._tunnel.pages import Server, Service
+    from bootstrap.state.secrets import Secrets
+
+    folder, secrets = paths.state_path(cluster.env), Secrets(cluster.env)
+    tls = ssl.create_default_context(cafile=str(folder / "ca" / "ca.crt"))
+    servers: dict[str, Server] = {}
+    urls = []
+    for role, node, page in _pages(cluster):
+        if page.secret not in secrets.names():
+            continue  # the role is new in the topology, and does not run yet
+        login = Login(page.user, secrets.value(page.secret))
+        service = Service(str(node.address), page.port, tls if page.scheme == "https" else None, login.header)
+        server = servers[f"{node.address}:{page.port}"] = cleanup.enter_context(Server(service, servers))
+        threading.Thread(target=server.serve_forever, args=(0.1,), daemon=True).start()
+        cleanup.callback(server.shutdown)
+        port = next(each.name for each in cluster.roles[role].ports if each.number == page.port)
+        name = port if len(cluster.roles[role].pages) > 1 else role
+        where = f"http://{server.place}{page.path}"
+        urls.append({"what": f"{name} ({node.name})", "where": where, "login": page.login(folder / "secrets")})
+    return urls
