@@ -24,6 +24,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         ["to nodes with role", "port", "what", "from"],
         [(rule.role, f"{rule.ports}/{rule.protocol}", rule.what, ", ".join(rule.callers)) for rule in found],
     )
+    if firewall.is_ssh_only(cluster):
+        report.line("This computer needs only SSH. At other ports, `operator` means the setting firewall.operators.")
     if report.as_json:
         report.json({"env": cluster.env, "rules": [rule.as_json(cluster) for rule in found]})
     return ExitStatus.OK

@@ -128,7 +128,7 @@ def test_a_thousand_distant_agents_give_their_proofs_over_one_login(site):
             await asyncio.start_server(prove, addresses, proof.PROOF_PORT),
             await asyncio.start_server(greet, addresses, cluster.port("base", "ssh")),
         ):
-            return await asyncio.to_thread(base.check, View(cluster))
+            return await asyncio.to_thread(base.check, View(cluster, seconds=20))
 
     allow_sockets()
     assert {(entry.state, entry.detail) for entry in asyncio.run(check()) if entry.role == "base"} == {("ok", "SSH")}
