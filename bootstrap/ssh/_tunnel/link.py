@@ -68,7 +68,8 @@ class Link:
         if not self.is_open:
             raise NoWayError(self.loss)
         self.used, number = time.monotonic(), next(self._numbers)
-        answer = self._awaited[number] = self._loop.create_future()
+        answer: asyncio.Future[socket.socket] = self._loop.create_future()
+        self._awaited[number] = answer
         self._streams.send(streams.OPEN, number, f"{address} {port} {seconds}".encode())
         try:
             while not (await asyncio.wait([answer], timeout=seconds))[0]:
