@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from bootstrap.artifacts import apt_sources, debian_system
+from bootstrap.artifacts import _image_sources, apt_sources, debian_system
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import ArtifactError, DiskFullError
 from bootstrap.base.process import Progress, run
@@ -64,7 +64,11 @@ _DEBIAN = (debian_system.SCRIPT, Path(debian_system.__file__), Path(apt_sources.
 BUILDERS: Mapping[str, Builder] = {
     "mesos": Builder(_MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "utopia/channels.py")),
     "task-image": Builder(_IMAGE / "task" / "build.py", debian_system.PROGRAMS, (_IMAGE / "task", *_DEBIAN)),
-    "base-image": Builder(_IMAGE / "debian" / "build.py", debian_system.PROGRAMS, (_IMAGE / "debian", *_DEBIAN)),
+    "base-image": Builder(
+        _IMAGE / "debian" / "build.py",
+        debian_system.PROGRAMS,
+        (_IMAGE / "debian", Path(_image_sources.__file__), *_DEBIAN),
+    ),
     "open-files": Builder(paths.CHECKOUT / "packaging" / "open-files" / "build.py", engine.C_COMPILER),
     "service-wheels": Builder(
         _SERVICES / "wheels.py",

@@ -23,7 +23,7 @@ EXCEPTIONS = {
     "local machines": "base/engine.py preflight/host_facts.py operations/rehearsal/start.py drivers/baking.py "
     "drivers/disk.py drivers/docker*.py drivers/image*.py drivers/libvirt.py drivers/qemu*.py drivers/vagrant*.py",
     "builds, which the admin node can do": "artifacts/admin_store.py artifacts/apt_sources.py artifacts/builders.py "
-    "artifacts/fetching.py cli/artifacts.py",
+    "artifacts/_image_sources.py artifacts/fetching.py cli/artifacts.py",
     "creates a mirror": "artifacts/mirror.py artifacts/package_key.py artifacts/package_repository.py",
     "runs restic, which `--via` moves to a host": "backups/source.py ../services/backup/repository/restic.py",
     "runs an application in the developer's Docker": "../utopia/machine/*.py",

@@ -9,18 +9,21 @@ import gzip
 import hashlib
 import io
 import json
+import os
 import sys
 import tarfile
 import tempfile
 from pathlib import Path
 
-from bootstrap.artifacts import apt_sources, debian_system
+from bootstrap.artifacts import _image_sources, apt_sources, debian_system
+from bootstrap.base.errors import ArtifactError
 
 FILE = "utopia-debian_1.tar"
 FOLDER = Path(__file__).parent
 # mmdebstrap installs usrmerge, which needs all of Perl: a quarter of the image.
 _WITHOUT_PERL = """chroot "$1" apt-get --yes purge --autoremove usrmerge perl 'perl-modules-5*' 'libperl5*'"""
 _MERGED = "--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr"  # Debian 12 then needs no usrmerge at all
+_WITHOUT_SOURCES = '--customize-hook=cd "$1/etc/apt" && rm -f sources.list sources.list.d/* && mkdir -m 755 mirrors'
 _LEVEL = 3  # of gzip: a first run waits for this image, and level 6 takes twice as long
 _OCI = "application/vnd.oci.image"
 
@@ -30,17 +33,31 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--output", type=Path, required=True, help="folder for the image")
     target = parser.parse_args().output / FILE
+    try:
+        of_apt = _apt_files()
+    except ArtifactError as error:
+        print(error.what, *error.lines, sep="\n", file=sys.stderr)
+        return 1
     with tempfile.TemporaryDirectory() as scratch:
         system, layer = Path(scratch) / "debian.tar", Path(scratch) / "layer"
         option = _MERGED if apt_sources.release().codename == "bookworm" else f"--customize-hook={_WITHOUT_PERL}"
-        done = debian_system.write(system, FOLDER / "packages", option)
+        done = debian_system.write(system, FOLDER / "packages", option, _WITHOUT_SOURCES)
         if not done.ok:
             print(done.err, file=sys.stderr)
             return 1
-        add(system, "etc/apt/apt.conf.d/60-utopia", apt_sources.acquire_options().encode())
+        for name, content in of_apt.items():
+            add(system, f"etc/apt/{name}", content)
         pack(target, layer, compress(system, layer))
     print(target)
     return 0
+
+
+def _apt_files() -> dict[str, bytes]:
+    release = apt_sources.release()
+    own = apt_sources.of_release(release)
+    is_named = own and apt_sources.FOLDER_VARIABLE in os.environ
+    sources = _image_sources.files(own, release.codename, {} if is_named else _image_sources.public(release.codename))
+    return sources | {"apt.conf.d/60-utopia": apt_sources.acquire_options().encode()}
 
 
 def add(archive: Path, name: str, content: bytes) -> None:
