@@ -86,9 +86,9 @@ class Guest:
             self._process.wait(STOP_SECONDS)
         subprocess.run(["ip", "link", "delete", self._tap], check=True)
 
-    def wait(self) -> None:
+    def wait(self, seconds: float = BOOT_SECONDS) -> None:
         """Wait until it has booted."""
-        eventually(self._ready, BOOT_SECONDS, lambda: f"{self.place.name} did not boot:\n{self._tail()}")
+        eventually(self._ready, seconds, lambda: f"{self.place.name} did not boot:\n{self._tail()}")
 
     def run(self, command: str, *, timeout: float = RUN_SECONDS) -> str:
         """Run a shell command as root and return its output. Fail if it fails."""
@@ -101,14 +101,17 @@ class Guest:
         return " ".join(self.run("cat /etc/ssh/ssh_host_ed25519_key.pub").split()[:2])
 
     def _kernel(self) -> list[str]:
-        place = self.place
         return [
-            *(str(self._disk.kernel / "linux.uml"), f"mem={MEMORY}", "root=/dev/ubda", "rw", "security=apparmor"),
+            *(str(self._disk.kernel / "linux.uml"), "root=/dev/ubda", "rw", "security=apparmor", *self._options()),
             *(f"ubd0={self.folder / 'disk.cow'},{self._disk.image}", f"eth0=tuntap,{self._tap}"),
-            *(f"ip={place.address}::{place.gateway}:255.255.255.0::eth0:off", f"name={place.name}"),
-            f"hostfs={self.folder}",
             *("con=null", "con0=null,fd:1", "ssl=null", "quiet"),
         ]
+
+    def _options(self) -> list[str]:
+        """Return the size of the memory, and the kernel's options that guest_setup.sh needs."""
+        place = self.place
+        network = f"ip={place.address}::{place.gateway}:255.255.255.0::eth0:off"
+        return [f"mem={MEMORY}", network, f"name={place.name}", f"hostfs={self.folder}"]
 
     def _ssh(self) -> list[str]:
         options = ["StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "ConnectTimeout=5", "LogLevel=ERROR"]
@@ -120,7 +123,10 @@ class Guest:
     def _ready(self) -> bool:
         assert self._process is not None
         assert self._process.poll() is None, f"the kernel of {self.place.name} ended:\n{self._tail()}"
-        return run([*self._ssh(), "systemctl is-system-running"], timeout=30).out.strip() in {"running", "degraded"}
+        return run([*self._ssh(), "systemctl is-system-running --wait"], timeout=30).out.strip() in {
+            "running",
+            "degraded",
+        }
 
     @property
     def _console(self) -> Path:

@@ -81,26 +81,26 @@ def _make(disk: Disk, release: Release, machine: str, progress: Progress) -> Non
     """Set up a container of the machine image, and copy its file system."""
     progress("", f"making the disk of a guest with Debian {release.version}")
     name = f"utopia-guest-disk-{disk.folder.stem}"
-    _tool("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(disk.key))
+    tool("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(disk.key))
     with disk.image.open("wb") as file:
         file.truncate(SIZE_GIB << 30)
     with tempfile.TemporaryDirectory(dir=disk.folder) as scratch:
         inputs = Path(scratch) / "inputs"
-        _unpack_kernel(disk, release, inputs, progress)
+        unpack_kernel(disk, release, inputs, progress)
         shutil.copy(disk.key.with_suffix(".pub"), inputs)
         shutil.copy(SETUP, inputs)
         with container(name, machine, inputs):
             docker("exec", name, "sh", f"{INPUTS}/{SETUP.name}", timeout=MAKE_SECONDS)
             root = f"/proc/{docker('inspect', '--format={{.State.Pid}}', name)}/root/mnt"
-            _tool("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", root, str(disk.image))
+            tool("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", root, str(disk.image))
 
 
-def _unpack_kernel(disk: Disk, release: Release, inputs: Path, progress: Progress) -> None:
+def unpack_kernel(disk: Disk, release: Release, inputs: Path, progress: Progress) -> None:
     """Fetch the kernel of the release. Its modules are for the guest, the rest is what this machine runs."""
     packages, root = inputs.with_name("packages"), inputs.with_name("kernel")
     package_repository.fetch([KERNEL, APPARMOR], release, [], packages, progress)
     for archive in (*packages.glob(f"{KERNEL}_*.deb"), *packages.glob("libc6_*.deb")):
-        _tool("dpkg-deb", "--extract", str(archive), str(root))
+        tool("dpkg-deb", "--extract", str(archive), str(root))
     disk.kernel.mkdir()
     for program in PROGRAMS:
         found = root / program
@@ -109,7 +109,7 @@ def _unpack_kernel(disk: Disk, release: Release, inputs: Path, progress: Progres
     shutil.copy(next(packages.glob(f"{APPARMOR}_*.deb")), inputs / "apparmor.deb")
 
 
-def _tool(*words: str) -> None:
+def tool(*words: str) -> None:
     done = run(words, timeout=MAKE_SECONDS)
     assert done.ok, f"{' '.join(words)[:100]} failed: {done.err[-3000:]}"
 
