@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-from dataclasses import replace
 from functools import partial
 
 import pytest
@@ -19,7 +18,7 @@ from bootstrap.base.errors import ExitStatus
 from bootstrap.health.net import ask, get
 from bootstrap.phases import upgrade
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import older, release_record
+from bootstrap.topology import older
 from bootstrap.topology.release_record import Record
 
 pytestmark = pytest.mark.e2e
@@ -126,8 +125,6 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     before = stored()
     is_healthy(lab, lab.old.number)
 
-    if lab.old.number == __version__:
-        mark_as_an_upgrade(lab)
     assert lab.new("plan", "--json").document["upgrade_from"] == lab.old.number
     with lab.undisturbed():
         lab.new("cluster").expect()
@@ -142,13 +139,6 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     if secrets:
         the_old_program_changes_a_secret(lab, folder)
     a_newer_environment_is_refused(lab)
-
-
-def mark_as_an_upgrade(lab):
-    """Until the next release, both tools have one number. With this record, the run takes the steps of an upgrade."""
-    record = replace(release_record.read(lab.name), previous=lab.old.number)
-    lab.on("admin-1", f"printf %s '{record.text()}' >{upgrade.FILE}")
-    release_record.keep(lab.name, record)
 
 
 def called_by_name(lab, name):
@@ -195,14 +185,6 @@ def is_healthy(lab, release):
 
 def is_upgraded(lab):
     """The old tool is refused, a second run changes nothing, and new applications get routes and logs."""
-    if lab.old.number != __version__:  # with today's number, it would install its own services again
-        the_old_tool_is_refused(lab)
-    assert lab.new("cluster", "--json", "--skip", "verify").expect().document["changes"] == 0
-    lab.deploy_talker("after")
-    return is_healthy(lab, __version__)
-
-
-def the_old_tool_is_refused(lab):
     seen = len(events(lab.name))
     refused = lab.old.run("bootstrap", "cluster", *lab.env)
     if lab.old.number in older.FORMATS:  # these releases read no record
@@ -210,6 +192,9 @@ def the_old_tool_is_refused(lab):
     else:
         assert f"install release {__version__}" in refused.expect(ExitStatus.RELEASE).err
     assert len(events(lab.name)) == seen
+    assert lab.new("cluster", "--json", "--skip", "verify").expect().document["changes"] == 0
+    lab.deploy_talker("after")
+    return is_healthy(lab, __version__)
 
 
 def kill_between_two_schedulers(lab):
