@@ -37,7 +37,7 @@ def port(cluster: Cluster) -> Callable[[str], int]:
 
 @pytest.fixture(scope="session")
 def authority(cluster: Cluster) -> Authority:
-    return Authority(cluster.env)
+    return Authority(cluster.env, cluster)
 
 
 @pytest.fixture(scope="session")

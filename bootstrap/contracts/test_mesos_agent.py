@@ -101,7 +101,7 @@ def test_authentication(node: Node, port: int) -> None:
 @early
 def test_data_folders(node: Node, cluster: Cluster) -> None:
     """Requests about data folders need the certificate of a console"""
-    ca = Authority(cluster.env).ca_path
+    ca = Authority(cluster.env, cluster).ca_path
     answer = get(str(node.address), cluster.port(ROLE, "data"), "/v1/data", ca=ca, seconds=SECONDS)
     assert answer.status == 403, f"a request without a certificate is answered with {answer.status}"
 
@@ -109,7 +109,7 @@ def test_data_folders(node: Node, cluster: Cluster) -> None:
 @early
 def test_exec(node: Node, cluster: Cluster) -> None:
     """A command in a container needs the certificate of a console"""
-    ca = Authority(cluster.env).ca_path
+    ca = Authority(cluster.env, cluster).ca_path
     answer = send("POST", str(node.address), cluster.port(ROLE, "data"), "/v1/exec", ca=ca, seconds=SECONDS)
     assert answer.status == 403, f"a request without a certificate is answered with {answer.status}"
 

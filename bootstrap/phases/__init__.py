@@ -154,7 +154,7 @@ class Context:
         """Return the environment's CA."""
         from bootstrap.state.certificates import Authority
 
-        return Authority(self.cluster.env)
+        return Authority(self.cluster.env, self.cluster)
 
     @property
     def artifacts(self) -> Mapping[str, Artifact]:

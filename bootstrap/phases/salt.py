@@ -63,6 +63,7 @@ class _Bootstrap:
 
     def run(self) -> PhaseResult:
         key_record.create_first_key(self.context)
+        self.context.authority.permit(self.context.cluster.domain)
         wanted = salt_wanted.derive(self.context, self.nodes, self.repository)
         with ThreadPoolExecutor(max_workers=2) as pool:
             asked = pool.submit(self._ask, self.nodes, _PATIENT_SECONDS)

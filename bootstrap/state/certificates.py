@@ -16,11 +16,14 @@ from typing import TYPE_CHECKING
 
 from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
+from bootstrap.state import _name_constraints
 from utopia import atomic, pem_file
 
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
     from cryptography.x509 import CertificateBuilder, GeneralName, Name
+
+    from bootstrap.topology.model import Cluster
 
 CA_DAYS = 3650
 LEAF_DAYS = 825  # the longest time that common TLS clients accept
@@ -31,9 +34,10 @@ _OWN = ("ca", "next.ca", "previous.ca")  # names of files that belong to no node
 
 
 class Authority:
-    """The CA of one environment. It is created on first use."""
+    """The CA of one environment. It is created on first use. With `cluster`, a new CA is limited to its names."""
 
-    def __init__(self, env: str) -> None:
+    def __init__(self, env: str, cluster: Cluster | None = None) -> None:
+        self._cluster = cluster
         self._env = env
         self._folder = paths.state_dir(env) / "ca"
         self._folder.mkdir(mode=0o700, exist_ok=True)
@@ -69,6 +73,13 @@ class Authority:
             if x509.load_pem_x509_certificate(each).public_key() == public:
                 return each
         raise self._lost(self.ca_path)
+
+    def permit(self, domain: str) -> None:
+        """Add a corrected domain to a limited CA. Its key stays, so its certificates remain valid."""
+        issuer = self.issuer_pem
+        names = _name_constraints.permitted(issuer)
+        if names and domain not in names:
+            self._trust(self.ca_pem.replace(issuer, self._self_signed(self._key(), [domain, *names])))
 
     def create_next(self) -> None:
         """Create the CA that will replace this one. Nothing trusts it yet."""
@@ -114,7 +125,7 @@ class Authority:
         return crt.read_bytes(), key.read_bytes()
 
     def _renew(self, node: str, names: list[GeneralName]) -> None:
-        certificate, private = self._sign(node, names)
+        certificate, private = self._sign(node, _name_constraints.usable(names, self.issuer_pem))
         atomic.write(self._folder / f"{node}.key", private)
         atomic.write(self._folder / f"{node}.crt", certificate)
 
@@ -161,16 +172,23 @@ class Authority:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
         left = certificate.not_valid_after_utc - _now()
         return (
-            set(names) == set(wanted)
+            set(names) == set(_name_constraints.usable(wanted, self.issuer_pem))
             and left > datetime.timedelta(days=RENEW_DAYS)
             and private.public_key() == certificate.public_key()
         )
 
     def _make(self, stem: str) -> None:
-        from cryptography import x509
         from cryptography.hazmat.primitives.asymmetric import ec
 
         key = ec.generate_private_key(ec.SECP256R1())
+        names = _name_constraints.wanted(self._cluster) if self._cluster else []
+        # The key first: after an interruption between the two, both are created again, and nothing trusts them yet.
+        atomic.write(self._folder / f"{stem}.key", _key_pem(key))
+        atomic.write(self._folder / f"{stem}.crt", self._self_signed(key, names))
+
+    def _self_signed(self, key: EllipticCurvePrivateKey, names: list[str]) -> bytes:
+        from cryptography import x509
+
         name = _name(ca_name(self._env))
         usage = x509.KeyUsage(
             key_cert_sign=True,
@@ -185,9 +203,9 @@ class Authority:
         )
         builder = _builder(name, name, key, CA_DAYS).add_extension(usage, critical=True)
         builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-        # The key first: after an interruption between the two, both are created again, and nothing trusts them yet.
-        atomic.write(self._folder / f"{stem}.key", _key_pem(key))
-        atomic.write(self._folder / f"{stem}.crt", _sign(builder, key))
+        if names:
+            builder = builder.add_extension(x509.NameConstraints(map(x509.DNSName, names), None), critical=True)
+        return _sign(builder, key)
 
     def _sign(self, node: str, names: list[GeneralName]) -> tuple[bytes, bytes]:
         from cryptography import x509
@@ -207,7 +225,7 @@ class Authority:
 
 
 def is_previous(env: str, checksum: str) -> bool:
-    """Return whether a SHA-256 is that of `ca.crt` before its last change in a rotation that is under way."""
+    """Return whether a SHA-256 is that of `ca.crt` before its last change, by a running rotation or `permit`."""
     path = paths.state_path(env) / "ca" / "previous.ca.crt"
     return path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest() == checksum
 

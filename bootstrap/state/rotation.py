@@ -86,7 +86,9 @@ def other_passwords(env: str) -> dict[str, str]:
     return {name: new if secrets.value(name) == old else old for name, (old, new) in values.items()}
 
 
-def begin(env: str, asked: Sequence[str], names: Sequence[str], alternating: Collection[str]) -> None:
+def begin(
+    env: str, asked: Sequence[str], names: Sequence[str], alternating: Collection[str], ca: Authority | None = None
+) -> None:
     """Create the new values. They count only once the record exists. `alternating`: passwords whose user changes."""
     record, secrets = Record(tuple(asked), tuple(names), OFFER, rotated=read(env).rotated), Secrets(env)
     for name, old in secrets.values(record.passwords).items():
@@ -94,7 +96,7 @@ def begin(env: str, asked: Sequence[str], names: Sequence[str], alternating: Col
         atomic.write(_path(env, name, "old"), old)
         atomic.write(_path(env, name, "new"), passwords.generate() + passwords.SECOND * second)
     if CA in names:
-        Authority(env).create_next()
+        (ca or Authority(env)).create_next()
     _write(env, record)
 
 

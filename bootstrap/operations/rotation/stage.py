@@ -13,7 +13,8 @@ def run(context: Context, phase: RotationPhase) -> PhaseResult:
     """Enter the stage. The phases of roles that follow bring it to the services."""
     env = context.cluster.env
     if not rotation.read(env).stage:
-        rotation.begin(env, phase.asked, phase.names, [name for name, row in table.TABLE.items() if row.alternates])
+        alternating = [name for name, row in table.TABLE.items() if row.alternates]
+        rotation.begin(env, phase.asked, phase.names, alternating, context.authority)
         context.share_state()  # else the next run could take back the edits of `enter`, and keep its new record
     rotation.enter(env, phase.name, lambda: salt_keys.renew(env, phase.nodes))
     context.forget_salt()  # its password and its CA may have changed
