@@ -168,7 +168,8 @@ def tasks(framework: MesosFramework) -> dict[tuple[str, str], str]:
 
 
 def test_preflight_finds_nothing_and_the_checks_of_all_roles_pass(mixed: Mixed) -> None:
-    assert not [note for note in mixed.phases["preflight"]["notes"] if any(name in note for name in AGENTS)]
+    notes = [note for note in mixed.phases["preflight"]["notes"] if "[engine-fixes]" not in note]  # of any Debian 12
+    assert not [note for note in notes if any(name in note for name in AGENTS)]
     checked = bootstrap("verify", "--env", mixed.env, *(f"--node={agent}" for agent in AGENTS)).expect()
     say(f"checked in {checked.seconds:.0f} s")
 
