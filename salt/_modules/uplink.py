@@ -6,7 +6,7 @@ ROOT = Path("/")
 _USUAL = 1500
 
 
-def first_docker_settings():
+def first_docker_settings() -> dict[str, int]:
     """Return the MTU for a daemon.json that we write for the first time. Afterwards it stays, like a key of the owner.
 
     An engine of ours is left alone: it would restart, and keep its network while containers run.
@@ -17,7 +17,7 @@ def first_docker_settings():
     return {"mtu": mtu} if not is_ours and (mtu := _mtu()) < _USUAL else {}
 
 
-def _mtu():
+def _mtu() -> int:
     """Return the smallest MTU of the interfaces that lead to a router."""
     rows = [line.split() for line in (ROOT / "proc/net/route").read_text(encoding="utf-8").splitlines()[1:]]
     names = {name for name, destination, gateway, *_ in rows if int(gateway, 16) or not int(destination, 16)}
