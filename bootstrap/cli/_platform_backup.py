@@ -16,6 +16,7 @@ from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli import _fresh
 from bootstrap.cli import _guard as guard
+from bootstrap.health import _without_login
 from bootstrap.operations import LATEST, address
 from bootstrap.phases import Context
 from bootstrap.phases.execute import Outcome
@@ -39,6 +40,7 @@ def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatu
     if args.remove:
         action = f"removes the backup {args.remove} for good"
         guard.confirm(cluster.env, production=cluster.production, action=action, given=args.yes)
+    _without_login.log_in_or_go_direct(cluster)
     address.follow(cluster)
     _fresh.ensure(cluster, report)
     whose_machines.refuse(cluster)

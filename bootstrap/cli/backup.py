@@ -98,7 +98,7 @@ def chosen(args: argparse.Namespace) -> tuple[View, dict[str, Keeper]]:
     from bootstrap import backups
     from bootstrap.cli import _fresh
     from bootstrap.cli.verify import known
-    from bootstrap.health import View, status
+    from bootstrap.health import View, _without_login, status
     from bootstrap.operations import address
     from bootstrap.salt import whose_machines
     from bootstrap.topology import config
@@ -113,6 +113,7 @@ def chosen(args: argparse.Namespace) -> tuple[View, dict[str, Keeper]]:
             + paths.doc("operate/backup.md"),
             next_step="bootstrap nodes",
         )
+    _without_login.log_in_or_go_direct(cluster)
     address.follow(cluster)
     _fresh.ensure(cluster, Report())
     whose_machines.refuse(cluster)

@@ -33,13 +33,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the state. Return status 14 if there is a problem."""
     from bootstrap.cli import _fresh
-    from bootstrap.drivers import _routes
-    from bootstrap.health import status
+    from bootstrap.health import _without_login, status
     from bootstrap.operations import address
     from bootstrap.topology import config
 
     cluster = config.load(args.env)
-    _routes.log_in(cluster)
+    _without_login.log_in_or_go_direct(cluster)
     address.follow(cluster)
     _fresh.ensure(cluster, report)
     found = status.ask(cluster)

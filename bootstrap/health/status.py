@@ -13,8 +13,7 @@ from typing import Any
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
-from bootstrap.drivers import _routes
-from bootstrap.health import STOPPED, Health, View, _unknown, backup, notices
+from bootstrap.health import STOPPED, Health, View, _unknown, _without_login, backup, notices
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
@@ -86,7 +85,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     view = View(
         older_defaults.as_running(cluster), operator(cluster.env), SECONDS + surveying, logins=logins(cluster.env)
     )
-    _routes.log_in(view.cluster)
+    _without_login.log_in_or_go_direct(view.cluster)
     lost = _unknown.unreachable(cluster)
     borne = {"base", *(role for node in cluster.nodes for role in node.roles)}
     checks = {role: check for role, check in health.checks().items() if role in borne}

@@ -165,6 +165,7 @@ class Connections:
         connection.client.set_missing_host_key_policy(paramiko.RejectPolicy())
         if connection.client.get_host_keys().lookup(known_hosts.lookup_name(machine)) is None:
             raise ssh_errors.no_key(machine, self.known)
+        begun = time.monotonic()
         try:
             connection.open()
         except paramiko.BadHostKeyException as error:
@@ -176,7 +177,8 @@ class Connections:
             if not answers or isinstance(error, paramiko.AuthenticationException):
                 raise
             # Paramiko reads each key file as RSA, ECDSA and Ed25519, and raises the error of its last attempt.
-            raise paramiko.AuthenticationException("no key was accepted") from error
+            late = " before the timeout" if time.monotonic() - begun >= CONNECT_SECONDS else ""
+            raise paramiko.AuthenticationException(f"no key was accepted{late}") from error
         return connection
 
 

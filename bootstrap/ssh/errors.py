@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -80,7 +81,9 @@ def no_root(machine: Machine, status: int, lines: Sequence[str]) -> OperatorErro
     """Return the error for sudo's refusal, with its reason."""
     output = " ".join(lines)
     cause, step = "see the lines above", f"log in as {machine.user} and try `sudo true`"
-    if machine.user == "root":
+    if asked := re.search(r'Please login as the user "([\w.-]+)"', output):  # cloud-init's disable_root
+        cause, step = "the provider's image has another login", f"write `user: {asked[1]}` under driver in cluster.yaml"
+    elif machine.user == "root":
         cause, step = "commands cannot be run there at all", "log in and find out why"
     elif status == 127:
         cause, step = "sudo is not installed there", "as root: apt-get install sudo; or let us in as root"

@@ -32,13 +32,20 @@ _LOGIN_SECONDS = 60.0  # the longest that logins put a deadline off
 _lock = threading.Lock()
 _ways: dict[str, tuple[str, ways.Way]] = {}  # address -> environment, way
 _links: dict[str, Links] = {}  # by environment
+_given_up: set[str] = set()  # environments
 
 
 def route(env: str, through_ssh: Mapping[str, ways.Way], direct: Iterable[str] = ()) -> None:
     """Set how addresses are reached. Earlier ones stay, because an operation also visits nodes that leave."""
     for address in direct:
         _ways.pop(address, None)
-    _ways.update({address: (env, way) for address, way in through_ssh.items()})
+    _ways.update({address: (env, way) for address, way in through_ssh.items() if env not in _given_up})
+
+
+def give_up(env: str) -> None:
+    """Call all addresses of an environment directly from now on."""
+    _given_up.add(env)
+    route(env, {}, [address for address, (owner, _) in _ways.items() if owner == env])
 
 
 @contextmanager
@@ -123,6 +130,7 @@ def time_left(begun: float, seconds: float) -> float:
 def close() -> None:
     """Close all links, and forget all ways."""
     _ways.clear()
+    _given_up.clear()
     while _links:
         _loop().call_soon_threadsafe(_links.popitem()[1].close)
 

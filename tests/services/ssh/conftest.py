@@ -34,7 +34,8 @@ class Server(socketserver.ThreadingTCPServer):
 
 
 class Site:
-    def __init__(self, sshd, folder, cleanup):
+    def __init__(self, sshd, folder, cleanup, direct):
+        self.direct = direct
         self.sshd, self.folder, self.cleanup, self.relays, self.requests = sshd, folder, cleanup, {}, []
 
     def create(self, roles_of, *, round_trip=0.0, settings=None, **access):
@@ -137,6 +138,6 @@ def site(sshd_package, tmp_path, monkeypatch):
 
     monkeypatch.setattr(socket.socket, "connect", only_ssh)
     with closing(Sshd(sshd_package, "DisableForwarding yes", "MaxSessions 2")) as sshd, ExitStack() as cleanup:
-        yield Site(sshd, tmp_path, cleanup)
+        yield Site(sshd, tmp_path, cleanup, direct)
         _tunnel.close()
     assert not direct

@@ -6,6 +6,7 @@ import asyncio
 import json
 
 import pytest
+from free_ports import free_port
 
 from bootstrap import cli
 from bootstrap.health import View, base, proof, status
@@ -133,3 +134,25 @@ def test_a_thousand_distant_agents_give_their_proofs_over_one_login(site):
     allow_sockets()
     assert {(entry.state, entry.detail) for entry in asyncio.run(check()) if entry.role == "base"} == {("ok", "SSH")}
     assert site.relays["agents"].connections == 0
+
+
+@pytest.mark.parametrize(
+    ("access", "ssh_only", "translated", "works"),
+    [
+        ({"user": "stranger"}, False, False, True),
+        ({"key": "missing"}, False, False, True),
+        ({"user": "stranger"}, True, False, False),
+        ({"user": "stranger"}, False, True, False),
+        ({"port": free_port()}, False, False, False),
+    ],
+)
+def test_only_an_admitted_computer_without_a_login_calls_directly(site, capsys, access, ssh_only, translated, works):
+    cluster = start(site, {"admin-1": ("admin", *CONTROL)}, settings={"firewall": {"ssh_only": ssh_only}}, **access)
+    site.serve(cluster.nodes[0].address, cluster.port("base", "ssh"), lambda asker: asker.sendall(b"SSH-2.0-"))
+    if not translated:
+        (site.folder / "config").write_text(f"HostName {cluster.driver_settings['hosts']['admin-1'].pop('address')}\n")
+        cluster.driver_settings["ssh_config"] = str(site.folder / "config")
+    for _ in range(2):
+        assert problems(cluster) == (set() if works else {("base", "admin-1", "unknown")})
+    assert (capsys.readouterr().err.count("calls the services directly"), bool(site.direct)) == (works, works)
+    site.direct.clear()
