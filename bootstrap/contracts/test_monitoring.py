@@ -72,9 +72,9 @@ def test_parts(node: Node, cluster: Cluster, made: Plan, metrics_of_node: Mappin
     assert ("zookeeper" in parts) == ("zookeeper" in node.roles)
     assert ("containers" in parts) == ("docker" in node.roles)
     assert ("log-shipper" in parts) == ("logs" in node.roles)
-    assert {labels["port"] for labels, value in found["utopia_certificate_valid"] if value == 1} == {
-        port.rpartition(":")[2] for port in own["tls_ports"]
-    }
+    valid = {labels["port"] for labels, value in found["utopia_certificate_valid"] if value == 1}
+    wrong = valid ^ {port.rpartition(":")[2] for port in own["tls_ports"]}
+    assert not wrong, f"the certificate is unread, invalid or unexpected at port {', '.join(sorted(wrong))}"
 
 
 def test_relays(node: Node, cluster: Cluster, made: Plan, metrics_of_node: Mapping[str, Answer]) -> None:

@@ -184,7 +184,11 @@ def _metrics(cluster: Cluster, nodes: Sequence[Node], made: Plan) -> PerNode[dic
                 found = get(addresses[name], own["port"], path, login=login, ca=ca, seconds=node_facts.SECONDS)
                 late = found.status == http.HTTPStatus.BAD_GATEWAY or PART_DOWN.search(found.body)
                 empty = path == "/elasticsearch" and INDEX_HEALTH not in found.body
-                if not (late or empty) or time.monotonic() > until:
+                # The exporter leaves out a port whose handshake is late.
+                unread = path == "/metrics" and 0 < found.body.count(b"utopia_certificate_valid{") < len(
+                    own["tls_ports"]
+                )
+                if not (late or empty or unread) or time.monotonic() > until:
                     return found
                 time.sleep(0.5)
 
