@@ -101,6 +101,18 @@ def database(request):
     docker.attempt(["volume", "rm", made.volume])
 
 
+def test_a_base_with_only_a_sources_list_gets_both_releases(tmp_path):
+    """Release 0.4.0 built such a base on Ubuntu."""
+    docker_engine.ensure(lambda _node, _text: None)
+    lines = """awk '/^URIs:/ {uri = $2} /^Suites:/ {for (i = 2; i <= NF; i++) print "deb", uri, $i, "main"}'"""
+    convert = f"for file in $(ls); do {lines} $file >>../sources.list; rm $file; done"
+    (tmp_path / "Dockerfile").write_text(f"FROM {base()}\nRUN cd /etc/apt/sources.list.d; {convert}\n")
+    docker.run(["build", "--tag=utopia-test-debian:list", str(tmp_path)], what="no base image")
+    for version in ENGINES["redis"].versions:
+        built = building.build("redis", version, "utopia-test-debian:list", docker.silent)
+        assert f"v={version}." in docker.run(["run", "--rm", built, "redis-server", "--version"], what="no Redis")
+
+
 def test_a_kill_a_new_password_and_a_restore(database):
     with database.running():
         database.add(TEXT)

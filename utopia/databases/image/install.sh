@@ -7,14 +7,18 @@ own=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 
 cd /etc/apt/sources.list.d
 if [ -n "${MIRROR:-}" ]; then
-    rm -f ./*.sources
+    rm -f ./*.sources ./*.list ../sources.list
     printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\n\n' \
         "$MIRROR" "$own" "$MIRROR-security" "$own-security" >mirror.sources
 fi
-sources=$(sed -s '$G' ./*.sources)
+# The image has its sources in either of apt's two formats.
+stanzas=$(find . -name '*.sources' -exec sed -s '$G' {} +)
+lines=$(find . .. -maxdepth 1 -name '*.list' -exec sed -s '$G' {} +)
 for package; do
     release=${package#*/}
-    [ "$release" = "$own" ] || echo "$sources" | sed "/^Suites:/s/$own/$release/g" >"$release.sources"
+    [ "$release" != "$own" ] || continue
+    echo "$stanzas" | sed "/^Suites:/s/$own/$release/g" >"$release.sources"
+    echo "$lines" | sed "s/ $own/ $release/" >"$release.list"
 done
 apt-get update --error-on=any -o Acquire::Languages=none -o Dir::Cache::pkgcache=/tmp/apt.bin
 
