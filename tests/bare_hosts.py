@@ -1,4 +1,4 @@
-"""Run containers as bare Debian 12 hosts, to test installations over SSH.
+"""Run containers as bare Debian hosts, to test installations over SSH.
 
 Nothing of ours is in them: the base file system of packaging/image/base.sh (systemd, sshd, sudo, Python), an account
 that may use sudo, and a host key of each one's own. Their network has no route to anywhere, unless a test asks for
@@ -25,6 +25,7 @@ from bootstrap.drivers.docker import CGROUP_V2_MARK
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
 from bootstrap.drivers.docker_machine import BOOT, boot_arguments
 from bootstrap.ssh import file_tree
+from bootstrap.topology.debian import Release
 
 LABEL = "utopia.bare"
 JUMP = "jump-1"
@@ -76,9 +77,13 @@ def hosts_of(topology: Path, *, password: Iterable[str] = ()) -> list[Bare]:
 
 
 class BareHosts:
-    """The hosts of one name, on one network. `host_keys`: name -> the key that it will show."""
+    """The hosts of one name, on one network. `host_keys`: name -> the key that it will show.
 
-    def __init__(self, name: str, network: str, jump_address: str, folder: Path) -> None:
+    Without a `release`, they run that of this machine.
+    """
+
+    def __init__(self, name: str, network: str, jump_address: str, folder: Path, release: Release | None = None):
+        self.release = release or apt_sources.release()
         self.name, self.network, self.jump_address, self.folder = name, network, jump_address, folder
         self.key = folder / "operator_key"
         self.host_keys: dict[str, str] = {}
@@ -87,7 +92,7 @@ class BareHosts:
         """Create all hosts and the jump host, and wait until they answer. `routed`: they reach what we reach."""
         self.remove()
         engine.ensure(_quiet)
-        reference = ensure_image()
+        reference = ensure_image(self.release)
         self.folder.mkdir(parents=True, exist_ok=True)
         if not self.key.exists():
             subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.key)], check=True)
@@ -98,17 +103,20 @@ class BareHosts:
             keys = pool.map(lambda host: self._boot(host, reference), wanted)
             self.host_keys = {host.name: key for host, key in zip(wanted, keys, strict=True)}
 
-    def add_computer(self, name: str, address: str, *options: str) -> str:
-        """Start a container without systemd in the hosts' network, and return its name. `options`: of Docker."""
-        place = [f"--name={self.container(name)}", f"--network={self._net}", f"--ip={address}"]
-        place += [f"--hostname={name}", f"--label={LABEL}={self.name}"]
-        docker("run", "--detach", *place, *options, ensure_image(), "sleep", "infinity", timeout=120)
-        return self.container(name)
+    def connect(self, container: str, address: str) -> None:
+        """Give another container an address in the hosts' network."""
+        docker("network", "connect", f"--ip={address}", self._net, container)
+
+    def install(self, host: str, *packages: str) -> None:
+        """Install packages of Debian on a host with a route."""
+        self.give_sources(host)
+        script = f"apt-get update -qq && apt-get install -qq --no-install-recommends {' '.join(packages)}"
+        docker("exec", "--env=DEBIAN_FRONTEND=noninteractive", self.container(host), "sh", "-c", script, timeout=900)
 
     def give_sources(self, host: str) -> None:
         """Give a host this machine's sources of Debian, its settings for downloads, and the CAs that it adds."""
         files = {
-            "/etc/apt/sources.list.d/debian.sources": apt_sources.of_release(apt_sources.release()),
+            "/etc/apt/sources.list.d/debian.sources": apt_sources.of_release(self.release),
             "/etc/apt/apt.conf.d/50-site": apt_sources.acquire_options(),
             "/etc/dpkg/dpkg.cfg.d/disposable": "force-unsafe-io\n",
         }
@@ -162,7 +170,7 @@ class BareHosts:
         arguments += [f"--label={LABEL}={self.name}", *boot_arguments(cgroup_v2=CGROUP_V2_MARK.exists())]
         arguments += ["--volume=/var/lib/docker"] if host.nested else []
         arguments += [f"--memory={host.memory}", f"--memory-swap={host.memory}"] if host.memory else []
-        docker("run", "--detach", *arguments, reference, timeout=120)
+        docker("run", "--pull=never", "--detach", *arguments, reference, timeout=120)
         deadline = time.monotonic() + BOOT_SECONDS
         while attempt("exec", name, "systemctl", "is-system-running").out.strip() not in {"running", "degraded"}:
             assert time.monotonic() < deadline, f"{name} did not boot: {attempt('logs', '--tail=20', name).tail()}"
@@ -174,9 +182,9 @@ class BareHosts:
         return done.out.strip()
 
 
-def ensure_image() -> str:
+def ensure_image(release: Release | None = None) -> str:
     """Return the image of a bare host. Build it once, from Debian's base system."""
-    base = image.base_reference(_quiet)
+    base = image.base_reference(_quiet, release)
     script = _CONTAINER_SH.read_text() + _INSTALL
     reference = f"utopia-bare:{hashlib.sha256(f'{base}{script}'.encode()).hexdigest()[:16]}"
     name = f"utopia-bare-image-{reference.partition(':')[2]}"

@@ -42,7 +42,7 @@ def captured(nodes: Sequence[str]) -> Iterator[list[Stream]]:
     streams: list[Stream] = []
     with recorded([["docker", "exec", "-i", container(NAME, node)] for node in nodes]) as frames:
         yield streams
-    streams += [stream for of_node in frames for stream in _streams(of_node)]
+    streams += [stream for of_node in frames for stream in streams_of(of_node)]
 
 
 @contextmanager
@@ -85,7 +85,7 @@ def _frames(file: IO[bytes]) -> Iterator[bytes]:
         yield file.read(struct.unpack("!I", size)[0])
 
 
-def _streams(frames: Iterable[bytes]) -> list[Stream]:
+def streams_of(frames: Iterable[bytes]) -> list[Stream]:
     """Join the segments of each connection, so that a text is also found across two packets."""
     parts: dict[bytes, list[bytes]] = {}
     for frame in frames:

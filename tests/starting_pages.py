@@ -1,7 +1,6 @@
 """The commands of the manual's starting pages, for the tests that run them."""
 
 import re
-import shlex
 
 from bootstrap.base import paths
 
@@ -12,8 +11,9 @@ def blocks(page):
     return re.findall(r"^```sh\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
 
 
-def one_host(name, host):
-    """Return the words of `init`, `cluster` and `status`, with the reader's own environment and host."""
-    own = {"prod": name, "root@10.20.0.10": host}
-    lines = blocks("own-machines")[0].splitlines()
-    return [[own.get(word, word) for word in shlex.split(line, comments=True)] for line in lines]
+def one_host(repository, host):
+    """Return the README's commands for one host, with the reader's own values for its two placeholders."""
+    text = (paths.CHECKOUT / "README.md").read_text()
+    block = re.search(r"^    pip install .*?\n\n", text, re.MULTILINE | re.DOTALL)[0]
+    block = block.replace("<this repository>", repository).replace("203.0.113.10", host)
+    return [line.partition("#")[0].strip() for line in block.strip().splitlines()]

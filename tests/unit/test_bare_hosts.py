@@ -11,7 +11,7 @@ def test_parts_that_need_the_image_together_build_it_once(monkeypatch, tmp_path)
     images, builds = set(), []
     has_base, second_look = threading.Barrier(2, timeout=30), threading.Barrier(2, timeout=0.5)
 
-    def base_reference(_progress):
+    def base_reference(_progress, _release):
         has_base.wait()
         return "base:1"
 
