@@ -93,6 +93,7 @@ def laptop(network: RentedNetwork, readme: dict[str, str], installed: list[str],
     with network.captured(link):
         laptop.type(f"{readme['init']} --lab", "")  # the default domain
         shown = laptop.type(readme["cluster"], "yes")  # the host's key
+    say("laptop: " + ", ".join(map(" ".join, re.findall(r"\[(\S+)\] \d+ changes? \((\d+)", shown))))
     assert known_hosts.fingerprint(network.provider.host_keys[HOST]).split()[1] in shown
     assert "checks passed" in shown
     return laptop
