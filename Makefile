@@ -57,8 +57,8 @@ site: docs
 	@$(PYTEST) -q
 
 pictures: .venv/ready  ## the pictures of the dashboard in docs/; needs the running cluster local
-	@$(BIN)/python tests/pictures_of_local.py
-	@$(BIN)/python tests/pictures.py
+	@$(BIN)/python tests/screenshots/pictures_of_local.py
+	@$(BIN)/python tests/screenshots/pictures.py
 
 unit: unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler
 
@@ -71,13 +71,13 @@ services-agents services-scheduler services-console services-router services-oth
 	@$(PYTEST) -q --durations=25
 
 basic-programs: .venv/ready
-	@$(BIN)/python tests/programs.py --basic
+	@$(BIN)/python tests/harness/programs.py --basic
 
 programs: .venv/ready
-	@$(BIN)/python tests/programs.py
+	@$(BIN)/python tests/harness/programs.py
 
 guest-disks: .venv/ready  ## what `make guest` boots
-	@$(BIN)/python tests/guest_disk.py
+	@$(BIN)/python tests/labs/guest_disk.py
 
 guest: .venv/ready  ## a host with its own kernel and cgroup v2 joins the cluster `local`, and leaves it again
 	@$(PYTEST) -v --durations=25

@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 from ansible_peer import ROLES, machines, playbook, tasks
 from bench_cluster import Cost, converged, measured, table, topology
-from lab import bootstrap
+from labs.lab import bootstrap
 
 from bootstrap.base import paths
 from bootstrap.topology import config, plan

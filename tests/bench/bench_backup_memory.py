@@ -23,9 +23,11 @@ from tempfile import TemporaryDirectory
 ROOT = Path(__file__).parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 
-import backup_data  # noqa: E402
-import backup_site  # noqa: E402
-import data_agent  # noqa: E402
+from labs import (  # noqa: E402
+    backup_data,
+    backup_site,
+)
+from real_servers import data_agent  # noqa: E402
 
 MIB = 1 << 20
 SMALL, IN_A_FOLDER = 16 * 1024, 1000

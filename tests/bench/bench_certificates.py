@@ -16,9 +16,9 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests"), str(ROOT / "tests/services/router")]
 
-import company_ca  # noqa: E402 - after the path is known
+from real_servers.small_zookeeper import ZooKeeper  # noqa: E402
 from router_lab import Edge, Marathon, Tasks, task, until, vhost  # noqa: E402
-from small_zookeeper import ZooKeeper  # noqa: E402
+from samples import company_ca  # noqa: E402 - after the path is known
 from tls_lab import shows, verified, with_tls  # noqa: E402
 
 MANY, CHANGES, RELOADS, BOUND = 1000, 50, 7, 2.0

@@ -22,7 +22,7 @@ from typing import Any
 import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from lab import bootstrap, say
+from labs.lab import bootstrap, say
 
 from bootstrap.base import paths
 

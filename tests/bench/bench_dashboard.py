@@ -39,10 +39,10 @@ from bench_scheduler import (  # noqa: E402 - after the path is known
     process,
     zookeeper,
 )
-from dashboard_pages import paths  # noqa: E402
-from large_platform import deploy, index, metrics, router  # noqa: E402
+from clients.dashboard_pages import paths  # noqa: E402
 from simulated_master import HOST, SICK, nothing, receive, simulate  # noqa: E402
-from small_console import small_console, token_of  # noqa: E402
+from stand_ins.large_platform import deploy, index, metrics, router  # noqa: E402
+from stand_ins.small_console import small_console, token_of  # noqa: E402
 
 from services.common.zookeeper.connection import Connection  # noqa: E402
 from services.console.pages.session import COOKIE  # noqa: E402

@@ -18,8 +18,8 @@ from typing import NamedTuple
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
-import clean_machine
-from older_release import COMMITS
+from harness import clean_machine
+from labs.older_release import COMMITS
 
 from bootstrap import __version__
 from bootstrap.base import engine, paths

@@ -26,9 +26,9 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from bench_scheduler import Scheduler, application, percentile, process, until, zookeeper
-from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedTask
 from simulated_master import agent, receive
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedTask
 
 AIM_SECONDS = 5.0  # for 99 % of the jobs
 START_SECONDS, RUN_SECONDS = 0.2, 10.0

@@ -12,8 +12,8 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from lab import bootstrap, on_node
-from marathon_api import IMAGE, MarathonApi
+from clients.marathon_api import IMAGE, MarathonApi
+from labs.lab import bootstrap, on_node
 
 from bootstrap.health.tls import ca_of
 from bootstrap.state.secrets import Secrets

@@ -19,7 +19,7 @@ from pathlib import Path
 from statistics import median
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from links_network import AGENT, FAR, LinksNetwork
+from labs.links_network import AGENT, FAR, LinksNetwork
 
 from services.common import links
 from services.scheduler.definitions.app import App

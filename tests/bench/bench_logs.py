@@ -12,8 +12,8 @@ from datetime import datetime
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from lab import SPEC, bootstrap, on_node, wait_for
-from marathon_api import IMAGE
+from clients.marathon_api import IMAGE
+from labs.lab import SPEC, bootstrap, on_node, wait_for
 
 from bootstrap.health import log_index
 from bootstrap.health.log_index import LogIndex

@@ -20,7 +20,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-import salt_venv
+from harness import salt_venv
 
 GROWTH, ADDITION = 1.2, 0.1  # of the cost per node; of a first run
 APART = ("unshare", "--net", "--mount", "--uts", "--pid", "--fork", "--kill-child", "--mount-proc")

@@ -19,11 +19,11 @@ from contextlib import ExitStack
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-import lab
 from beside_nomad import nomad, work
 from beside_nomad.machines import Machines, on_host
 from beside_nomad.ours import Utopia
 from beside_nomad.results import Results
+from labs import lab
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.topology import config

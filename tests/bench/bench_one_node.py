@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from lab import SPEC, Run, bootstrap, changed_copy, say
+from labs.lab import SPEC, Run, bootstrap, changed_copy, say
 
 from bootstrap.topology import config
 

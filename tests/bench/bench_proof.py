@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from lab import SPEC, on_node
+from labs.lab import SPEC, on_node
 
 from bootstrap.topology import config
 from bootstrap.topology.firewall import PROOF_PORT

@@ -15,9 +15,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "services" / "registry"))
-from free_ports import free_port
+from harness.free_ports import free_port
+from real_servers.small_zookeeper import ZooKeeper
 from registry_lab import AGENT, HOST, STORAGE_CONFIG, Registry, digest
-from small_zookeeper import ZooKeeper
 
 MIB, ROUNDS, AT_ONCE = 256, 5, 4
 

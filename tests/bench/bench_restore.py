@@ -18,10 +18,10 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-import backup_lab
-from backup_lab import BackupLab
-from lab import Run
-from restore_lab import OLD, Shop, move, restore
+from labs import backup_lab
+from labs.backup_lab import BackupLab
+from labs.lab import Run
+from labs.restore_lab import OLD, Shop, move, restore
 
 FACTOR = 1.5
 

@@ -18,8 +18,8 @@ from pathlib import Path
 import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from marathon_api import IMAGE, SERVER
-from steady_client import SteadyClient
+from clients.marathon_api import IMAGE, SERVER
+from loads.steady_client import SteadyClient
 
 EDGE = ("127.0.0.1", 10080)  # published by the environment `local`
 ROUNDS = 3

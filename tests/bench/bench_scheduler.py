@@ -2,7 +2,8 @@
 
     python tests/bench/bench_scheduler.py [--agents N] [--apps N] [--tasks N] [--launch N] [--rounds N] [--profile FILE]
 
-The scheduler is a process of its own and so is the Mesos master (tests/mesos_simulator.py); a client asks the API
+The scheduler is a process of its own and so is the Mesos master (tests/stand_ins/mesos_simulator.py);
+a client asks the API
 all the time, as routers and people would. Prints metrics and ratios of one session, since absolute times of shared
 machines say little: how long the steps take, the API's p50 and p99 in each, memory over rounds of launches.
 
@@ -35,7 +36,7 @@ from typing import Any
 import aiohttp
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from free_ports import free_port
+from harness.free_ports import free_port
 from simulated_master import HOST, nothing, simulate
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -2,7 +2,8 @@
 
     bench_ssh.py [5 20 40]
 
-Every machine is a container without anything of ours (tests/bare_hosts.py), so the first run brings Salt and sets the
+Every machine is a container without anything of ours (tests/labs/bare_hosts.py),
+so the first run brings Salt and sets the
 host up; packages come from a mirror that the admin node serves. Prints seconds per phase, and per node. A number that
 this host cannot carry (inotify instances, memory) is named and left out; 5,000 nodes are planned, not made.
 """
@@ -19,8 +20,8 @@ from typing import Any
 import yaml
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
-from bare_hosts import Bare, BareHosts
-from lab import bootstrap
+from labs.bare_hosts import Bare, BareHosts
+from labs.lab import bootstrap
 
 from bootstrap.preflight import host_facts
 from bootstrap.topology import config, plan

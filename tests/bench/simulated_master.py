@@ -6,8 +6,8 @@ import asyncio
 from multiprocessing.connection import Connection
 
 from aiohttp import web
-from mesos_simulator import MesosSimulator, runs
-from simulated_agent import SimulatedAgent
+from stand_ins.mesos_simulator import MesosSimulator, runs
+from stand_ins.simulated_agent import SimulatedAgent
 
 HOST = "127.0.0.1"
 SICK = 20

@@ -12,11 +12,11 @@ from pathlib import Path
 
 import parts
 import pytest
-import runtime_folder
-from lab import SPEC, bootstrap, changed_copy, healthy, say, wait_for
-from marathon_api import MarathonApi
-from steady_client import PAUSE_SECONDS
-from steady_load import Load, marathon_of, steady_load
+from clients.marathon_api import MarathonApi
+from harness import runtime_folder
+from labs.lab import SPEC, bootstrap, changed_copy, healthy, say, wait_for
+from loads.steady_client import PAUSE_SECONDS
+from loads.steady_load import Load, marathon_of, steady_load
 
 from bootstrap.topology import config
 from bootstrap.topology.model import Cluster

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from lab import say
-from marathon_api import MarathonApi, web_app
-from steady_client import SteadyClient
-from waiting import eventually
+from clients.marathon_api import MarathonApi, web_app
+from harness.waiting import eventually
+from labs.lab import say
+from loads.steady_client import SteadyClient
 
 from bootstrap.topology.model import Cluster
 

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from marathon_api import IMAGE, SERVER
-from steady_client import SteadyClient
-from waiting import eventually
+from clients.marathon_api import IMAGE, SERVER
+from harness.waiting import eventually
+from loads.steady_client import SteadyClient
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 

@@ -9,11 +9,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
-from backup_lab import BackupLab
-from lab import wait_for
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
+from labs.lab import wait_for
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

@@ -1,6 +1,7 @@
 """Existing hosts in a closed network: production's topology in small, over SSH, with no source but a mirror.
 
-The hosts are containers without anything of ours (tests/bare_hosts.py): an account that may use sudo, one of them with
+The hosts are containers without anything of ours (tests/labs/bare_hosts.py): an account that may use sudo,
+one of them with
 a password, a host key of each one's own, behind a jump host, no route to anywhere. Their packages, Salt, archives and
 images come from one mirror, which is made, checked, imported into an empty cache, and served by the admin node.
 It starts with one member of the log index, and an older release of it.
@@ -19,12 +20,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import prod_in_small
 import pytest
 import yaml
-from bare_hosts import PASSWORD, BareHosts, hosts_of
-from lab import Run, bootstrap, say, wait_for
-from log_index import ROLE, LogIndex, Writer
+from clients.log_index import ROLE, LogIndex, Writer
+from labs import prod_in_small
+from labs.bare_hosts import PASSWORD, BareHosts, hosts_of
+from labs.lab import Run, bootstrap, say, wait_for
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

@@ -6,12 +6,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-import canary_app
 import pytest
 import yaml
-from lab import say
-from steady_client import SteadyClient
-from waiting import eventually
+from harness.waiting import eventually
+from labs.lab import say
+from loads import canary_app
+from loads.steady_client import SteadyClient
 
 from utopia.errors import Exit
 

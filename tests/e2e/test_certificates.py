@@ -5,11 +5,11 @@ from __future__ import annotations
 import base64
 import json
 
-import backup_lab
 import pytest
-from company_ca import CA, issue, shown
-from self_signed import certificate
-from waiting import eventually
+from harness.waiting import eventually
+from labs import backup_lab
+from samples.company_ca import CA, issue, shown
+from samples.self_signed import certificate
 
 from bootstrap.state.secrets import Secrets
 from utopia import atomic

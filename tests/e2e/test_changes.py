@@ -6,7 +6,7 @@ import datetime
 import time
 
 import pytest
-from lab import NAME, SPEC, bootstrap, on_node, say, wait_for
+from labs.lab import NAME, SPEC, bootstrap, on_node, say, wait_for
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

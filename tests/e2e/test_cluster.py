@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 import pytest
-from lab import SPEC, bootstrap, events, healthy, in_phase, on_node, say, start, wait_for
+from labs.lab import SPEC, bootstrap, events, healthy, in_phase, on_node, say, start, wait_for
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.topology.model import Cluster, Node

@@ -6,12 +6,11 @@ import json
 import shlex
 import subprocess
 
-import backup_lab
-import lab
 import pytest
-from locked_packages import installed
-from openid_provider import FOLDER
-from self_signed import certificate
+from harness.locked_packages import installed
+from labs import backup_lab, lab
+from real_servers.openid_provider import FOLDER
+from samples.self_signed import certificate
 
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import console

@@ -10,13 +10,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
 import yaml
-from backup_lab import BackupLab
-from company_registry import USER, CompanyRegistry
-from webhook_receiver import Receiver
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
+from real_servers.company_registry import USER, CompanyRegistry
+from stand_ins.webhook_receiver import Receiver
 
 from bootstrap.state.secrets import Secrets
 from utopia import atomic

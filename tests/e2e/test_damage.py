@@ -8,9 +8,9 @@ from __future__ import annotations
 import time
 
 import pytest
-from lab import SPEC, bootstrap, on_node, say, wait_for
-from marathon_api import web_app
-from steady_client import SteadyClient
+from clients.marathon_api import web_app
+from labs.lab import SPEC, bootstrap, on_node, say, wait_for
+from loads.steady_client import SteadyClient
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.health import proof

@@ -13,11 +13,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
 import yaml
-from backup_lab import BackupLab
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
 
 from utopia.errors import Exit
 from utopia.names import data_folder

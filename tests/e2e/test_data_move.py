@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from lab import NAME, on_node, say, wait_for
-from marathon_api import IMAGE, MarathonApi
+from clients.marathon_api import IMAGE, MarathonApi
+from labs.lab import NAME, on_node, say, wait_for
 
 from bootstrap.contracts.test_registry import PULL
 from bootstrap.health import proof

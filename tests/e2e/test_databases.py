@@ -9,10 +9,10 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-import backup_lab
 import pytest
 import yaml
-from waiting import eventually
+from harness.waiting import eventually
+from labs import backup_lab
 
 from bootstrap.base import paths
 from utopia.errors import Exit

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from lab import SPEC, bootstrap, on_node, say
+from labs.lab import SPEC, bootstrap, on_node, say
 
 from bootstrap.drivers import image
 from bootstrap.topology import debian

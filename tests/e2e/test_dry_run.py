@@ -12,10 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import salt_venv
-from bare_hosts import BOOT_SECONDS, LABEL, ensure_image
-from lab import say
-from more_topologies import with_aggregators
+from harness import salt_venv
+from labs.bare_hosts import BOOT_SECONDS, LABEL, ensure_image
+from labs.lab import say
+from samples.more_topologies import with_aggregators
 
 from bootstrap.base import engine, paths
 from bootstrap.drivers.docker import CGROUP_V2_MARK

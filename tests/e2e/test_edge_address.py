@@ -14,10 +14,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
-from backup_lab import BackupLab
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.health.net import UnansweredError, send

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 
 import pytest
-from lab import NAME, SPEC, bootstrap, on_node, say, wait_for
-from log_index import ROLE, LogIndex, Writer
+from clients.log_index import ROLE, LogIndex, Writer
+from labs.lab import NAME, SPEC, bootstrap, on_node, say, wait_for
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.topology.model import Cluster

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from lab import BOOTSTRAP, NAME, SPEC, Run, bootstrap, container, on_node, wait_for
+from labs.lab import BOOTSTRAP, NAME, SPEC, Run, bootstrap, container, on_node, wait_for
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

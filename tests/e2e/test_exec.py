@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from marathon_api import IMAGE
-from waiting import eventually
+from clients.marathon_api import IMAGE
+from harness.waiting import eventually
 
 from bootstrap.topology.model import Cluster
 

@@ -11,10 +11,10 @@ import time
 from collections.abc import Callable, Iterator
 
 import pytest
-from lab import NAME, SPEC, bootstrap, container, events, in_phase, on_node, say, start, wait_for
-from marathon_api import Json, MarathonApi, UnavailableError, web_app
-from steady_client import SteadyClient
-from waiting import eventually
+from clients.marathon_api import Json, MarathonApi, UnavailableError, web_app
+from harness.waiting import eventually
+from labs.lab import NAME, SPEC, bootstrap, container, events, in_phase, on_node, say, start, wait_for
+from loads.steady_client import SteadyClient
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.topology.model import Cluster

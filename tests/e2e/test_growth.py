@@ -16,17 +16,16 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-import encrypted_cluster
-import growing
-import lab
 import pytest
 import yaml
-from backup_lab import BackupLab
-from growing import FIRST
-from log_index import LogIndex
-from marathon_api import web_app
-from steady_client import SteadyClient
-from steady_load import APP, HOST, marathon_of, served
+from clients import encrypted_cluster
+from clients.log_index import LogIndex
+from clients.marathon_api import web_app
+from labs import growing, lab
+from labs.backup_lab import BackupLab
+from labs.growing import FIRST
+from loads.steady_client import SteadyClient
+from loads.steady_load import APP, HOST, marathon_of, served
 
 from bootstrap.base import paths
 from bootstrap.health.net import get

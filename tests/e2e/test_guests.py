@@ -1,6 +1,7 @@
 """Hosts with cgroup v2 and a kernel of their own join the environment `local` over SSH.
 
-This runs after all other tests of `local` (`make guest`). The guests are slow (tests/guest.py), so they get only the
+This runs after all other tests of `local` (`make guest`). The guests are slow (tests/labs/guest.py),
+so they get only the
 roles that depend on the kernel, and tasks are launched together. At the end they leave, and `local` is as before.
 """
 
@@ -14,12 +15,12 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
-import guest_disk
 import pytest
-from guest import Guest, Place
-from lab import NAME, SPEC, Run, bootstrap, changed_copy, healthy, say, wait_for
-from marathon_api import IMAGE, MarathonApi, web_app
-from waiting import eventually
+from clients.marathon_api import IMAGE, MarathonApi, web_app
+from harness.waiting import eventually
+from labs import guest_disk
+from labs.guest import Guest, Place
+from labs.lab import NAME, SPEC, Run, bootstrap, changed_copy, healthy, say, wait_for
 
 from bootstrap.contracts.mesos_framework import MesosFramework
 from bootstrap.drivers.docker_cli import inspect

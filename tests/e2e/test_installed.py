@@ -1,6 +1,7 @@
 """A closed network without a checkout. tests/e2e/test_laptop.py covers the rest of an installation.
 
-The hosts have no route (tests/bare_hosts.py). So the installed tool creates a mirror, and the tool from that mirror
+The hosts have no route (tests/labs/bare_hosts.py). So the installed tool creates a mirror,
+and the tool from that mirror
 sets up the hosts. UTOPIA_E2E_INSTALLED: the third number of their network 172.30.N.0/24.
 """
 
@@ -16,9 +17,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from bare_hosts import JUMP, USER, Bare, BareHosts
-from installation import Installation, build_wheel, run
-from lab import say
+from labs.bare_hosts import JUMP, USER, Bare, BareHosts
+from labs.installation import Installation, build_wheel, run
+from labs.lab import say
 
 from bootstrap.artifacts import tools
 from bootstrap.ssh import known_hosts

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from lab import bootstrap, events, in_phase, say, start
+from labs.lab import bootstrap, events, in_phase, say, start
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.topology import config, plan

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from marathon_api import IMAGE
-from terminal import Terminal
-from waiting import eventually
+from clients.marathon_api import IMAGE
+from clients.terminal import Terminal
+from harness.waiting import eventually
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly, pytest.mark.usefixtures("local")]
 

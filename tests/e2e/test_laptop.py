@@ -1,7 +1,7 @@
 """The README's commands, from a laptop to a rented host. Then what a company adds: a jump host, states and backups.
 
-The laptop has no root, compiler or cache, and knows neither our names nor our CA (tests/laptop.py). It reaches the
-host at a translated address, on three ports (tests/rented_network.py).
+The laptop has no root, compiler or cache, and knows neither our names nor our CA (tests/labs/laptop.py). It reaches the
+host at a translated address, on three ports (tests/labs/rented_network.py).
 UTOPIA_E2E_LAPTOP: the third number of the network 172.30.N.0/24. The next one is used too.
 """
 
@@ -13,16 +13,16 @@ import re
 import secrets
 from collections.abc import Iterator
 
-import host_memory
 import pytest
 import yaml
-from bare_hosts import JUMP, USER
-from lab import say
-from laptop import HOME, REPOSITORY, Laptop
-from marathon_api import IMAGE, SERVER
-from packet_capture import Stream
-from rented_network import HOST, LAPTOP, RentedNetwork
-from starting_pages import one_host
+from clients import host_memory
+from clients.marathon_api import IMAGE, SERVER
+from clients.packet_capture import Stream
+from labs.bare_hosts import JUMP, USER
+from labs.lab import say
+from labs.laptop import HOME, REPOSITORY, Laptop
+from labs.rented_network import HOST, LAPTOP, RentedNetwork
+from samples.starting_pages import one_host
 
 from bootstrap.ssh import known_hosts
 from utopia.names import data_folder

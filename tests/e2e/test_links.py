@@ -11,11 +11,11 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-import link_probe
 import pytest
 import yaml
-from lab import SPEC, bootstrap, on_node, say, wait_for
-from marathon_api import UnavailableError
+from clients.marathon_api import UnavailableError
+from labs.lab import SPEC, bootstrap, on_node, say, wait_for
+from loads import link_probe
 
 from utopia.errors import Exit
 

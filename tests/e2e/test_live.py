@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from marathon_api import IMAGE, SERVER
-from steady_client import SteadyClient
-from terminal import Terminal
-from waiting import eventually
+from clients.marathon_api import IMAGE, SERVER
+from clients.terminal import Terminal
+from harness.waiting import eventually
+from loads.steady_client import SteadyClient
 
 from bootstrap.topology.model import Cluster
 

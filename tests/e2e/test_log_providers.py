@@ -15,14 +15,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
 import yaml
-from backup_lab import BackupLab
-from fluent_repository import publish
-from log_index import LogIndex
-from marathon_api import IMAGE
+from clients.log_index import LogIndex
+from clients.marathon_api import IMAGE
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
+from stand_ins.fluent_repository import publish
 
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.base.errors import ExitStatus

@@ -14,8 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 import pytest
-from lab import on_node, say, wait_for
-from marathon_api import MarathonApi
+from clients.marathon_api import MarathonApi
+from labs.lab import on_node, say, wait_for
 
 from bootstrap.health import log_index
 from bootstrap.health.log_index import LogIndex

@@ -13,14 +13,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
 import yaml
-from backup_lab import BackupLab
-from marathon_api import IMAGE, SERVER, MarathonApi, UnavailableError
-from steady_client import SteadyClient
-from steady_load import marathon_of
+from clients.marathon_api import IMAGE, SERVER, MarathonApi, UnavailableError
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
+from loads.steady_client import SteadyClient
+from loads.steady_load import marathon_of
 
 from bootstrap.artifacts.store import file_sha256
 from bootstrap.state.secrets import Secrets

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from lab import say
+from labs.lab import say
 
 from bootstrap.base import paths
 

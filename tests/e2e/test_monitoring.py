@@ -12,7 +12,7 @@ from urllib.parse import quote
 
 import pytest
 from cryptography import x509
-from lab import NAME, SPEC, bootstrap, on_node, say, wait_for
+from labs.lab import NAME, SPEC, bootstrap, on_node, say, wait_for
 
 from bootstrap.base import paths
 from bootstrap.health.net import Login, UnansweredError, get

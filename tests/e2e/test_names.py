@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from lab import container, on_node
-from marathon_api import IMAGE
+from clients.marathon_api import IMAGE
+from labs.lab import container, on_node
 
 from bootstrap.topology.model import Cluster
 

@@ -16,12 +16,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import debian_packages
-import new_relic_receiver
 import pytest
-from more_topologies import with_originals
-from single_machine import SHARED, Machine, booted
-from waiting import eventually
+from harness.waiting import eventually
+from labs.single_machine import SHARED, Machine, booted
+from samples import debian_packages
+from samples.more_topologies import with_originals
+from stand_ins import new_relic_receiver
 
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.base import paths

@@ -8,9 +8,9 @@ from copy import deepcopy
 from typing import Any
 
 import pytest
-from lab import NAME, SPEC, Run, bootstrap, container, healthy, on_node, say, wait_for
-from marathon_api import web_app
-from steady_load import GROUP, Load
+from clients.marathon_api import web_app
+from labs.lab import NAME, SPEC, Run, bootstrap, container, healthy, on_node, say, wait_for
+from loads.steady_load import GROUP, Load
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from lab import NAME, SPEC, bootstrap, container, events, in_phase, on_node, say, start, wait_for
+from labs.lab import NAME, SPEC, bootstrap, container, events, in_phase, on_node, say, start, wait_for
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

@@ -5,9 +5,9 @@ import time
 from contextlib import contextmanager
 
 import pytest
-from lab import NAME, container, healthy, on_node, say, wait_for
-from marathon_api import UnavailableError
-from steady_load import APP, served
+from clients.marathon_api import UnavailableError
+from labs.lab import NAME, container, healthy, on_node, say, wait_for
+from loads.steady_load import APP, served
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 

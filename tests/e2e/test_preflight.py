@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 import yaml
-from bare_hosts import BareHosts, hosts_of
-from lab import Run, bootstrap, say
+from labs.bare_hosts import BareHosts, hosts_of
+from labs.lab import Run, bootstrap, say
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.drivers.docker_cli import inspect

@@ -7,10 +7,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import link_probe
 import pytest
 import yaml
-from lab import on_node, wait_for
+from labs.lab import on_node, wait_for
+from loads import link_probe
 
 from utopia.console import environments
 from utopia.console.client import Console

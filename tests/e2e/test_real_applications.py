@@ -12,8 +12,8 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from terminal import Terminal
-from waiting import eventually
+from clients.terminal import Terminal
+from harness.waiting import eventually
 
 from bootstrap.base import paths
 from bootstrap.topology.model import Cluster

@@ -13,13 +13,12 @@ from operator import itemgetter
 from pathlib import Path
 from typing import Any
 
-import backup_lab
-import lab
 import pytest
 import yaml
-from backup_lab import BackupLab
-from log_index import LogIndex
-from waiting import eventually
+from clients.log_index import LogIndex
+from harness.waiting import eventually
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
 
 from bootstrap.backups import service
 from bootstrap.backups.source import Source

@@ -16,12 +16,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-import backup_lab
-import lab
 import pytest
-from backup_lab import BackupLab
-from restore_lab import OLD, Shop, from_destination, move, restore
-from waiting import eventually
+from harness.waiting import eventually
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
+from labs.restore_lab import OLD, Shop, from_destination, move, restore
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 from kazoo.client import KazooClient
 from kazoo.security import make_digest_acl_credential
-from lab import SPEC, bootstrap, events, in_phase, on_node, say, start, wait_for
-from steady_load import APP, Load
+from labs.lab import SPEC, bootstrap, events, in_phase, on_node, say, start, wait_for
+from loads.steady_load import APP, Load
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

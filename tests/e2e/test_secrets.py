@@ -20,9 +20,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from lab import NAME, SPEC, bootstrap, container, events, healthy, in_phase, on_node, say, start, wait_for
-from marathon_api import IMAGE, MarathonApi
-from packet_capture import captured
+from clients.marathon_api import IMAGE, MarathonApi
+from clients.packet_capture import captured
+from labs.lab import NAME, SPEC, bootstrap, container, events, healthy, in_phase, on_node, say, start, wait_for
 
 from bootstrap.base import paths
 from bootstrap.health.net import Login, get

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from starting_pages import blocks
+from samples.starting_pages import blocks
 
 from bootstrap.base import paths
 

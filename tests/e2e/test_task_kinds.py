@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from lab import on_node
-from marathon_api import IMAGE, Json, MarathonApi, RefusedError
-from waiting import eventually
+from clients.marathon_api import IMAGE, Json, MarathonApi, RefusedError
+from harness.waiting import eventually
+from labs.lab import on_node
 
 from bootstrap.health.tls import ca_of
 from bootstrap.state.secrets import Secrets

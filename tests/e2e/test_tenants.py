@@ -14,9 +14,9 @@ from contextlib import ExitStack
 from typing import Any
 
 import pytest
-from lab import on_node
-from marathon_api import IMAGE, MarathonApi, web_app
-from waiting import eventually
+from clients.marathon_api import IMAGE, MarathonApi, web_app
+from harness.waiting import eventually
+from labs.lab import on_node
 
 from bootstrap.health.net import Answer, Login, send
 from bootstrap.health.tls import ca_of

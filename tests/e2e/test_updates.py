@@ -7,10 +7,10 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-import debian_packages
 import pytest
-from lab import NAME, SPEC, Run, bootstrap, container, events, in_phase, on_node, say, start, wait_for
-from steady_load import APP, Load
+from labs.lab import NAME, SPEC, Run, bootstrap, container, events, in_phase, on_node, say, start, wait_for
+from loads.steady_load import APP, Load
+from samples import debian_packages
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.topology.model import Cluster

@@ -6,11 +6,11 @@ from functools import partial
 
 import pytest
 import yaml
-from lab import events, in_phase, say, start, wait_for
-from marathon_api import IMAGE, RefusedError, UnavailableError
-from older_release import OlderRelease
+from clients.marathon_api import IMAGE, RefusedError, UnavailableError
+from labs.lab import events, in_phase, say, start, wait_for
+from labs.older_release import OlderRelease
+from labs.upgrade_lab import UpgradeLab
 from releases.comparing import losses
-from upgrade_lab import UpgradeLab
 
 from bootstrap import __version__
 from bootstrap.base import paths

@@ -13,8 +13,8 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from lab import Run, bootstrap, say, wait_for
-from vagrant_lab import run_vagrant
+from labs.lab import Run, bootstrap, say, wait_for
+from labs.vagrant_lab import run_vagrant
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus

@@ -8,12 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-import backup_lab
-import encrypted_cluster
-import lab
 import pytest
-from backup_lab import BackupLab
-from steady_load import steady_load
+from clients import encrypted_cluster
+from labs import backup_lab, lab
+from labs.backup_lab import BackupLab
+from loads.steady_load import steady_load
 
 from bootstrap.topology import config
 

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
-import backup_lab
 import pytest
-from backup_lab import BackupLab
-from lab import say, wait_for
-from marathon_api import web_app
-from steady_client import SteadyClient
-from steady_load import marathon_of
+from clients.marathon_api import web_app
+from labs import backup_lab
+from labs.backup_lab import BackupLab
+from labs.lab import say, wait_for
+from loads.steady_client import SteadyClient
+from loads.steady_load import marathon_of
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.contracts.zookeeper_session import may_write, session

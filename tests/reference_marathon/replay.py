@@ -11,8 +11,8 @@ import http.client
 import json
 from typing import Any
 
+from harness.waiting import eventually
 from reference_marathon.comparison import FOLDER, differences, load, missing_metrics, refused, whole
-from waiting import eventually
 
 Json = Any
 SETTLED_SECONDS = 60.0

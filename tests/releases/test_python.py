@@ -12,7 +12,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 import pytest
-from older_release import COMMITS
+from labs.older_release import COMMITS
 from releases import files
 from releases.probes import python
 

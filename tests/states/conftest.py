@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import salt_venv
-from more_topologies import one_host, with_aggregators, with_backup, with_originals
+from harness import salt_venv
+from samples.more_topologies import one_host, with_aggregators, with_backup, with_originals
 
 from bootstrap.base import paths
 from bootstrap.topology import component_settings, config, plan

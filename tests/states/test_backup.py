@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from golden_files import GOLDEN, expected
-from more_topologies import with_backup
-from self_signed import certificate
+from harness.golden_files import GOLDEN, expected
+from samples.more_topologies import with_backup
+from samples.self_signed import certificate
 
 from bootstrap.base import paths
 from services.backup import settings as service

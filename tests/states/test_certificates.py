@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 
-import backup_lab
-from company_ca import ROOT
+from labs import backup_lab
+from samples.company_ca import ROOT
 
 from bootstrap.base import paths
 from services.router import settings

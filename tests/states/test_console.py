@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 
-from lab import changed_copy
-from self_signed import certificate
+from labs.lab import changed_copy
+from samples.self_signed import certificate
 
 from bootstrap.base import paths
 from bootstrap.topology import config, console, plan

@@ -8,7 +8,7 @@ import textwrap
 
 import pytest
 import yaml
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.base import paths
 from bootstrap.topology import config

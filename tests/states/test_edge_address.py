@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from salt_module import load
+from harness.salt_module import load
 
 FILTER = "/etc/utopia/firewall.nft"
 

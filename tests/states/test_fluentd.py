@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 import pytest
-from golden_files import GOLDEN, expected
-from more_topologies import with_aggregators, with_originals
+from harness.golden_files import GOLDEN, expected
+from samples.more_topologies import with_aggregators, with_originals
 
 from bootstrap.base import paths
 

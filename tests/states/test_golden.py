@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from golden_files import GOLDEN, expected
+from harness.golden_files import GOLDEN, expected
 
 NODES = [
     *("local/admin-1", "local/control-1", "local/agent-1", "local/edge-1"),

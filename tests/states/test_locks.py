@@ -9,7 +9,7 @@ from importlib import metadata
 from pathlib import Path
 
 import pytest
-import salt_venv
+from harness import salt_venv
 from packaging.requirements import Requirement
 
 from bootstrap.artifacts import tools

@@ -7,8 +7,8 @@ import json
 import subprocess
 
 import pytest
-from company_registry import helper
-from more_topologies import with_settings
+from real_servers.company_registry import helper
+from samples.more_topologies import with_settings
 
 from bootstrap.base import paths
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from operator_folder import add, enter, init, write
+from labs.operator_folder import add, enter, init, write
 
 from bootstrap.base import paths
 from bootstrap.phases import Context

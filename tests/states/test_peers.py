@@ -5,9 +5,9 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-import salt_module
 import yaml
-from more_topologies import with_aggregators, with_backup
+from harness import salt_module
+from samples.more_topologies import with_aggregators, with_backup
 
 from bootstrap.base import paths
 from bootstrap.phases import Context, peers

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
-from more_topologies import one_host, with_backup
+from samples.more_topologies import one_host, with_backup
 
 from bootstrap.base import paths
 

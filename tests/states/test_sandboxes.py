@@ -7,7 +7,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from golden_files import GOLDEN
+from harness.golden_files import GOLDEN
 
 from bootstrap.base import paths
 

@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-import salt_venv
+from harness import salt_venv
 
 from bootstrap.base import paths
 

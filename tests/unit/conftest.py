@@ -7,9 +7,9 @@ import gc
 import os
 import time
 
-import runtime_folder
+from harness import runtime_folder
+from harness.patient_loop import Policy
 from hypothesis import HealthCheck, settings
-from patient_loop import Policy
 
 settings.register_profile("patient", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("patient")

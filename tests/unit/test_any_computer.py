@@ -39,7 +39,7 @@ NAMES = re.compile(
 )
 PLACES = re.compile(r"/(proc|sys|dev/shm|etc/os-release)(/\S*)?")
 STARTERS = re.compile(r"subprocess\.\w+|(process\.)?(run|stream|started)")
-PROGRAMS = {"ssh", "sh", "rm"}  # tests/laptop.py has these alone
+PROGRAMS = {"ssh", "sh", "rm"}  # tests/labs/laptop.py has these alone
 
 
 def findings(tree: ast.AST) -> Iterator[str]:

@@ -4,7 +4,7 @@ import contextlib
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-import bare_hosts
+from labs import bare_hosts
 
 
 def test_parts_that_need_the_image_together_build_it_once(monkeypatch, tmp_path):

@@ -8,8 +8,8 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-import clean_machine
 import pytest
+from harness import clean_machine
 
 from bootstrap.base import paths
 
@@ -36,7 +36,7 @@ def test_ci_runs_the_tests_with_an_empty_cache_and_no_state(tmp_path: Path) -> N
     environment = {**os.environ, **developers, **folders, "PATH": f"{tmp_path}/bin:{os.environ['PATH']}"}
     done = subprocess.run([tmp_path / "checkout/.ci/run"], env=environment, check=False)
     assert done.returncode == 3, "the status of the tests"
-    clean = "python tests/clean_machine.py"
+    clean = "python tests/harness/clean_machine.py"
     ready, before, test, chosen, after = (tmp_path / "log").read_text().splitlines()
     assert (ready, before, test, after) == ("make PYTHON=/usr/bin/python3 .venv/ready", clean, "make test", clean)
     assert all(Path(folder).is_relative_to(tmp_path / "temporary") for folder in chosen.split())

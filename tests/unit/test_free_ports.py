@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import socket
 
-import free_ports
 import pytest
+from harness import free_ports
 
 
 def test_a_port_that_is_taken_on_any_address_is_not_free(monkeypatch):

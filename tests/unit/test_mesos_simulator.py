@@ -9,8 +9,8 @@ from typing import Any, Self
 import aiohttp
 import orjson
 import pytest
-from mesos_simulator import MesosSimulator
-from simulated_agent import Json, SimulatedAgent
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import Json, SimulatedAgent
 
 Work = Callable[["Scheduler"], Awaitable[None]]
 

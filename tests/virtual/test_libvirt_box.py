@@ -11,8 +11,8 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from lab import Run, bootstrap, say
-from vagrant_lab import run_vagrant
+from labs.lab import Run, bootstrap, say
+from labs.vagrant_lab import run_vagrant
 
 from bootstrap.drivers import vagrant_cli
 

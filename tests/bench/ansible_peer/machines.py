@@ -10,7 +10,7 @@ import tarfile
 from collections.abc import Iterable
 from pathlib import Path
 
-from lab import container, on_node
+from labs.lab import container, on_node
 
 from ansible_peer.tasks import File, State
 

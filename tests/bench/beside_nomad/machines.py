@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-import lab
-from marathon_api import Json
+from clients.marathon_api import Json
+from labs import lab
 
 from bootstrap.topology.model import Cluster
 

@@ -7,8 +7,8 @@ import time
 from pathlib import Path
 from typing import Any
 
-from backup_servers import from_conda_forge
-from marathon_api import Json
+from clients.marathon_api import Json
+from real_servers.backup_servers import from_conda_forge
 
 from beside_nomad.machines import HERE, IMAGE, LABEL, Agent, on_host, until
 

@@ -8,10 +8,10 @@ import sys
 import time
 from pathlib import Path
 
-import marathon_api
 import yaml
-from steady_client import SteadyClient
-from steady_load import marathon_of
+from clients import marathon_api
+from loads.steady_client import SteadyClient
+from loads.steady_load import marathon_of
 
 from beside_nomad.machines import HERE, IMAGE, LABEL, Machines, on_host, until
 

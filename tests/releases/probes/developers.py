@@ -20,7 +20,7 @@ from releases.comparing import Names, keys
 from releases.probes import laptop, settings
 from releases.probes.declared import ROOT, module
 from releases.probes.platform import Platform, routes_of, running, until
-from self_signed import certificate
+from samples.self_signed import certificate
 
 PASSWORD = "only an example for tests"
 FILE = "name: cart\nteam: shop\nimage: example/cart:1\nport: 8080\nhealth: /health\nconfig: {CURRENCY: EUR}\n"
@@ -61,7 +61,7 @@ class Console:
         )
 
     async def start(self, logins: Any = None) -> None:
-        from simulated_log_index import SimulatedLogIndex
+        from stand_ins.simulated_log_index import SimulatedLogIndex
 
         platform, self.index = self._platform, SimulatedLogIndex()
         urls = (platform.marathon_url, platform.router_url, f"http://{platform.mesos.address}")

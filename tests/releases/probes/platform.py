@@ -15,13 +15,13 @@ from unittest import mock
 import aiohttp
 from aiohttp import web
 from aiohttp.test_utils import TestServer
-from free_ports import free_port
-from mesos_simulator import MesosSimulator
+from harness.free_ports import free_port
 from releases.probes import laptop
 from releases.probes.declared import module
 from releases.probes.tree import Tree
-from simulated_agent import SimulatedAgent, SimulatedTask
-from simulated_haproxy import HAProxy
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedAgent, SimulatedTask
+from stand_ins.simulated_haproxy import HAProxy
 
 from services.router import settings as router_settings
 from services.router.api.server import application

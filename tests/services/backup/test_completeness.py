@@ -4,9 +4,9 @@ import time
 from dataclasses import replace
 from types import SimpleNamespace
 
-import live_platform
 import pytest
-from backup_site import SECTIONS, Site
+from labs.backup_site import SECTIONS, Site
+from samples import live_platform
 
 from services.backup import commands, parts, status, take
 from services.backup.parts import Contents, Source

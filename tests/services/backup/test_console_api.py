@@ -12,11 +12,11 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from types import SimpleNamespace
 
-import backup_data
 import pytest
-from backup_site import ONLY_LAST, Site
-from free_ports import free_port
-from waiting import eventually
+from harness.free_ports import free_port
+from harness.waiting import eventually
+from labs import backup_data
+from labs.backup_site import ONLY_LAST, Site
 
 from services.backup import console_api, server, take
 from services.backup.data import history

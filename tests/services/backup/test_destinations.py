@@ -8,11 +8,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-import backup_servers
 import paramiko
 import pytest
-from backup_site import ONLY_LAST, Site
-from free_ports import free_port
+from harness.free_ports import free_port
+from labs.backup_site import ONLY_LAST, Site
+from real_servers import backup_servers
 
 from bootstrap.base import paths
 from services.backup.repository import errors

@@ -14,10 +14,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-import backup_servers
 import pytest
-from backup_site import ONLY_LAST, Site
-from waiting import eventually
+from harness.waiting import eventually
+from labs.backup_site import ONLY_LAST, Site
+from real_servers import backup_servers
 
 from bootstrap.base import engine, paths
 from services.backup import commands, retention, status, store
@@ -26,7 +26,8 @@ from services.backup.repository.restic import Restic
 
 pytestmark = pytest.mark.services
 HANGS = """
-import json, pathlib, random, sys, backup_site
+import json, pathlib, random, sys
+from labs import backup_site
 def blocks():
     yield random.Random(2).randbytes(24_000_000)
     print("sent", flush=True)

@@ -9,10 +9,10 @@ import ssl
 from pathlib import Path
 
 import pytest
-import self_signed
-from backup_site import Site
-from free_ports import free_port, listens
-from waiting import eventually
+from harness.free_ports import free_port, listens
+from harness.waiting import eventually
+from labs.backup_site import Site
+from samples import self_signed
 
 from services.backup.repository import errors
 

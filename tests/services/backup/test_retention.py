@@ -7,7 +7,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from backup_site import ONLY_LAST, Site
+from labs.backup_site import ONLY_LAST, Site
 
 from services.backup import retention, status, writer
 from services.backup.repository.errors import NoSuchBackupError

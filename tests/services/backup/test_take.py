@@ -9,7 +9,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from backup_site import ONLY_LAST, SECTIONS, Site
+from labs.backup_site import ONLY_LAST, SECTIONS, Site
 
 from services.backup import commands, retention, status, store
 from services.backup.parts import topology

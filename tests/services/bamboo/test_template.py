@@ -15,9 +15,9 @@ from typing import Any
 
 import jinja2
 import pytest
-import self_signed
-from free_ports import free_port, listens
-from waiting import eventually
+from harness.free_ports import free_port, listens
+from harness.waiting import eventually
+from samples import self_signed
 
 from bootstrap.base import engine, paths
 from bootstrap.phases.switch import routes

@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from console_lab import HEALTHY, HOST, ConsoleLab
-from webhook_receiver import Receiver
+from labs.console_lab import HEALTHY, HOST, ConsoleLab
+from stand_ins.webhook_receiver import Receiver
 
 from utopia import cli
 from utopia.console import client, environments

@@ -5,10 +5,10 @@ import signal
 import time
 from collections import Counter
 
-import data_agent
 import pytest
-from console_lab import HEALTHY, AnswerError, ConsoleLab, never_healthy, utopia_yaml
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HEALTHY, AnswerError, ConsoleLab, never_healthy, utopia_yaml
+from real_servers import data_agent
 
 from bootstrap.state.certificates import Authority
 

@@ -5,8 +5,8 @@ import signal
 from pathlib import Path
 
 import pytest
-from console_lab import MISSING_IMAGE, failing, utopia_yaml
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import MISSING_IMAGE, failing, utopia_yaml
 
 WORKER = "{mail: {command: [work], health: {command: [check], start: 5s}}}"
 

@@ -4,10 +4,10 @@ import json
 import signal
 
 import pytest
-from console_lab import HOST, utopia_yaml
-from serving_lab import ServingLab
-from steady_client import SteadyClient
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HOST, utopia_yaml
+from labs.serving_lab import ServingLab
+from loads.steady_client import SteadyClient
 
 pytestmark = [pytest.mark.nightly, pytest.mark.timeout(600)]
 

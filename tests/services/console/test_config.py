@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
+from labs.console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
 
 Utopia = Callable[..., str]
 PASSWORD = b"correct-horse-battery"

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from console_lab import HEALTHY, HOST, ConsoleLab, never_healthy, utopia_yaml
-from quick_console import PAUSES
-from release_documents import SETTINGS
+from labs.console_lab import HEALTHY, HOST, ConsoleLab, never_healthy, utopia_yaml
+from real_servers.quick_console import PAUSES
+from samples.release_documents import SETTINGS
 
 from services.common.zookeeper.connection import Connection
 from services.console.platform.context import Console

@@ -5,9 +5,9 @@ from __future__ import annotations
 import errno
 
 import pytest
-import two_data_hosts
-from console_lab import HEALTHY, MISSING_IMAGE, ConsoleLab, failing
-from data_case import CONTENT, NEW, OLD, Case
+from labs.console_lab import HEALTHY, MISSING_IMAGE, ConsoleLab, failing
+from labs.data_case import CONTENT, NEW, OLD, Case
+from real_servers import two_data_hosts
 from utopia_mesos import data_copies, data_stream
 
 from services.console.releases.request import Request

@@ -7,11 +7,11 @@ import json
 from pathlib import Path
 
 import pytest
-import scripted_backups
-import two_data_hosts
-from console_lab import HEALTHY, MISSING_IMAGE, ConsoleLab, failing
-from data_case import CONTENT, NEW, OLD, Case
-from free_ports import free_port
+from harness.free_ports import free_port
+from labs.console_lab import HEALTHY, MISSING_IMAGE, ConsoleLab, failing
+from labs.data_case import CONTENT, NEW, OLD, Case
+from real_servers import two_data_hosts
+from stand_ins import scripted_backups
 from utopia_mesos import data_folders, data_stream, data_swap
 
 from services.console.releases.request import Request

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
+from labs.console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
 
 from utopia.cli import _database_image
 from utopia.errors import Exit

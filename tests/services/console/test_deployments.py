@@ -7,7 +7,8 @@ import threading
 from typing import Any
 
 import pytest
-from console_lab import (
+from harness.waiting import eventually
+from labs.console_lab import (
     HEALTHY,
     MISSING_IMAGE,
     AnswerError,
@@ -17,7 +18,6 @@ from console_lab import (
     never_healthy,
     utopia_yaml,
 )
-from waiting import eventually
 
 PATIENCE = 10  # s; within them, a busy machine starts an instance
 

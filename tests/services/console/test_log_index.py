@@ -10,8 +10,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from small_console import small_console
-from small_log_index import SmallLogIndex
+from real_servers.small_log_index import SmallLogIndex
+from stand_ins.small_console import small_console
 
 from services.console.explain import traffic, usage
 from services.console.logs import audit_trail, stream

@@ -5,7 +5,7 @@ import json
 from pathlib import Path
 
 import pytest
-from older_release import OlderRelease
+from labs.older_release import OlderRelease
 from releases import files
 from releases.probes import developers
 

@@ -8,12 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from pathlib import Path
 
-import data_agent
 import pytest
-import two_data_hosts
-from console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleLab, failing, never_healthy, utopia_yaml
-from free_ports import free_port
-from waiting import eventually
+from harness.free_ports import free_port
+from harness.waiting import eventually
+from labs.console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleLab, failing, never_healthy, utopia_yaml
+from real_servers import data_agent, two_data_hosts
 
 from services.common.zookeeper.connection import Connection
 from utopia.cli import _database_image

@@ -7,8 +7,8 @@ import signal
 from functools import partial
 
 import pytest
-from console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, never_healthy, utopia_yaml
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, never_healthy, utopia_yaml
 
 
 def file(app, version=1, *, names=("mail",), instances=1, **more):

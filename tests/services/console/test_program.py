@@ -6,9 +6,9 @@ import signal
 import time
 
 import pytest
-from console_lab import SECONDS, AnswerError, Client, ConsoleLab, Program
+from harness.waiting import eventually
 from kazoo.client import KazooClient
-from waiting import eventually
+from labs.console_lab import SECONDS, AnswerError, Client, ConsoleLab, Program
 
 from services.console.errors import Exit
 

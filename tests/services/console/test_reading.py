@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from console_lab import HEALTH, AnswerError, Client, ConsoleLab
-from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedTask
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HEALTH, AnswerError, Client, ConsoleLab
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedTask
 
 REASON = 'GET /health returned 500\n{"database": "password authentication failed"}'
 

@@ -3,8 +3,8 @@
 import asyncio
 
 import pytest
-from console_lab import HOST, AnswerError, utopia_yaml
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HOST, AnswerError, utopia_yaml
 
 from services.console.platform import marathon
 from services.console.platform.service import Service

@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from free_ports import free_port, listens
-from self_signed import certificate
-from waiting import eventually
+from harness.free_ports import free_port, listens
+from harness.waiting import eventually
+from samples.self_signed import certificate
 
 from bootstrap.base import paths
 

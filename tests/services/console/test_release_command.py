@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from console_lab import SECONDS, ConsoleLab, utopia_yaml
-from lab_runs import Runs, with_output
-from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedTask
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import SECONDS, ConsoleLab, utopia_yaml
+from labs.lab_runs import Runs, with_output
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedTask
 
 
 @pytest.fixture

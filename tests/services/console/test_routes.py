@@ -8,8 +8,8 @@ from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
-from console_lab import HOST, AnswerError, ConsoleLab, free_port, utopia_yaml
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HOST, AnswerError, ConsoleLab, free_port, utopia_yaml
 
 from utopia.definition.labels import ALLOW, ROUTES
 

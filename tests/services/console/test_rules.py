@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from console_lab import AnswerError, Client, ConsoleLab, utopia_yaml
+from labs.console_lab import AnswerError, Client, ConsoleLab, utopia_yaml
 
 pytestmark = pytest.mark.nightly
 RULES = "owner-named: off\nteam-quota: {teams: {shop: {instances: 5}}}"

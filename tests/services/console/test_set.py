@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from console_lab import HEALTHY, MISSING_IMAGE, failing, utopia_yaml
+from labs.console_lab import HEALTHY, MISSING_IMAGE, failing, utopia_yaml
 
 from utopia.machine import secrets
 

@@ -10,10 +10,10 @@ from typing import Any
 from unittest import mock
 
 import pytest
-from console_lab import HOST, SECONDS, ConsoleLab, utopia_yaml
-from lab_runs import with_output
-from release_documents import SETTINGS
-from waiting import eventually
+from harness.waiting import eventually
+from labs.console_lab import HOST, SECONDS, ConsoleLab, utopia_yaml
+from labs.lab_runs import with_output
+from samples.release_documents import SETTINGS
 
 from services.common.zookeeper.connection import Connection
 from services.console.platform import service

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from console_lab import ConsoleLab, utopia_yaml
+from labs.console_lab import ConsoleLab, utopia_yaml
 
 
 def test_the_next_leader_rolls_a_crash_back(lab: ConsoleLab, app: str) -> None:

@@ -8,9 +8,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from console_lab import MISSING_IMAGE, ConsoleLab, failing, utopia_yaml
-from waiting import eventually
-from webhook_receiver import Receiver
+from harness.waiting import eventually
+from labs.console_lab import MISSING_IMAGE, ConsoleLab, failing, utopia_yaml
+from stand_ins.webhook_receiver import Receiver
 
 from utopia.errors import Exit
 

@@ -6,7 +6,7 @@ import os
 from collections.abc import Iterator
 
 import pytest
-from node_network import Network
+from labs.node_network import Network
 
 from bootstrap.base import engine
 

@@ -7,8 +7,8 @@ import struct
 from typing import Any
 
 import pytest
-from node_network import HOSTS
-from waiting import eventually
+from harness.waiting import eventually
+from labs.node_network import HOSTS
 
 MASTER, ZOOKEEPER = 5050, 2181
 FEW = 5  # instead of the real limit

@@ -1,8 +1,8 @@
 """A node with two networks does not pass its outer neighbours' packets to the platform's network."""
 
 import pytest
-from golden_files import GOLDEN, of_node
-from node_network import GOLDEN_OF, HOSTS
+from harness.golden_files import GOLDEN, of_node
+from labs.node_network import GOLDEN_OF, HOSTS
 
 OUTER, NEIGHBOUR = "192.0.2.1", "192.0.2.2"
 

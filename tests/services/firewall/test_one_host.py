@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from golden_files import GOLDEN, of_node
-from node_network import BRIDGE, CONTAINER, HOSTS
+from harness.golden_files import GOLDEN, of_node
+from labs.node_network import BRIDGE, CONTAINER, HOSTS
 
 from bootstrap.base import paths
 from bootstrap.ssh import packet_filter

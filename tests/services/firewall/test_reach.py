@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from node_network import BRIDGE, HOSTS, INSIDE, METADATA, NAMES, PUBLISHED
+from labs.node_network import BRIDGE, HOSTS, INSIDE, METADATA, NAMES, PUBLISHED
 
 SSH, AGENT, MASTER, ZOOKEEPER, ELECTION, UNKNOWN, TASK = 22, 5051, 5050, 2181, 3888, 9999, 31006
 

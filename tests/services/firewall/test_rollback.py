@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from node_network import HOSTS
+from labs.node_network import HOSTS
 
 SSH, AGENT = 22, 5051
 CALL = f"try operator={HOSTS['operator']} ssh={SSH}"

@@ -6,10 +6,10 @@ from dataclasses import replace
 from socket import SOCK_DGRAM, SOCK_STREAM
 
 import pytest
-from golden_files import GOLDEN, of_node
-from links_network import AGENT, EDGE, FAR, SECONDS, LinksNetwork, ask
-from node_network import BRIDGE, NAMES
-from waiting import eventually
+from harness.golden_files import GOLDEN, of_node
+from harness.waiting import eventually
+from labs.links_network import AGENT, EDGE, FAR, SECONDS, LinksNetwork, ask
+from labs.node_network import BRIDGE, NAMES
 
 from bootstrap.base import engine
 from services.common.links import Feed, Instance, Target, Task, mac_of

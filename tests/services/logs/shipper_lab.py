@@ -16,9 +16,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-import golden_files
-from free_ports import free_port
-from waiting import eventually
+from harness import golden_files
+from harness.free_ports import free_port
+from harness.waiting import eventually
 
 from bootstrap.base import paths
 

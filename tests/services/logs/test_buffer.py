@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 
 import pytest
+from harness.waiting import eventually
 from shipper_lab import Index, Shipper, drained, numbers
-from waiting import eventually
 
 pytestmark = pytest.mark.services
 

@@ -7,8 +7,8 @@ import shutil
 import signal
 
 import pytest
+from harness.waiting import eventually
 from shipper_lab import Index, Shipper, drained
-from waiting import eventually
 
 from bootstrap.base import paths
 

@@ -7,9 +7,9 @@ import random
 import subprocess
 
 import pytest
-import salt_module
+from harness import salt_module
+from harness.waiting import eventually
 from shipper_lab import Index, Shipper
-from waiting import eventually
 
 from bootstrap.base import engine, paths
 from bootstrap.topology import component_settings

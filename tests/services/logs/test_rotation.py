@@ -6,8 +6,8 @@ import random
 import signal
 
 import pytest
+from harness.waiting import eventually
 from shipper_lab import Index, Shipper, drained, numbers
-from waiting import eventually
 
 pytestmark = pytest.mark.services
 

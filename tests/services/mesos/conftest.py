@@ -17,12 +17,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import programs
 import pytest
-from clean_machine import TASK_LABEL
-from free_ports import free_port
-from small_zookeeper import OPTIONS, serves
-from waiting import eventually
+from harness import programs
+from harness.clean_machine import TASK_LABEL
+from harness.free_ports import free_port
+from harness.waiting import eventually
+from real_servers.small_zookeeper import OPTIONS, serves
 
 from bootstrap.artifacts import store as artifacts
 from bootstrap.base import engine, paths

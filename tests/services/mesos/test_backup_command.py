@@ -6,9 +6,9 @@ import uuid
 from contextlib import ExitStack
 from pathlib import Path
 
-import backup_data
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
+from labs import backup_data
 
 from bootstrap.drivers.docker_cli import docker
 from services.backup.data import preparing

@@ -6,7 +6,7 @@ import subprocess
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 
 def test_one_master_leads_and_the_others_point_to_it(cluster: Any) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 from bootstrap.contracts.mesos_framework import MesosFramework, command_task
 

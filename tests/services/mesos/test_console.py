@@ -7,8 +7,8 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from typing import Any, TypeVar
 
-from small_console import small_console
-from waiting import eventually
+from harness.waiting import eventually
+from stand_ins.small_console import small_console
 
 from bootstrap.contracts.mesos_framework import MesosFramework
 from services.console.platform import mesos

@@ -16,13 +16,13 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 
-import exec_platform
 import pytest
-from exec_platform import UTOPIA
-from free_ports import free_port
-from terminal import Terminal
+from clients.terminal import Terminal
+from harness.free_ports import free_port
+from harness.waiting import eventually
+from labs import exec_platform
+from labs.exec_platform import UTOPIA
 from utopia_mesos import exec_request, exec_session
-from waiting import eventually
 
 from bootstrap.drivers.docker_cli import docker
 from services.common.accounts.accounts import Accounts

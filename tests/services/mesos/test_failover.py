@@ -5,7 +5,7 @@ from __future__ import annotations
 import signal
 from typing import Any
 
-from waiting import eventually
+from harness.waiting import eventually
 
 from bootstrap.contracts.mesos_framework import MesosFramework
 

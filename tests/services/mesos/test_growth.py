@@ -8,8 +8,8 @@ from dataclasses import replace
 from ipaddress import IPv4Address
 
 import pytest
-from folder_nodes import FolderDisks
-from waiting import eventually
+from harness.waiting import eventually
+from stand_ins.folder_nodes import FolderDisks
 
 from bootstrap.operations.growth import carrying, retiring
 from bootstrap.phases import Context

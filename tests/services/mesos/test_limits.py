@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 from bootstrap.contracts.mesos_framework import MesosFramework
 from bootstrap.drivers.docker_cli import docker

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 ACLS = {"view_flags": [{"principals": {"type": "ANY"}, "flags": {"type": "NONE"}}], "permissive": True}
 

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import small_zookeeper
-from small_zookeeper import ZooKeeper
+from real_servers import small_zookeeper
+from real_servers.small_zookeeper import ZooKeeper
 
 sys.path.insert(0, str(Path(__file__).parent))
 

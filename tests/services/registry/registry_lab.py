@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any
 
 import aiohttp
-from free_ports import free_port, listens
-from self_signed import certificate
-from waiting import eventually
+from harness.free_ports import free_port, listens
+from harness.waiting import eventually
+from samples.self_signed import certificate
 
 from services.common.accounts import hashes
 from services.common.accounts.accounts import Account

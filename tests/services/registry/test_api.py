@@ -7,8 +7,8 @@ import os
 from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
 from registry_lab import AGENT, digest
-from waiting import eventually
 
 pytestmark = pytest.mark.services
 

@@ -8,11 +8,11 @@ import random
 import shutil
 from dataclasses import replace
 
-import backup_parts
 import pytest
-from backup_parts import quiet, saved
 from kazoo.security import OPEN_ACL_UNSAFE
 from registry_lab import AGENT, IMAGE, digest, push
+from stand_ins import backup_parts
+from stand_ins.backup_parts import quiet, saved
 
 from bootstrap.base import engine
 from services.backup import commands

@@ -3,8 +3,8 @@
 import asyncio
 
 import pytest
-from planning_console import Planning, file, lines
 from registry_lab import push
+from stand_ins.planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
 from services.console.platform import registries

@@ -8,8 +8,8 @@ import urllib.request
 from contextlib import ExitStack
 
 import pytest
+from harness.waiting import eventually
 from registry_lab import ROOT
-from waiting import eventually
 
 from bootstrap.artifacts import store
 from bootstrap.base import engine

@@ -12,8 +12,8 @@ from dataclasses import asdict, replace
 from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
 from registry_lab import ROOT, finish, push, upload
-from waiting import eventually
 
 from services.common.zookeeper import restore_mark
 from services.common.zookeeper.restore_mark import Mark

@@ -6,8 +6,8 @@ import asyncio
 import importlib.util
 
 import pytest
+from harness.waiting import eventually
 from registry_lab import AGENT, ROOT
-from waiting import eventually
 
 pytestmark = pytest.mark.services
 

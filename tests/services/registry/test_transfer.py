@@ -12,7 +12,7 @@ import uuid
 from dataclasses import replace
 
 import pytest
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from utopia.cli._request import registry_of
 from utopia.console import _registry as api

@@ -12,9 +12,9 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-from free_ports import free_port, listens
+from harness.free_ports import free_port, listens
 from router_lab import HOST, START_SECONDS, until
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from bootstrap.base import engine
 

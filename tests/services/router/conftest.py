@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import small_zookeeper
+from real_servers import small_zookeeper
 
 sys.path.insert(0, str(Path(__file__).parent))
 
+from real_servers.small_zookeeper import ZooKeeper
 from router_lab import Edge, Marathon, Tasks
-from small_zookeeper import ZooKeeper
 
 from bootstrap.base import engine
 

@@ -19,8 +19,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from free_ports import free_port, listens
-from waiting import eventually
+from harness.free_ports import free_port, listens
+from harness.waiting import eventually
 
 from services.router import initial
 from services.router import settings as router_settings

@@ -8,9 +8,9 @@ import time
 
 import pytest
 from acme_lab import Pebble
-from company_ca import CA, issue, shown
-from free_ports import free_port
+from harness.free_ports import free_port
 from router_lab import task, until, vhost
+from samples.company_ca import CA, issue, shown
 from tls_lab import OWN, browsers, port, shows, verified, with_tls
 
 from services.console.explain import certificates

@@ -10,9 +10,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from company_ca import CA, issue
-from console_lab import ConsoleLab, utopia_yaml
+from labs.console_lab import ConsoleLab, utopia_yaml
 from router_lab import HOST, Edge, until
+from samples.company_ca import CA, issue
 from tls_lab import OWN, shows, with_tls
 
 from utopia import cli

@@ -6,14 +6,14 @@ import shutil
 import signal
 from pathlib import Path
 
-import backup_parts
 import pytest
-from company_ca import CA, ROOT, issue
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 from kazoo.security import make_digest_acl_credential
+from real_servers.small_zookeeper import ZooKeeper
 from router_lab import task, until, vhost
-from small_zookeeper import ZooKeeper
+from samples.company_ca import CA, ROOT, issue
+from stand_ins import backup_parts
 from tls_lab import OWN, browsers, shows, with_tls
 
 from services.backup import settings as backup_settings

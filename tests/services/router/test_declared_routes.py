@@ -14,7 +14,7 @@ from threading import Thread
 
 import pytest
 from router_lab import HOST, START_SECONDS, app, call, free_port, listens, task, until, vhost
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from bootstrap.base import engine
 from services.console.platform import edge as probing

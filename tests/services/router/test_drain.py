@@ -8,10 +8,10 @@ import sys
 import threading
 
 import pytest
-from free_ports import free_port
-from mesos_simulator import MesosSimulator
+from harness.free_ports import free_port
 from router_lab import HOST, ROOT, START_SECONDS, call, load, until
-from simulated_agent import SimulatedAgent
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedAgent
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
 

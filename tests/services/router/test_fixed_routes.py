@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from router_lab import HOST, START_SECONDS, free_port, listens, until
-from self_signed import certificate
+from samples.self_signed import certificate
 
 pytestmark = pytest.mark.services
 

@@ -6,8 +6,8 @@ import time
 from urllib.parse import urlencode, urlsplit
 
 import pytest
+from real_servers.small_prometheus import prometheus
 from router_lab import app, call, task, until, vhost
-from small_prometheus import prometheus
 
 from services.console.explain import queries
 

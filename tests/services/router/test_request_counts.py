@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 from router_lab import HOST, task, vhost
-from small_console import small_console
+from stand_ins.small_console import small_console
 
 from services.console.platform import counters
 from services.console.platform.service import Service

@@ -6,17 +6,17 @@ import signal
 from contextlib import ExitStack, contextmanager
 from functools import partial
 
-import backup_parts
 import pytest
-from console_lab import HEALTHY, PASSWORD, AnswerError, Client, ConsoleLab, never_healthy, utopia_yaml
-from free_ports import free_port
+from harness.free_ports import free_port
 from kazoo.client import KazooClient
 from kazoo.security import make_digest_acl_credential
-from mesos_simulator import TERMINAL, MesosSimulator
+from labs.console_lab import HEALTHY, PASSWORD, AnswerError, Client, ConsoleLab, never_healthy, utopia_yaml
+from loads.steady_client import SteadyClient
+from real_servers.small_zookeeper import ZooKeeper
 from router_lab import HOST, Edge, call, until
-from simulated_agent import SimulatedAgent
-from small_zookeeper import ZooKeeper
-from steady_client import SteadyClient
+from stand_ins import backup_parts
+from stand_ins.mesos_simulator import TERMINAL, MesosSimulator
+from stand_ins.simulated_agent import SimulatedAgent
 
 from services.backup import settings as backup_settings
 from services.backup.parts import zookeeper as part

@@ -7,8 +7,8 @@ from http.client import HTTPException
 
 import pytest
 from kazoo.client import KazooClient
+from loads.router_sequences import HOSTS, PATHS, TASKS, World
 from router_lab import call, free_port, task, until, vhost
-from router_sequences import HOSTS, PATHS, TASKS, World
 
 from services.router.rules import codec
 

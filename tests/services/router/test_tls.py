@@ -10,7 +10,7 @@ import subprocess
 import pytest
 from cryptography import x509
 from router_lab import HOST, START_SECONDS, free_port, listens, task, until, vhost
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from bootstrap.base import engine
 

@@ -10,9 +10,9 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from company_ca import issue, shown
-from free_ports import free_port
+from harness.free_ports import free_port
 from router_lab import HOST, START_SECONDS, Edge, Load, until
+from samples.company_ca import issue, shown
 
 OWN = issue(issue(None, ca="Environment"), "*.corp.example", "utopia.corp.example")
 

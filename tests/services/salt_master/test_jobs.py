@@ -8,10 +8,10 @@ from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 import pytest
-import salt_venv
 import yaml
-from free_ports import free_port
-from waiting import eventually
+from harness import salt_venv
+from harness.free_ports import free_port
+from harness.waiting import eventually
 
 from bootstrap.base import paths
 from bootstrap.base.errors import SaltError

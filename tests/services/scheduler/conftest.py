@@ -16,8 +16,8 @@ from types import ModuleType
 from typing import Any
 
 import pytest
-from small_zookeeper import ZooKeeper
-from waiting import eventually
+from harness.waiting import eventually
+from real_servers.small_zookeeper import ZooKeeper
 
 
 def _load(name: str, path: Path) -> ModuleType:

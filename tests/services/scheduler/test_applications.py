@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 SLEEPER: dict[str, Any] = {
     "cmd": "sleep 3600",

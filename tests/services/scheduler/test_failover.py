@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 APP = "/failover/sleeper"
 CHECKED = "/failover/checked"

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 from services.common.zookeeper.connection import Connection
 

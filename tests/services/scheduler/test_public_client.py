@@ -13,7 +13,7 @@ import threading
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 collections.Iterable = collections.abc.Iterable  # type: ignore[attr-defined]  # the client was written for Python < 3.10
 

@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from harness.waiting import eventually
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoNodeError
-from waiting import eventually
 
 from services.common.zookeeper import restore_mark
 

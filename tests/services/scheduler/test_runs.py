@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from older_release import COMMITS
-from waiting import eventually
+from harness.waiting import eventually
+from labs.older_release import COMMITS
 
 from bootstrap.base import paths
 

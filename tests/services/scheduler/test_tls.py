@@ -9,7 +9,7 @@ import ssl
 from pathlib import Path
 from typing import Any
 
-from self_signed import certificate
+from samples.self_signed import certificate
 
 
 def test_schedulers_get_tls_one_after_another(schedulers: Any, tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 SESSION = 8.0  # s
 LONG_SESSION = 60.0  # s; ZooKeeper needs some of them to start on a busy machine

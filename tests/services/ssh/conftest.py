@@ -12,10 +12,10 @@ from dataclasses import replace
 from http.server import BaseHTTPRequestHandler
 from ipaddress import IPv4Address, IPv4Network
 
-import loopback_sshd
 import pytest
-from free_ports import free_port
-from loopback_sshd import Relay, Sshd
+from harness.free_ports import free_port
+from real_servers import loopback_sshd
+from real_servers.loopback_sshd import Relay, Sshd
 
 from bootstrap.drivers import _routes
 from bootstrap.health import proof

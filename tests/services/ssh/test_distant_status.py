@@ -6,7 +6,7 @@ import asyncio
 import json
 
 import pytest
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from bootstrap import cli
 from bootstrap.health import View, base, proof, status

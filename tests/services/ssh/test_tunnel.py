@@ -11,8 +11,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 import pytest
-from free_ports import free_port
-from loopback_sshd import Sshd
+from harness.free_ports import free_port
+from real_servers.loopback_sshd import Sshd
 
 from bootstrap.base import paths
 from bootstrap.base.errors import HostKeyError

@@ -12,8 +12,8 @@ import uuid
 from pathlib import Path
 
 import pytest
-from free_ports import free_port
-from waiting import eventually
+from harness.free_ports import free_port
+from harness.waiting import eventually
 
 from bootstrap.base import engine, paths
 from utopia import cli, definition

@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-import lab
-import packet_capture
 import pytest
-from node_network import HOSTS, INSIDE, PUBLISHED, UPLINK
-from tunnel_network import COMMON, ROLES, Site, exchange, talking
-from waiting import eventually
+from clients import packet_capture
+from harness.waiting import eventually
+from labs import lab
+from labs.node_network import HOSTS, INSIDE, PUBLISHED, UPLINK
+from labs.tunnel_network import COMMON, ROLES, Site, exchange, talking
 
 from bootstrap.base import engine
 from bootstrap.base.errors import StateFailedError

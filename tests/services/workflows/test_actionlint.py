@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from backup_servers import from_conda_forge
+from real_servers.backup_servers import from_conda_forge
 
 from bootstrap.artifacts.store import file_sha256
 from bootstrap.base import paths

@@ -12,12 +12,12 @@ from types import SimpleNamespace
 
 import jinja2
 import pytest
-import salt_module
+from harness import salt_module
+from harness.waiting import eventually
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.handlers.threading import KazooTimeoutError
-from small_zookeeper import JARS, OPTIONS, packages
-from waiting import eventually
+from real_servers.small_zookeeper import JARS, OPTIONS, packages
 
 from bootstrap.base import engine, paths
 from bootstrap.operations.growth import plans, retiring

@@ -4,8 +4,8 @@ import ssl
 from types import SimpleNamespace
 
 import pytest
-from free_ports import free_port
-from small_zookeeper import HOST, ZooKeeper
+from harness.free_ports import free_port
+from real_servers.small_zookeeper import HOST, ZooKeeper
 
 from bootstrap.contracts import zookeeper_session
 from bootstrap.state.certificates import Authority

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 import yaml
-from small_zookeeper import HOST, ZooKeeper
-from waiting import eventually
+from harness.waiting import eventually
+from real_servers.small_zookeeper import HOST, ZooKeeper
 
 from bootstrap.base import paths
 

@@ -9,16 +9,16 @@ from pathlib import Path
 from types import ModuleType
 
 import pytest
-import self_signed
 import yaml
-from free_ports import free_port, listens
+from harness.free_ports import free_port, listens
+from harness.salt_module import load
+from harness.waiting import eventually
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 from kazoo.security import CREATOR_ALL_ACL
-from more_topologies import with_originals
-from salt_module import load
-from small_zookeeper import HOST, ZooKeeper
-from waiting import eventually
+from real_servers.small_zookeeper import HOST, ZooKeeper
+from samples import self_signed
+from samples.more_topologies import with_originals
 
 from bootstrap.base import paths
 from bootstrap.contracts.zookeeper_session import may_write

@@ -8,11 +8,11 @@ import shutil
 import threading
 from urllib.parse import urlsplit
 
-import debian_packages
 import pytest
-import salt_module
-from fluent_repository import DEFAULTS, publish
-from free_ports import free_port
+from harness import salt_module
+from harness.free_ports import free_port
+from samples import debian_packages
+from stand_ins.fluent_repository import DEFAULTS, publish
 
 from bootstrap.artifacts import fluent_package
 from bootstrap.artifacts.package_key import PackageKey

@@ -7,7 +7,7 @@ import subprocess
 import threading
 
 import pytest
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from bootstrap.artifacts import _image_sources, apt_sources, debian_system
 from bootstrap.artifacts.package_key import PackageKey

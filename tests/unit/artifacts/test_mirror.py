@@ -8,10 +8,10 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
-import debian_packages
 import pytest
-from fluent_repository import DEFAULTS, publish
-from more_topologies import with_originals
+from samples import debian_packages
+from samples.more_topologies import with_originals
+from stand_ins.fluent_repository import DEFAULTS, publish
 
 from bootstrap.artifacts import mirror, package_key, package_repository, tools, wheelhouse
 from bootstrap.artifacts.admin_packages import find

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap import cli
 from bootstrap.artifacts.operator_files import given_files

@@ -6,7 +6,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 from bootstrap.base import engine, process
 from bootstrap.base.errors import EngineError, ExitStatus

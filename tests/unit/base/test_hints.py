@@ -6,7 +6,7 @@ import json
 import shlex
 
 import pytest
-from operator_folder import enter, init
+from labs.operator_folder import enter, init
 
 from bootstrap import cli
 from bootstrap.base import hints

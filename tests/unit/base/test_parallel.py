@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 from bootstrap.base import process
 from bootstrap.base.errors import MachinesError

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from waiting import eventually
+from harness.waiting import eventually
 
 from bootstrap.base import paths
 

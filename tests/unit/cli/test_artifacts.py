@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
-from more_topologies import with_originals
+from samples.more_topologies import with_originals
 
 from bootstrap import cli
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from more_topologies import with_backup
+from samples.more_topologies import with_backup
 
 from bootstrap import cli
 from bootstrap.backups import Backup, Proof, service

@@ -8,7 +8,7 @@ import socket
 from pathlib import Path
 
 import pytest
-from operator_folder import VALUES, enter, init
+from labs.operator_folder import VALUES, enter, init
 
 from bootstrap import cli
 from bootstrap.base import paths, terminal

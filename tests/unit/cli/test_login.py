@@ -10,7 +10,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from bootstrap import cli
 from bootstrap.cli import _login

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 
-import lab
 import pytest
+from labs import lab
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.report import Report

@@ -6,7 +6,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from backup_site import quick_repository
+from labs.backup_site import quick_repository
 
 from bootstrap import cli
 from bootstrap.base import engine, paths, terminal

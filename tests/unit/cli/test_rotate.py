@@ -8,7 +8,7 @@ from argparse import Namespace
 from pathlib import Path
 
 import pytest
-from more_topologies import with_backup
+from samples.more_topologies import with_backup
 
 from bootstrap import cli
 from bootstrap.base.errors import ExitStatus

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from aggregators import aggregators
+from stand_ins.aggregators import aggregators
 
 from bootstrap.contracts.forward_protocol import Pong, log_in
 from bootstrap.state.certificates import Authority

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from more_topologies import with_backup
+from samples.more_topologies import with_backup
 
 from bootstrap.health import View, backup
 from bootstrap.topology import config

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from more_topologies import with_settings
+from samples.more_topologies import with_settings
 
 from bootstrap.health import View
 from bootstrap.health.edge_address import Report, judge

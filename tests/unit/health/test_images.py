@@ -1,7 +1,7 @@
 """What `status` reports about the images of live releases."""
 
 import pytest
-from more_topologies import with_backup
+from samples.more_topologies import with_backup
 
 from bootstrap.health import View, images
 from bootstrap.topology import config, registry

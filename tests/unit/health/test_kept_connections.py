@@ -5,7 +5,7 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from bootstrap.contracts import settling
 from bootstrap.health import kept_connections, net

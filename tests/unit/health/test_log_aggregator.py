@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from more_topologies import with_aggregators
+from samples.more_topologies import with_aggregators
 
 from bootstrap.health import View, log_aggregator
 from bootstrap.topology import config

@@ -6,7 +6,7 @@ import json
 from typing import Any
 
 import pytest
-from more_topologies import with_originals
+from samples.more_topologies import with_originals
 
 from bootstrap.base import paths
 from bootstrap.cli.status import rows, screen

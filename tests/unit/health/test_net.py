@@ -11,7 +11,7 @@ import threading
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
-from self_signed import certificate
+from samples.self_signed import certificate
 
 from bootstrap.health import Health, View, net, status
 from bootstrap.topology import config

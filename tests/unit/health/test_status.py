@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus

@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from operator_folder import enter
+from labs.operator_folder import enter
 
 from bootstrap import cli
 from bootstrap.base import paths, terminal

@@ -9,7 +9,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from folder_nodes import FolderNodes, LocalScript
+from stand_ins.folder_nodes import FolderNodes, LocalScript
 
 from bootstrap import cli
 from bootstrap.backups import service

@@ -5,8 +5,8 @@ import json
 from pathlib import Path
 
 import pytest
-import salt_module
-from company_registry import helper
+from harness import salt_module
+from real_servers.company_registry import helper
 
 program = salt_module.load("docker/files/credential_helper")
 

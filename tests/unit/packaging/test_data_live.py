@@ -8,7 +8,7 @@ import shutil
 import stat
 
 import pytest
-from data_trees import described, grow
+from samples.data_trees import described, grow
 from utopia_mesos import data_copies, data_live
 from utopia_mesos.data_folders import Folder
 

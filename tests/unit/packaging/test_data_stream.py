@@ -9,7 +9,7 @@ import stat
 import tracemalloc
 
 import pytest
-from data_trees import described, grow
+from samples.data_trees import described, grow
 from utopia_mesos import data_copies, data_folders, data_hold, data_stream, data_tree, docker_data
 from utopia_mesos.data_folders import Folder
 from utopia_mesos.task import TaskError

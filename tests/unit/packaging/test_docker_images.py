@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from urllib.parse import unquote
 
 import pytest
-import salt_module
+from harness import salt_module
 
 program = salt_module.load("docker/files/docker_images")
 DAY = 86400

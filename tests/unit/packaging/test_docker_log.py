@@ -7,8 +7,8 @@ import sys
 from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
 from utopia_mesos import docker_log
-from waiting import eventually
 
 
 @pytest.fixture

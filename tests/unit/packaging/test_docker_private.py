@@ -5,10 +5,10 @@ import sys
 from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
 from utopia_mesos import docker_private
 from utopia_mesos.docker_task import without_variables
 from utopia_mesos.task import TaskError
-from waiting import eventually
 
 CRASH = """
 import os, sys

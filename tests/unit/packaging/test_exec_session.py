@@ -10,10 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 import pytest
+from harness.waiting import eventually
 from utopia_mesos import exec_docker, exec_session
 from utopia_mesos.exec_request import Request
 from utopia_mesos.exec_session import CONFIRM, COUNT, EXITED, HEAD, INPUT, PIECE, SIZE, STDOUT, WINDOW, Session
-from waiting import eventually
 
 from services.console.exec import agent
 from utopia.console import exec_messages

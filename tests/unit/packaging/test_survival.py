@@ -6,8 +6,8 @@ import sys
 from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
 from utopia_mesos import survival
-from waiting import eventually
 
 SANDBOX = "slaves/S/frameworks/F/executors/E/runs/C"
 

@@ -10,7 +10,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from installation import Installation, build_wheel, run
+from labs.installation import Installation, build_wheel, run
 
 from bootstrap import __version__
 from bootstrap.base import paths

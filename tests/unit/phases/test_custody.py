@@ -6,7 +6,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from folder_nodes import FolderNodes, LocalScript
+from stand_ins.folder_nodes import FolderNodes, LocalScript
 
 from bootstrap.base import paths
 from bootstrap.base.errors import InvalidTopologyError, PreflightError, RefusedError, SaltError

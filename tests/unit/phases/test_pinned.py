@@ -9,7 +9,7 @@ from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 
 import pytest
-from folder_nodes import FolderNodes
+from stand_ins.folder_nodes import FolderNodes
 
 from bootstrap import cli
 from bootstrap.base.errors import ExitStatus, RefusedError

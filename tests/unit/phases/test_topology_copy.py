@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import backup_lab
 import pytest
+from labs import backup_lab
 
 from bootstrap.phases import topology_copy
 from bootstrap.topology import backup, config

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from preflight_situations import CLUSTER
+from samples.preflight_situations import CLUSTER
 
 from bootstrap.preflight import cgroups, probe
 from bootstrap.preflight.cgroups import Cgroups

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from bootstrap import preflight
 from bootstrap.base import paths

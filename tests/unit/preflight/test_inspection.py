@@ -6,7 +6,7 @@ import time
 from dataclasses import replace
 
 import pytest
-from preflight_situations import CLUSTER
+from samples.preflight_situations import CLUSTER
 
 from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError, UnreachableError

@@ -6,8 +6,8 @@ Addresses, host names and sizes are examples. No such host was rented.
 from dataclasses import replace
 
 import pytest
-from operator_folder import enter
-from preflight_situations import judged
+from labs.operator_folder import enter
+from samples.preflight_situations import judged
 
 from bootstrap import cli
 from bootstrap.preflight import needs, owner_probe

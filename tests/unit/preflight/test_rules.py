@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from preflight_situations import CLUSTER, judged
+from samples.preflight_situations import CLUSTER, judged
 
 from bootstrap.preflight import gathering, rules
 from bootstrap.preflight.cgroups import Cgroups

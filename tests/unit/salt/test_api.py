@@ -18,8 +18,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from free_ports import free_port
-from waiting import eventually
+from harness.free_ports import free_port
+from harness.waiting import eventually
 
 from bootstrap.base.errors import ExitStatus, SaltError
 from bootstrap.salt import api as salt_api

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from types import ModuleType
 
 import pytest
-import salt_module
+from harness import salt_module
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
-from self_signed import certificate
+from samples.self_signed import certificate
 
 
 def written(folder, name):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from salt_module import load
+from harness.salt_module import load
 
 ADDRESS, OWN = "10.20.0.30", "10.20.0.31"
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from aggregators import aggregators
+from stand_ins.aggregators import aggregators
 
 from bootstrap.state.certificates import Authority
 

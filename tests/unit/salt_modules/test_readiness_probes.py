@@ -10,8 +10,8 @@ import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
-from free_ports import free_port
-from self_signed import certificate
+from harness.free_ports import free_port
+from samples.self_signed import certificate
 
 PASSWORD = base64.b64encode(b"operator:s3cret").decode()
 READER = base64.b64encode(b"reader:s3cret").decode()  # at Mesos

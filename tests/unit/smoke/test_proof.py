@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from free_ports import free_port
-from small_platform import Platform
+from harness.free_ports import free_port
+from stand_ins.small_platform import Platform
 
 from bootstrap.base.errors import NotReadyError, VerifyError
 from bootstrap.health.net import Login

@@ -4,7 +4,7 @@ import random
 from pathlib import Path
 
 import pytest
-from folder_nodes import FolderDisks
+from stand_ins.folder_nodes import FolderDisks
 
 from bootstrap.base.errors import MachinesError
 from bootstrap.ssh import folder_copy

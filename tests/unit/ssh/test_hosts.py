@@ -15,7 +15,7 @@ from pathlib import Path
 
 import paramiko
 import pytest
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from bootstrap.base import engine
 from bootstrap.base.errors import ExitStatus, HostKeyError, SudoError, UnreachableError

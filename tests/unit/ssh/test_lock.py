@@ -5,7 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from folder_nodes import LocalScript
+from stand_ins.folder_nodes import LocalScript
 
 from bootstrap.base.errors import BusyError, SaltError
 from bootstrap.ssh.lock import Holder, Lock, Places

@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
 
-import backup_lab
 import pytest
-from more_topologies import with_backup
+from labs import backup_lab
+from samples.more_topologies import with_backup
 
 from bootstrap.base.errors import UsageError
 from bootstrap.drivers import docker_machine, image

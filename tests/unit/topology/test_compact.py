@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
-import salt_module
-from more_topologies import one_host
-from operator_folder import enter
+from harness import salt_module
+from labs.operator_folder import enter
+from samples.more_topologies import one_host
 
 from bootstrap import cli
 from bootstrap.preflight import needs

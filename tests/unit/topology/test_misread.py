@@ -4,7 +4,7 @@ import codecs
 import re
 
 import pytest
-from misread_scalars import FLAGS, NUMBERS, OTHERS, SAME
+from samples.misread_scalars import FLAGS, NUMBERS, OTHERS, SAME
 
 from bootstrap.topology import config
 

@@ -6,7 +6,7 @@ import hashlib
 import json
 
 import pytest
-from operator_folder import add, enter, init, write
+from labs.operator_folder import add, enter, init, write
 
 from bootstrap import cli
 from bootstrap.topology import catalogue, config, environments

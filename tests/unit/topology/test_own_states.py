@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 
 import pytest
-from operator_folder import add, enter, init, write
+from labs.operator_folder import add, enter, init, write
 
 from bootstrap.artifacts import mirror
 from bootstrap.base import paths

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from bootstrap.base import paths
 from bootstrap.phases.live import members

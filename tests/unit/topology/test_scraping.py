@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from more_topologies import with_originals
+from samples.more_topologies import with_originals
 
 from bootstrap.base import paths
 from bootstrap.topology import config, plan

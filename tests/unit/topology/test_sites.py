@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from more_topologies import with_originals
+from samples.more_topologies import with_originals
 
 from bootstrap.topology import config, console, plan, registry, sites
 from bootstrap.topology.model import Cluster

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from more_topologies import with_originals
+from samples.more_topologies import with_originals
 
 from bootstrap.topology import config, plan, trees
 

@@ -1,7 +1,7 @@
 """A console over TLS with a certificate of its own CA, and a login to it."""
 
 import pytest
-from scripted_console import ScriptedConsole
+from stand_ins.scripted_console import ScriptedConsole
 
 from bootstrap.state.certificates import Authority
 from utopia.console import client, environments

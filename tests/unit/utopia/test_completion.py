@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 import pytest
-from operator_folder import enter, write
+from labs.operator_folder import enter, write
 
 import bootstrap.cli
 import utopia.cli

@@ -4,7 +4,6 @@ import textwrap
 import time
 
 import pytest
-from company_ca import CA, PEM, issue
 from cryptography.hazmat.primitives.serialization import (
     BestAvailableEncryption,
     Encoding,
@@ -12,6 +11,7 @@ from cryptography.hazmat.primitives.serialization import (
     PrivateFormat,
     pkcs12,
 )
+from samples.company_ca import CA, PEM, issue
 
 from services.common import certificates, pem
 from utopia import pem_file

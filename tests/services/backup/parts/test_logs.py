@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import backup_parts
 import pytest
-from backup_parts import quiet, saved
-from free_ports import free_port
-from small_log_index import SmallLogIndex
+from harness.free_ports import free_port
+from real_servers.small_log_index import SmallLogIndex
+from stand_ins import backup_parts
+from stand_ins.backup_parts import quiet, saved
 
 from services.backup.parts import logs
 from services.backup.repository.errors import PartError

@@ -10,13 +10,13 @@ from contextlib import contextmanager
 from dataclasses import replace
 from itertools import pairwise
 
-import backup_parts
 import pytest
-from backup_parts import quiet, saved
+from harness.waiting import eventually
 from kazoo.exceptions import ConnectionLoss, NoAuthError
 from kazoo.security import CREATOR_ALL_ACL, READ_ACL_UNSAFE, make_digest_acl, make_digest_acl_credential
-from small_zookeeper import ZooKeeper
-from waiting import eventually
+from real_servers.small_zookeeper import ZooKeeper
+from stand_ins import backup_parts
+from stand_ins.backup_parts import quiet, saved
 
 from services.backup import settings as backup_settings
 from services.backup.parts import zookeeper as part

@@ -8,9 +8,9 @@ import subprocess
 import sys
 
 import pytest
-from console_lab import HOST, ROOT, ConsoleLab
-from openid_provider import OpenIdProvider
-from real_browser import accessibility_problems, chromium, scripts
+from clients.real_browser import accessibility_problems, chromium, scripts
+from labs.console_lab import HOST, ROOT, ConsoleLab
+from real_servers.openid_provider import OpenIdProvider
 
 pytestmark = pytest.mark.nightly
 

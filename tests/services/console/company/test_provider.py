@@ -11,10 +11,10 @@ from http.cookies import SimpleCookie
 
 import aiohttp
 import pytest
-from browser import ask
-from free_ports import free_port
-from openid_provider import OpenIdProvider
-from small_console import Tree, serving, small_console, token_of
+from clients.browser import ask
+from harness.free_ports import free_port
+from real_servers.openid_provider import OpenIdProvider
+from stand_ins.small_console import Tree, serving, small_console, token_of
 from yarl import URL
 
 from services.common.accounts import tokens

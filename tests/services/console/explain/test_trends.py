@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
-from small_console import small_console
-from small_prometheus import EVERY, Curve, backend, containers, gauge, prometheus
+from real_servers.small_prometheus import EVERY, Curve, backend, containers, gauge, prometheus
+from stand_ins.small_console import small_console
 
 from services.console.explain import trends
 from services.console.explain.trends import CPU, DAY, FAILED, HOUR, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Window

@@ -7,14 +7,14 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-import dashboard_pages
 import pytest
-from console_lab import HEALTHY, PASSWORD, ConsoleLab, never_healthy, utopia_yaml
-from lab_runs import with_output
-from real_browser import accessibility_problems, chromium, scripts
-from served_service import served
-from shop_console import DAY, PROMETHEUS, Answers
-from simulated_log_index import SimulatedLogIndex
+from clients import dashboard_pages
+from clients.real_browser import accessibility_problems, chromium, scripts
+from labs.console_lab import HEALTHY, PASSWORD, ConsoleLab, never_healthy, utopia_yaml
+from labs.lab_runs import with_output
+from stand_ins.served_service import served
+from stand_ins.shop_console import DAY, PROMETHEUS, Answers
+from stand_ins.simulated_log_index import SimulatedLogIndex
 
 from services.console.pages.session import COOKIE
 from utopia.screen import reports

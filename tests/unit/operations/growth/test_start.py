@@ -5,10 +5,10 @@ import socket
 from functools import cache
 from types import SimpleNamespace
 
-import growing
 import pytest
 import yaml
-from folder_nodes import FolderNodes, LocalScript
+from labs import growing
+from stand_ins.folder_nodes import FolderNodes, LocalScript
 
 from bootstrap import cli
 from bootstrap.base import paths, process

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import backup_lab
 import pytest
+from labs import backup_lab
 
 from bootstrap.operations.recovery import plans
 from bootstrap.topology import config, plan

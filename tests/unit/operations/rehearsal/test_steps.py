@@ -5,8 +5,8 @@ from __future__ import annotations
 from ipaddress import IPv4Network
 from itertools import combinations
 
-import lab
 import pytest
+from labs import lab
 
 from bootstrap.base.errors import MachinesError
 from bootstrap.operations.rehearsal import steps, topology

@@ -4,7 +4,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from folder_nodes import FolderNodes
+from stand_ins.folder_nodes import FolderNodes
 
 from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError

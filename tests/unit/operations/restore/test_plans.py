@@ -1,7 +1,7 @@
 """Nothing starts before the part that it needs is loaded."""
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.operations.node import plans as node_plans
 from bootstrap.operations.node.order import Order

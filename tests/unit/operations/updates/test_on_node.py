@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 
-import debian_packages
 import pytest
+from samples import debian_packages
 
 from bootstrap.operations.updates import on_node
 

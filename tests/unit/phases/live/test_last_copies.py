@@ -3,7 +3,7 @@
 from types import SimpleNamespace
 
 import pytest
-from more_topologies import with_backup
+from samples.more_topologies import with_backup
 
 from bootstrap.backups import service
 from bootstrap.base.errors import BackupError

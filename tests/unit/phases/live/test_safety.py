@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from more_topologies import one_host
+from samples.more_topologies import one_host
 
 from bootstrap.base.errors import RefusedError
 from bootstrap.base.process import Result

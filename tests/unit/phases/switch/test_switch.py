@@ -12,7 +12,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.base import paths
 from bootstrap.base.errors import NotReadyError, RefusedError

@@ -7,7 +7,7 @@ import random
 from contextlib import suppress
 
 import pytest
-from more_topologies import with_settings
+from samples.more_topologies import with_settings
 
 from bootstrap.phases import Context, wireguard
 from bootstrap.phases.wireguard import members, mesh

@@ -4,7 +4,7 @@ import json
 import random
 
 import pytest
-from live_platform import APP, IMAGE, KEY, REGISTRY, RELEASE, SECRETS, VERSION, node, state, whole
+from samples.live_platform import APP, IMAGE, KEY, REGISTRY, RELEASE, SECRETS, VERSION, node, state, whole
 
 from services.backup import completeness
 from services.backup.repository.manifest import Missing

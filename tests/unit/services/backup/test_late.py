@@ -4,9 +4,9 @@ import json
 from contextlib import nullcontext
 from types import SimpleNamespace
 
-import backup_data
 import pytest
-from live_platform import APP, REGISTRY, RELEASE, node, whole
+from labs import backup_data
+from samples.live_platform import APP, REGISTRY, RELEASE, node, whole
 
 from services.backup import completeness, take
 from services.backup.data import applications, late, preparing

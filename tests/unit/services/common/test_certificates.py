@@ -6,8 +6,8 @@ import random
 import time
 
 import pytest
-from company_ca import CA, PEM, ROOT, issue
 from cryptography.hazmat.primitives import serialization
+from samples.company_ca import CA, PEM, ROOT, issue
 
 from services.common import certificates
 from services.common.certificates import CertificateError, check

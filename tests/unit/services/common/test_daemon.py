@@ -12,8 +12,8 @@ from pathlib import Path
 import aiohttp
 import pytest
 from aiohttp import web
-from free_ports import free_port
-from self_signed import certificate
+from harness.free_ports import free_port
+from samples.self_signed import certificate
 
 from services.common import daemon, http_server
 from services.common.settings import SettingsError

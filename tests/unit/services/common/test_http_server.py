@@ -14,9 +14,9 @@ from typing import Any
 
 import pytest
 from aiohttp import web
-from free_ports import free_port
-from self_signed import certificate
-from small_console import small_console
+from harness.free_ports import free_port
+from samples.self_signed import certificate
+from stand_ins.small_console import small_console
 from unit.services.scheduler.api import api_lab
 
 from services.common import daemon, http_server

@@ -5,7 +5,7 @@ from __future__ import annotations
 from fnmatch import fnmatchcase
 
 import pytest
-from task_id_forms import FORMS, UUID
+from samples.task_id_forms import FORMS, UUID
 
 from services.common import task_ids
 from services.console.logs.lines import process_of

@@ -6,7 +6,7 @@ import asyncio
 from typing import Any
 
 import pytest
-from small_console import small_console
+from stand_ins.small_console import small_console
 
 from services.console import audit, program
 from services.console.__main__ import main

@@ -8,8 +8,8 @@ import sys
 
 import orjson
 import pytest
-from router_sequences import APPS, HOSTS, PATHS, World
-from simulated_haproxy import HAProxy
+from loads.router_sequences import APPS, HOSTS, PATHS, World
+from stand_ins.simulated_haproxy import HAProxy
 
 from services.router import settings, state_file
 from services.router.haproxy import controller, layout

@@ -8,8 +8,8 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
 from typing import Any
 
-from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedAgent, SimulatedTask
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedAgent, SimulatedTask
 from unit.services.scheduler.deployments import small_world
 from unit.services.scheduler.deployments.small_world import MemoryStore
 

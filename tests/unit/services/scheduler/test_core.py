@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from aiohttp import web
-from free_ports import free_port
+from harness.free_ports import free_port
 from unit.services.scheduler.deployments.small_world import settle_fast
 from unit.services.scheduler.simulated_cluster import Cluster, app, scenario
 

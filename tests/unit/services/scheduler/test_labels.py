@@ -5,8 +5,8 @@ import random
 from collections import Counter
 
 import pytest
-from free_ports import free_port
-from simulated_agent import SimulatedAgent
+from harness.free_ports import free_port
+from stand_ins.simulated_agent import SimulatedAgent
 from unit.services.scheduler.launching.test_health_checker import leading
 from unit.services.scheduler.placement.example import WHEN, environment, task
 from unit.services.scheduler.prober.task_server import task_server

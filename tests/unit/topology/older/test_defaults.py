@@ -1,7 +1,7 @@
 """An environment of 0.1.0 keeps what it relied on, until its topology says otherwise."""
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.topology import component_settings, config, firewall, plan, release_record
 from bootstrap.topology.older import defaults

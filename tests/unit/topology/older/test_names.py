@@ -1,7 +1,7 @@
 """Settings and phases of older releases."""
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.phases.execute import select
 from bootstrap.topology import config, plan

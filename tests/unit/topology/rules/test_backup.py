@@ -6,9 +6,9 @@ import random
 from pathlib import Path
 from typing import Any
 
-import backup_lab
 import pytest
-from self_signed import certificate
+from labs import backup_lab
+from samples.self_signed import certificate
 
 from bootstrap.topology import config, plan
 from services.backup import settings as service

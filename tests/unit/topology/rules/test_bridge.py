@@ -1,7 +1,7 @@
 """The network of containers must not hide nodes."""
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.topology import config
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ipaddress import IPv4Network
 
-import backup_lab
 import pytest
-from more_topologies import with_originals, with_settings
+from labs import backup_lab
+from samples.more_topologies import with_originals, with_settings
 
 from bootstrap.artifacts import mirror
 from bootstrap.cli.cluster import next_steps

@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 from types import SimpleNamespace
 
-import backup_lab
 import pytest
-from company_ca import CA, issue
+from labs import backup_lab
+from samples.company_ca import CA, issue
 
 from bootstrap import preflight
 from bootstrap.artifacts import mirror

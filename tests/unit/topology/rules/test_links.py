@@ -1,7 +1,7 @@
 """An environment is never called closed while a part of it cannot be."""
 
 import pytest
-from lab import changed_copy
+from labs.lab import changed_copy
 
 from bootstrap.topology import component_settings, config
 

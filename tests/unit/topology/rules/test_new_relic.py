@@ -1,7 +1,7 @@
 """Validation names what New Relic's agent lacks."""
 
 import pytest
-from more_topologies import with_originals
+from samples.more_topologies import with_originals
 
 from bootstrap.topology import config
 

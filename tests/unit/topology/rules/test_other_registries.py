@@ -6,8 +6,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from more_topologies import with_settings
-from self_signed import certificate
+from samples.more_topologies import with_settings
+from samples.self_signed import certificate
 
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config, plan

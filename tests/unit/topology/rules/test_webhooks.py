@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from more_topologies import with_settings
+from samples.more_topologies import with_settings
 
 from bootstrap.topology import config
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from scripted_console import ScriptedConsole
+from stand_ins.scripted_console import ScriptedConsole
 
 from utopia import cli
 from utopia.console import environments, image_copy

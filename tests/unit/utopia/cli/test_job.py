@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 import pytest
-from simulated_runs import Scheduler
+from stand_ins.simulated_runs import Scheduler
 
 from services.console.runs.run import parse
 from utopia import cli, definition

@@ -7,7 +7,7 @@ from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from utopia.console import client
 from utopia.console.client import AwayError, Console

@@ -9,8 +9,8 @@ import threading
 from dataclasses import replace
 
 import pytest
-import self_signed
-from scripted_console import ScriptedConsole
+from samples import self_signed
+from stand_ins.scripted_console import ScriptedConsole
 
 from utopia import cli
 from utopia.cli import _deployment

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from misread_scalars import FLAGS, NUMBERS, OTHERS, SAME
+from samples.misread_scalars import FLAGS, NUMBERS, OTHERS, SAME
 
 from utopia import definition
 from utopia.definition import Application, Build, BuildSecret, DefinitionError, Health, Place, Update

@@ -5,10 +5,10 @@ import shutil
 from dataclasses import replace
 from pathlib import Path
 
-import backup_data
 import pytest
-from data_trees import described, grow
-from free_ports import free_port
+from harness.free_ports import free_port
+from labs import backup_data
+from samples.data_trees import described, grow
 from utopia_mesos import data_live
 
 from services.backup.data.agents import AgentError, Agents

@@ -7,7 +7,7 @@ import time
 from collections.abc import Awaitable, Callable
 
 import pytest
-from small_console import Tree
+from stand_ins.small_console import Tree
 
 from services.common.accounts import hashes, tokens
 from services.common.accounts.accounts import MOST_TOKENS, Accounts, Login

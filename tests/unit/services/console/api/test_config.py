@@ -5,9 +5,9 @@ import base64
 import logging
 
 import pytest
-from browser import ask, login
-from planning_console import APP, Planning, file, lines
-from small_console import serving, token_of
+from clients.browser import ask, login
+from stand_ins.planning_console import APP, Planning, file, lines
+from stand_ins.small_console import serving, token_of
 
 from services.common.accounts.robots import Owner, Robots
 from services.console.errors import ConsoleError

@@ -5,12 +5,12 @@ import json
 import threading
 from dataclasses import replace
 
-import data_agent
 import pytest
-from free_ports import free_port
-from self_signed import certificate
-from shop_console import Answers
-from small_console import serving, small_console, token_of
+from harness.free_ports import free_port
+from real_servers import data_agent
+from samples.self_signed import certificate
+from stand_ins.shop_console import Answers
+from stand_ins.small_console import serving, small_console, token_of
 
 from bootstrap.health.net import get
 from bootstrap.state.certificates import Authority

@@ -5,11 +5,11 @@ import shlex
 from contextlib import ExitStack, closing
 from dataclasses import replace
 
-import data_agent
-import exec_platform
 import pytest
-from exec_platform import task
-from small_console import token_of
+from labs import exec_platform
+from labs.exec_platform import task
+from real_servers import data_agent
+from stand_ins.small_console import token_of
 
 from bootstrap.health.net import send
 from services.common.accounts.people import ACTIONS, Person

@@ -10,14 +10,14 @@ from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from types import SimpleNamespace
 
-import data_agent
-import exec_platform
 import pytest
-from exec_platform import task
-from free_ports import free_port
-from small_console import token_of
+from harness.free_ports import free_port
+from harness.waiting import eventually
+from labs import exec_platform
+from labs.exec_platform import task
+from real_servers import data_agent
+from stand_ins.small_console import token_of
 from utopia_mesos import exec_session, forward_session
-from waiting import eventually
 
 from services.common.accounts.accounts import Accounts
 from services.common.accounts.people import ACTIONS

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from aiohttp import FormData
 from aiohttp.test_utils import TestClient, TestServer
-from small_console import small_console, token_of
+from stand_ins.small_console import small_console, token_of
 
 from services.console import login
 from services.console.api import about, people

@@ -4,8 +4,8 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from browser import ask, login
-from shop_console import console
+from clients.browser import ask, login
+from stand_ins.shop_console import console
 
 from services.console.records import history
 from services.console.records.documents import Journal

@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from shop_console import console, with_variables
-from small_console import serving, token_of
+from stand_ins.shop_console import console, with_variables
+from stand_ins.small_console import serving, token_of
 
 from services.console.platform.context import Console
 from services.console.records import history

@@ -7,8 +7,8 @@ import time
 from dataclasses import replace
 
 import pytest
-import shop_console
-from small_console import serving, token_of
+from stand_ins import shop_console
+from stand_ins.small_console import serving, token_of
 
 from services.console import audit
 from services.console.platform.shared import Shared

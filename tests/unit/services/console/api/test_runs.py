@@ -7,10 +7,10 @@ import json
 import logging
 from typing import Any
 
-import browser
 import pytest
-from simulated_runs import Platform
-from small_console import serving, token_of
+from clients import browser
+from stand_ins.simulated_runs import Platform
+from stand_ins.small_console import serving, token_of
 
 from services.common.accounts.robots import Owner, Robots
 from services.console.platform.service import Answer

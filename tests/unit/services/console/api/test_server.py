@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from aiohttp import web
-from small_console import Tree, serving, small_console, token_of
+from stand_ins.small_console import Tree, serving, small_console, token_of
 from yarl import URL
 
 from bootstrap.base import paths

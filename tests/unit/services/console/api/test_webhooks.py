@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from small_console import serving, small_console, token_of
+from stand_ins.small_console import serving, small_console, token_of
 
 from services.common.accounts.people import ACTIONS, ON_REQUEST
 from services.common.accounts.robots import Owner, Robots

@@ -6,9 +6,9 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 import pytest
-from browser import ask, login
-from planning_console import APP, PATH, Planning, file, lines
-from shop_console import Answers
+from clients.browser import ask, login
+from stand_ins.planning_console import APP, PATH, Planning, file, lines
+from stand_ins.shop_console import Answers
 
 from services.console.autoscaling import check, loop
 from services.console.autoscaling.decision import Load

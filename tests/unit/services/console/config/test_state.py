@@ -5,7 +5,7 @@ import time
 from asyncio import run
 
 import pytest
-from planning_console import APP, Planning, file, lines
+from stand_ins.planning_console import APP, Planning, file, lines
 
 from services.console.api import config as api
 from services.console.config import reports, revisions

@@ -6,10 +6,10 @@ import shutil
 from pathlib import Path
 
 import pytest
-import two_data_hosts
-from free_ports import free_port
-from planning_console import APP, Planning, lines
-from small_console import serving, token_of
+from harness.free_ports import free_port
+from real_servers import two_data_hosts
+from stand_ins.planning_console import APP, Planning, lines
+from stand_ins.small_console import serving, token_of
 
 from services.common.accounts.people import ACTIONS
 from services.common.accounts.robots import Owner, Robots

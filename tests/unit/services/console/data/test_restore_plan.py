@@ -7,11 +7,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-import scripted_backups
-import two_data_hosts
-from free_ports import free_port
-from planning_console import APP, Planning, lines
-from small_console import serving, token_of
+from harness.free_ports import free_port
+from real_servers import two_data_hosts
+from stand_ins import scripted_backups
+from stand_ins.planning_console import APP, Planning, lines
+from stand_ins.small_console import serving, token_of
 
 from services.backup.data import applications
 from services.common.accounts.people import ACTIONS, ON_REQUEST

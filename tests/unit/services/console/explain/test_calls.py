@@ -4,9 +4,9 @@ import asyncio
 import time
 
 import pytest
-from browser import ask, login
-from linked_apps import answer, refusal
-from shop_console import TASK, V2, console
+from clients.browser import ask, login
+from samples.linked_apps import answer, refusal
+from stand_ins.shop_console import TASK, V2, console
 
 from services.console.explain import calls, refused_calls, reports
 from services.console.platform.links import Declared, Links

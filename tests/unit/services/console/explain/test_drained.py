@@ -3,8 +3,8 @@
 import asyncio
 
 import pytest
-from planning_console import APP, Planning
-from small_console import serving, token_of
+from stand_ins.planning_console import APP, Planning
+from stand_ins.small_console import serving, token_of
 
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports, waiting

@@ -4,8 +4,8 @@ import asyncio
 import time
 from dataclasses import replace
 
-import shop_console
-from shop_console import CART, MARATHON, Answers, task
+from stand_ins import shop_console
+from stand_ins.shop_console import CART, MARATHON, Answers, task
 
 from services.console.explain import reports
 from services.console.records import history

@@ -3,7 +3,7 @@
 import asyncio
 
 import pytest
-from planning_console import APP, Planning
+from stand_ins.planning_console import APP, Planning
 
 from services.console.errors import ConsoleError
 from services.console.explain import reports

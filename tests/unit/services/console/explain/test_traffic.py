@@ -4,8 +4,8 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from simulated_log_index import SimulatedLogIndex
-from small_console import small_console
+from stand_ins.simulated_log_index import SimulatedLogIndex
+from stand_ins.small_console import small_console
 
 from services.console.explain.traffic import during_deployment, of_all
 

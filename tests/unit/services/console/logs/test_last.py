@@ -6,8 +6,8 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 import pytest
-from simulated_log_index import SimulatedLogIndex
-from small_console import small_console
+from stand_ins.simulated_log_index import SimulatedLogIndex
+from stand_ins.small_console import small_console
 
 from services.console.logs.last import last_lines
 

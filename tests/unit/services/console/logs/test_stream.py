@@ -9,8 +9,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from simulated_log_index import SimulatedLogIndex
-from small_console import small_console
+from stand_ins.simulated_log_index import SimulatedLogIndex
+from stand_ins.small_console import small_console
 
 from services.console.errors import AwayError
 from services.console.logs import ends, stream, viewer

@@ -3,7 +3,7 @@
 import asyncio
 from dataclasses import replace
 
-from shop_console import Answers, console
+from stand_ins.shop_console import Answers, console
 
 from services.console.explain import reports, trends
 from services.console.pages import charts

@@ -6,9 +6,9 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from browser import ask, fields, login, proof
-from planning_console import Planning
-from shop_console import console
+from clients.browser import ask, fields, login, proof
+from stand_ins.planning_console import Planning
+from stand_ins.shop_console import console
 
 from services.console.platform.context import Console
 from services.console.records import journals, running

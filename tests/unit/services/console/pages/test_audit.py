@@ -6,8 +6,8 @@ import asyncio
 from typing import Any
 
 import pytest
-from browser import ask, login
-from shop_console import NOW, console
+from clients.browser import ask, login
+from stand_ins.shop_console import NOW, console
 
 from services.console.platform.context import Console
 

@@ -4,8 +4,8 @@ import asyncio
 import logging
 
 import pytest
-from browser import ask, fields, login
-from planning_console import APP, Planning
+from clients.browser import ask, fields, login
+from stand_ins.planning_console import APP, Planning
 
 from services.console.api.config import store_for_later
 from services.console.errors import ConsoleError

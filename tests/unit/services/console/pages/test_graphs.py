@@ -6,11 +6,11 @@ import asyncio
 import re
 from dataclasses import replace
 
-import large_platform
 import pytest
-from browser import ask, login
-from shop_console import MARATHON, NOW, console
-from small_console import Tree
+from clients.browser import ask, login
+from stand_ins import large_platform
+from stand_ins.shop_console import MARATHON, NOW, console
+from stand_ins.small_console import Tree
 
 from services.console.platform.context import Console
 from services.console.records import history

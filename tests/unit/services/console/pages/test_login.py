@@ -5,9 +5,9 @@ from __future__ import annotations
 import asyncio
 
 import pytest
-from browser import ask, login, proof
-from shop_console import console
-from small_console import serving, small_console
+from clients.browser import ask, login, proof
+from stand_ins.shop_console import console
+from stand_ins.small_console import serving, small_console
 from yarl import URL
 
 from services.common.accounts.accounts import Accounts

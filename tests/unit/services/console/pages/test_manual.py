@@ -6,8 +6,8 @@ import runpy
 from urllib.parse import quote, urljoin
 
 import pytest
-from browser import ask, login
-from small_console import small_console
+from clients.browser import ask, login
+from stand_ins.small_console import small_console
 
 from bootstrap.artifacts import builders
 from bootstrap.base import paths

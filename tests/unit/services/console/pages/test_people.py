@@ -3,8 +3,8 @@
 import logging
 import re
 
-from browser import ask, fields, login
-from small_console import small_console
+from clients.browser import ask, fields, login
+from stand_ins.small_console import small_console
 
 INVITE = "/people/invite"
 

@@ -3,8 +3,8 @@
 import asyncio
 import time
 
-from browser import ask, fields, login
-from planning_console import Planning
+from clients.browser import ask, fields, login
+from stand_ins.planning_console import Planning
 
 from services.console.records import previews
 

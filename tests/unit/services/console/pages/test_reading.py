@@ -7,9 +7,9 @@ import time
 from dataclasses import replace
 
 import pytest
-from browser import ask, login
-from shop_console import MAIL, NOW, TASK, V2, console, task, with_variables
-from small_console import serving, token_of
+from clients.browser import ask, login
+from stand_ins.shop_console import MAIL, NOW, TASK, V2, console, task, with_variables
+from stand_ins.small_console import serving, token_of
 
 from services.console.pages import overview
 from services.console.pages.rendering import POLICY

@@ -2,8 +2,8 @@
 
 from unittest import mock
 
-from browser import ask, fields, login
-from simulated_runs import Platform
+from clients.browser import ask, fields, login
+from stand_ins.simulated_runs import Platform
 
 START, RUN = "/apps/shop/cart/jobs/run", "/apps/shop/cart/runs/manual-1"
 

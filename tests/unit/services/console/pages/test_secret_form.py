@@ -5,8 +5,8 @@ import logging
 from unittest import mock
 
 import pytest
-from browser import ask, fields, login
-from planning_console import APP, Planning
+from clients.browser import ask, fields, login
+from stand_ins.planning_console import APP, Planning
 
 SET = f"/apps/{APP}/secrets/set"
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 
-from browser import ask
-from small_console import small_console
+from clients.browser import ask
+from stand_ins.small_console import small_console
 
 from services.common.accounts.accounts import Accounts
 from services.console.pages.rendering import POLICY

@@ -4,10 +4,10 @@ import asyncio
 import time
 from dataclasses import replace
 
-from browser import ask, login
-from large_platform import platform
-from shop_console import console
-from small_console import Tree
+from clients.browser import ask, login
+from stand_ins.large_platform import platform
+from stand_ins.shop_console import console
+from stand_ins.small_console import Tree
 
 from services.console.platform.shared import Shared
 from services.console.rules import published, teams, waivers

@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 from aiohttp.test_utils import TestClient
-from dashboard_pages import OTHERS, ROUTES, paths
-from large_platform import APP, host, platform
-from small_console import Tree, serving, small_console, token_of
+from clients.dashboard_pages import OTHERS, ROUTES, paths
+from stand_ins.large_platform import APP, host, platform
+from stand_ins.small_console import Tree, serving, small_console, token_of
 
 from services.console import server
 from services.console.pages.session import COOKIE

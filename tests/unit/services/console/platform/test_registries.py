@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 from aiohttp import web
 from aiohttp.test_utils import TestServer
-from release_documents import SETTINGS
-from self_signed import certificate
+from samples.release_documents import SETTINGS
+from samples.self_signed import certificate
 
 from services.console.platform import registries
 from services.console.platform.image_name import ImageName

@@ -9,9 +9,9 @@ import aiohttp
 import pytest
 from aiohttp import web
 from aiohttp.test_utils import TestServer
-from company_registry import USER, CompanyRegistry, helper
-from release_documents import SETTINGS
-from self_signed import certificate
+from real_servers.company_registry import USER, CompanyRegistry, helper
+from samples.release_documents import SETTINGS
+from samples.self_signed import certificate
 
 from bootstrap.base import paths
 from services.console.platform import credential_helpers, registries

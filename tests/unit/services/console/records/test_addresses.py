@@ -1,7 +1,7 @@
 """The printed address of an application is one at which it answers."""
 
 import pytest
-from small_console import small_console
+from stand_ins.small_console import small_console
 
 from services.console.records.addresses import address
 

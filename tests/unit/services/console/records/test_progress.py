@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from release_documents import V1, V2, live, sent
+from samples.release_documents import V1, V2, live, sent
 
 from services.console.records.progress import Look, look, start
 

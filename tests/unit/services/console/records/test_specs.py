@@ -3,10 +3,10 @@
 import asyncio
 
 import pytest
-from planning_console import APP, Planning, file, lines
-from release_documents import spec_of
 from releases import files
-from small_console import serving, token_of
+from samples.release_documents import spec_of
+from stand_ins.planning_console import APP, Planning, file, lines
+from stand_ins.small_console import serving, token_of
 
 from services.console.errors import ConsoleError
 from services.console.records import data_hosts, history, migration, spec

@@ -5,7 +5,7 @@ import random
 import time
 from unittest import mock
 
-from small_console import serving, small_console, token_of
+from stand_ins.small_console import serving, small_console, token_of
 
 from services.console.records import turns
 

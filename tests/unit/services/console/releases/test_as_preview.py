@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planning_console import file
-from release_documents import SETTINGS
+from samples.release_documents import SETTINGS
+from stand_ins.planning_console import file
 
 from services.console.records.facts import Facts
 from services.console.releases import from_file

@@ -4,7 +4,7 @@ from asyncio import run
 from dataclasses import replace
 
 import pytest
-from planning_console import APP, Planning, file, lines
+from stand_ins.planning_console import APP, Planning, file, lines
 
 from services.console.errors import ConsoleError
 from services.console.records import journals, running

@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from planning_console import Planning, file, lines
+from stand_ins.planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
 from services.console.platform import registries

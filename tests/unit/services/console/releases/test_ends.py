@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from shop_console import CART, task
+from stand_ins.shop_console import CART, task
 
 from services.console.platform import marathon
 from services.console.records.documents import Job

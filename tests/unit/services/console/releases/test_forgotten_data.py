@@ -3,7 +3,7 @@
 import asyncio
 
 import pytest
-from planning_console import Planning
+from stand_ins.planning_console import Planning
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import time
 from typing import Any
 
 import pytest
-from release_documents import FILE, SETTINGS, facts, released, sent
+from samples.release_documents import FILE, SETTINGS, facts, released, sent
 
 from services.console.errors import ConsoleError
 from services.console.releases import from_file

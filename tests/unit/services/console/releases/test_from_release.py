@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from release_documents import FILE, SETTINGS, V1, V2, facts, released, sent
+from samples.release_documents import FILE, SETTINGS, V1, V2, facts, released, sent
 
 from services.console.errors import ConsoleError
 from services.console.releases import from_file, from_release

@@ -4,7 +4,7 @@ import asyncio
 import random
 
 import pytest
-from planning_console import APP, PATH, Planning, lines
+from stand_ins.planning_console import APP, PATH, Planning, lines
 from unit.services.scheduler.secrets.memory import NEW, OLD, MemorySecrets, with_keys
 
 from services.console.config import secret_reports

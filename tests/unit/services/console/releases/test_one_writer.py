@@ -4,9 +4,9 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from release_documents import FILE, V1, V2, released, sent
-from shop_console import Answers
-from small_console import small_console
+from samples.release_documents import FILE, V1, V2, released, sent
+from stand_ins.shop_console import Answers
+from stand_ins.small_console import small_console
 
 from services.console.errors import ConsoleError, Exit
 from services.console.records import history

@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from shop_console import Answers
-from small_console import small_console
+from stand_ins.shop_console import Answers
+from stand_ins.small_console import small_console
 
 from services.console.errors import ConsoleError
 from services.console.releases import plan

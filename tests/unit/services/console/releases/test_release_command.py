@@ -8,8 +8,8 @@ from typing import Any
 
 import orjson
 import pytest
-from release_documents import FILE, released, spec_of
-from simulated_runs import Platform
+from samples.release_documents import FILE, released, spec_of
+from stand_ins.simulated_runs import Platform
 
 from services.console.platform import marathon
 from services.console.platform.service import Answer

@@ -5,7 +5,7 @@ import random
 from dataclasses import fields, is_dataclass
 
 import pytest
-from planning_console import APP, Planning, file
+from stand_ins.planning_console import APP, Planning, file
 
 from services.console.errors import ConsoleError
 from services.console.records import facts, history

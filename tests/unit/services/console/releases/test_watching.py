@@ -4,10 +4,10 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from release_documents import FILE, V1, V2, released, sent
-from shop_console import Answers, task
-from simulated_log_index import SimulatedLogIndex
-from small_console import small_console
+from samples.release_documents import FILE, V1, V2, released, sent
+from stand_ins.shop_console import Answers, task
+from stand_ins.simulated_log_index import SimulatedLogIndex
+from stand_ins.small_console import small_console
 
 from services.console.explain import reports
 from services.console.platform import edge, marathon, registries

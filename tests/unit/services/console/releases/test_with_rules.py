@@ -3,7 +3,7 @@
 import asyncio
 
 import pytest
-from planning_console import APP, Planning, lines
+from stand_ins.planning_console import APP, Planning, lines
 
 from services.console.api.config import store_for_later
 from services.console.errors import ConsoleError

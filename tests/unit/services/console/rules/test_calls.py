@@ -3,8 +3,8 @@
 import asyncio
 
 import pytest
-from linked_apps import answer
-from planning_console import Planning, lines
+from samples.linked_apps import answer
+from stand_ins.planning_console import Planning, lines
 
 from services.console.errors import ConsoleError
 

@@ -4,8 +4,8 @@ import asyncio
 import random
 
 import pytest
-from planning_console import Planning, file
-from small_console import Tree
+from stand_ins.planning_console import Planning, file
+from stand_ins.small_console import Tree
 
 from services.console.errors import ConsoleError
 from services.console.records import running

@@ -6,7 +6,7 @@ from asyncio import run
 from contextlib import suppress
 
 import pytest
-from planning_console import Planning, file, lines
+from stand_ins.planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
 from services.console.explain import why

@@ -3,7 +3,7 @@
 import asyncio
 
 import pytest
-from planning_console import APP, Planning, lines
+from stand_ins.planning_console import APP, Planning, lines
 
 from services.console.errors import ConsoleError
 from services.console.records import data_hosts, history

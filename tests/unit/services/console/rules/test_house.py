@@ -4,7 +4,7 @@ import asyncio
 import time
 
 import pytest
-from planning_console import APP, Planning, file
+from stand_ins.planning_console import APP, Planning, file
 
 from services.common.accounts.people import is_name
 from services.console.errors import ConsoleError

@@ -5,7 +5,7 @@ from dataclasses import replace
 from unittest.mock import AsyncMock
 
 import pytest
-from planning_console import Planning
+from stand_ins.planning_console import Planning
 
 from services.console.errors import ConsoleError
 from services.console.platform import image_programs

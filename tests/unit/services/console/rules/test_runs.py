@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from release_documents import FILE, spec_of
+from samples.release_documents import FILE, spec_of
 
 from services.console.rules import checks
 from services.console.rules.finding import Proposal

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from simulated_runs import Platform
+from stand_ins.simulated_runs import Platform
 
 from services.console.errors import ConsoleError
 from services.console.runs import output, sandbox

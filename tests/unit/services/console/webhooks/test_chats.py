@@ -4,8 +4,8 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from release_documents import SETTINGS
-from webhook_receiver import Receiver
+from samples.release_documents import SETTINGS
+from stand_ins.webhook_receiver import Receiver
 
 from services.console.webhooks import messages, sending
 

@@ -6,8 +6,8 @@ from contextlib import asynccontextmanager
 from dataclasses import asdict, replace
 
 import pytest
-from simulated_runs import Platform
-from webhook_receiver import HANG, Receiver
+from stand_ins.simulated_runs import Platform
+from stand_ins.webhook_receiver import HANG, Receiver
 
 from services.common.zookeeper import restore_mark
 from services.console.webhooks import courier, hooks, messages, outbox, sending

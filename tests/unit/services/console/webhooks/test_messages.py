@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from release_documents import SETTINGS
+from samples.release_documents import SETTINGS
 
 from bootstrap.base import paths
 from services.console.errors import Exit

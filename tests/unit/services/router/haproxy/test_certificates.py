@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from company_ca import CA, issue
+from samples.company_ca import CA, issue
 
 from services.router.haproxy import certificates
 from services.router.haproxy.certificates import Certificates

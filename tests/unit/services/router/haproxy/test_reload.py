@@ -7,7 +7,7 @@ import os
 import socket
 
 import pytest
-from free_ports import free_port
+from harness.free_ports import free_port
 
 from services.router import settings
 from services.router.haproxy import layout, reload

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import aiohttp
-from free_ports import free_port
+from harness.free_ports import free_port
 from unit.services.scheduler.deployments.small_world import MemoryStore
 
 from services.common.rights import Rights

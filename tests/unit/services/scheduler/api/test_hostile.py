@@ -7,7 +7,7 @@ import gzip
 from pathlib import Path
 
 import pytest
-from self_signed import certificate
+from samples.self_signed import certificate
 from unit.services.scheduler.api.api_lab import Api, run, serving
 from yarl import URL
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
-from simulated_agent import SimulatedAgent
+from stand_ins.simulated_agent import SimulatedAgent
 from unit.services.scheduler.simulated_cluster import Cluster, app
 
 from services.common.constraints import Constraint

@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mappin
 from typing import Any
 
 import pytest
-from mesos_simulator import MesosSimulator
+from stand_ins.mesos_simulator import MesosSimulator
 
 from services.scheduler.definitions.app import App
 from services.scheduler.events import Event, EventBus

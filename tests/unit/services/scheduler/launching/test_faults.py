@@ -9,8 +9,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from mesos_simulator import TERMINAL
-from simulated_agent import SimulatedAgent
+from stand_ins.mesos_simulator import TERMINAL
+from stand_ins.simulated_agent import SimulatedAgent
 
 from services.scheduler.definitions.app import App, UnreachableStrategy
 from services.scheduler.instances.instance import Condition

@@ -13,7 +13,7 @@ from collections.abc import AsyncIterator, Callable
 from typing import Any
 
 import pytest
-from simulated_agent import SimulatedAgent
+from stand_ins.simulated_agent import SimulatedAgent
 from unit.services.scheduler.instances.recording import MemoryStore, PublishedEvents, RecordingMesos, make_app
 
 from services.scheduler.definitions.app import App, Constraint

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from simulated_agent import SimulatedAgent
+from stand_ins.simulated_agent import SimulatedAgent
 
 from services.scheduler.launching.offers_summary import OffersSummary, offer_document
 from services.scheduler.placement.matching import Reason

@@ -8,7 +8,7 @@ from dataclasses import replace
 import orjson
 import pytest
 import yaml
-from simulated_agent import SimulatedAgent, used
+from stand_ins.simulated_agent import SimulatedAgent, used
 from unit.services.scheduler.placement.example import (
     APP,
     BRIDGE,

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedAgent
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedAgent
 
 from services.scheduler.mesos import events, framework
 from services.scheduler.mesos.client import FrameworkGoneError, MesosClient, MesosError

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from simulated_agent import SimulatedAgent
+from stand_ins.simulated_agent import SimulatedAgent
 
 from services.scheduler.definitions.app import (
     App,

@@ -3,7 +3,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from simulated_agent import SimulatedAgent
+from stand_ins.simulated_agent import SimulatedAgent
 from unit.services.scheduler.placement.example import (
     APP,
     DOCKER,

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from simulated_agent import SimulatedAgent, used
+from stand_ins.simulated_agent import SimulatedAgent, used
 
 from services.scheduler.definitions.app import App, Constraint, Container, Network, PortDefinition, PortMapping
 from services.scheduler.placement.constraints import Tally

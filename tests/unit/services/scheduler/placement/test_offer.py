@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 import pytest
-from simulated_agent import Json, SimulatedAgent
+from stand_ins.simulated_agent import Json, SimulatedAgent
 
 from services.scheduler.placement.offer import Offer, attribute_text
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from self_signed import certificate
+from samples.self_signed import certificate
 from unit.services.scheduler.prober.task_server import task_server
 
 from services.scheduler.instances.health import Check

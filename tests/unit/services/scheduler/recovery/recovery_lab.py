@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any
 
 from releases.probes.tree import Tree
-from simulated_agent import SimulatedAgent
+from stand_ins.simulated_agent import SimulatedAgent
 from unit.services.scheduler.simulated_cluster import Cluster, app
 
 from services.common.zookeeper import restore_mark

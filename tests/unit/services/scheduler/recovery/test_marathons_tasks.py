@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import uuid
 
-from task_id_forms import FORMS, UUID
+from samples.task_id_forms import FORMS, UUID
 from unit.services.scheduler.recovery.recovery_lab import Lab, scenario
 from unit.services.scheduler.simulated_cluster import app
 

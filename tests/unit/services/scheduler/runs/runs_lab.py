@@ -10,8 +10,8 @@ from contextlib import asynccontextmanager
 from typing import Any
 
 import pytest
-from mesos_simulator import MesosSimulator
-from simulated_agent import SimulatedAgent, SimulatedTask
+from stand_ins.mesos_simulator import MesosSimulator
+from stand_ins.simulated_agent import SimulatedAgent, SimulatedTask
 from unit.services.scheduler.api import api_lab
 from unit.services.scheduler.api.api_lab import Answer, Api
 from unit.services.scheduler.deployments.small_world import MemoryStore, settle_fast

@@ -1,0 +1,1 @@
+"""What tests need to run: ports, waiting, installed programs and golden files."""

@@ -1,0 +1,54 @@
+"""Golden files, each content once: golden/<nodes that have it>/<path on them>.
+
+`nodes` is "everywhere", or names joined by "+": an environment ("local") for all its nodes, or one node of it
+("local.control-1").
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections import defaultdict
+from collections.abc import Mapping
+from pathlib import Path
+
+GOLDEN = Path(__file__).parents[1] / "states" / "golden"
+EVERYWHERE = "everywhere"
+Files = dict[str, str]  # path on the node -> text
+
+
+def expected(folder: Path, rendered: Mapping[str, Files]) -> dict[str, Files]:
+    """Return the golden files of each node ("local/control-1"); with UPDATE_GOLDEN=1, write `rendered` first."""
+    if os.environ.get("UPDATE_GOLDEN"):
+        _write(folder, rendered)
+    return {node: of_node(folder, node) for node in rendered}
+
+
+def of_node(folder: Path, node: str) -> Files:
+    """Return the golden files of one node ("local/control-1")."""
+    names = {EVERYWHERE, node.partition("/")[0], node.replace("/", ".")}
+    groups = [group for group in folder.iterdir() if names & set(group.name.split("+"))]
+    found = [(group, path) for group in groups for path in group.rglob("*") if path.is_file()]
+    return {f"/{path.relative_to(group)}": path.read_text(encoding="utf-8") for group, path in found}
+
+
+def _write(folder: Path, rendered: Mapping[str, Files]) -> None:
+    shutil.rmtree(folder, ignore_errors=True)
+    having: dict[tuple[str, str], set[str]] = defaultdict(set)
+    for node, files in rendered.items():
+        for path, text in files.items():
+            having[path, text].add(node)
+    for (path, text), nodes in having.items():
+        file = folder / _group(nodes, rendered) / path.lstrip("/")
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text, encoding="utf-8")
+
+
+def _group(nodes: set[str], known: Mapping[str, Files]) -> str:
+    """Return the shortest name of these nodes."""
+    names = []
+    for env in dict.fromkeys(node.partition("/")[0] for node in known):
+        of_env = [node for node in known if node.startswith(f"{env}/")]
+        here = [node for node in of_env if node in nodes]
+        names += [env] if here == of_env else [node.replace("/", ".") for node in here]
+    return EVERYWHERE if nodes == set(known) else "+".join(names)

@@ -1,0 +1,1 @@
+"""Whole setups: machines, networks, installations, or several services together."""

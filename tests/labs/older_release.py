@@ -1,0 +1,42 @@
+"""The programs of an older release, from git's history, with their own locked dependencies."""
+
+import os
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from bootstrap.base import paths
+from labs.lab import Run
+
+COMMITS = {"0.1.0": "f2932e1", "0.2.0": "3251f77c", "0.3.0": "112af7f2", "0.4.0": "b121b933"}
+
+
+class OlderRelease:
+    """A checkout in the cache folder."""
+
+    def __init__(self, number: str) -> None:
+        self.number = number
+        self.folder = paths.cache_dir() / "releases" / number
+        if not (self.folder / ".venv" / "ready").exists():
+            self.folder.mkdir(parents=True, exist_ok=True)
+            files = subprocess.check_output(["git", "archive", COMMITS[number]], cwd=paths.CHECKOUT)
+            subprocess.run(["tar", "-x"], input=files, cwd=self.folder, check=True)
+            subprocess.run(["make", f"PYTHON={sys.executable}", ".venv/ready"], cwd=self.folder, check=True)
+
+    def run(
+        self, program: str, *args: str, cwd: Path | None = None, env: dict[str, str] | None = None, typed: str = ""
+    ) -> Run:
+        """Run its `bootstrap` or `utopia` to the end."""
+        started = time.monotonic()
+        done = subprocess.run(
+            [self.folder / ".venv" / "bin" / program, *args],
+            cwd=cwd or self.folder,
+            env={**os.environ, "PYTHONPATH": "", **(env or {})},
+            input=typed,
+            capture_output=True,
+            text=True,
+            timeout=2400,
+            check=False,
+        )
+        return Run(done.returncode, done.stdout, done.stderr, time.monotonic() - started)

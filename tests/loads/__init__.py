@@ -1,0 +1,1 @@
+"""Steady requests, random changes, and small applications that receive them."""

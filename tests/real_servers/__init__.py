@@ -1,0 +1,1 @@
+"""Real third-party programs, and our own servers, each alone on loopback."""

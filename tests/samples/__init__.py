@@ -1,0 +1,1 @@
+"""Inputs: topologies, documents, certificates and packages."""

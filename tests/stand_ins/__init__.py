@@ -1,0 +1,1 @@
+"""Imitations of a service: simulated, scripted, or with fixed answers."""
