@@ -1,0 +1,53 @@
+"""Both programs install and run on the newest Python of operators, which Debian does not have."""
+
+import json
+import os
+import shlex
+import subprocess
+
+import pytest
+from backup_servers import from_conda_forge
+
+from bootstrap.artifacts import tools
+from bootstrap.base import paths
+
+pytestmark = [pytest.mark.services, pytest.mark.nightly]
+
+# They depend on what Python often changes: argparse, asyncio, TLS, threads and child processes.
+SAMPLE = (
+    "tests/releases/test_abbreviations.py",
+    "tests/unit/base/test_parallel.py",
+    "tests/unit/cli/test_ignored.py",
+    "tests/unit/contracts/test_verification.py",
+    "tests/unit/salt/test_api.py",
+    "tests/unit/services/scheduler/test_clock.py",
+    "tests/unit/state/test_certificates.py",
+)
+
+
+@pytest.fixture(scope="module")
+def python():
+    return from_conda_forge(f"python={tools.PYTHONS[-1]}", "python")
+
+
+def test_the_tools_of_a_mirror_install_and_run_without_warnings(python, tmp_path):
+    tools.write(tmp_path / "tools", print)
+    subprocess.run([python, "-m", "venv", tmp_path / "venv"], check=True)
+
+    def run(command):
+        env = {"PATH": f"{tmp_path}/venv/bin:/usr/bin", "HOME": str(tmp_path)}
+        done = subprocess.run(shlex.split(command), cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
+        assert done.returncode == 0 and "Warning" not in done.stderr, done.stdout + done.stderr
+        return done.stdout
+
+    run(tools.install_command(tmp_path / "tools"))
+    run("pip check")
+    assert json.loads(run("bootstrap plan --env local --json"))["phases"]
+    assert "cluster" in run("bootstrap --help")
+    assert "deploy" in run("utopia --help")
+
+
+def test_a_checkout_gets_its_environment_and_passes_a_sample_of_tests(python, tmp_path):
+    env = os.environ | {"PYTHON": str(python)}
+    subprocess.run(["sh", "packaging/controller/venv.sh", tmp_path / "venv"], cwd=paths.CHECKOUT, env=env, check=True)
+    subprocess.run([tmp_path / "venv/bin/python", "-m", "pytest", "-q", *SAMPLE], cwd=paths.CHECKOUT, check=True)
