@@ -6,7 +6,7 @@ import shlex
 import subprocess
 
 import pytest
-from backup_servers import from_conda_forge
+from real_servers.backup_servers import from_conda_forge
 
 from bootstrap.artifacts import tools
 from bootstrap.base import paths
