@@ -70,7 +70,7 @@ def _inline(keys: Sequence[str], value: str) -> str:
 
 
 def _scalar(value: str) -> str:
-    return value if re.fullmatch(r"\w[\w./-]*", value) and yaml.safe_load(value) == value else _quoted(value)
+    return value if re.fullmatch(r"\w[\w./-]*", value) and pure_yaml.values(value) == value else _quoted(value)
 
 
 def _appended(text: str, key: str, values: Mapping[str, str]) -> str:

@@ -201,7 +201,8 @@ PATCH /v1/apps/{team}/{name}/secrets/previews: The answer of `GET`, after the ch
 POST /v1/apps/{team}/{name}/secrets/forget: The list of secrets, after the deletion of former values.
 POST /v1/apps/{team}/{name}/secrets/revert: The list of secrets, after the deletion of values that are newer than the live ones.
 PATCH /v1/apps/{team}/{name}/secrets: The answer of `GET`, after the change.
-GET /v1/apps/{team}/{name}/runs: "`jobs` with `next` and `last`, and `runs`, the newest first. `reminders` warn of jobs that get a former value of a secret."
+GET /v1/apps/{team}/{name}/runs:
+  "`jobs` with `next` and `last`, and `runs`, the newest first. `reminders` warn of jobs that get a former value of a secret."
 POST /v1/apps/{team}/{name}/runs: The run, with `warnings`.
 GET /v1/apps/{team}/{name}/runs/{run}: The run.
 DELETE /v1/apps/{team}/{name}/runs/{run}: The run, which is being stopped.
