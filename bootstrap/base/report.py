@@ -52,7 +52,7 @@ class Report:
     def line(self, text: str = "") -> None:
         """Print one line of a result. With `--json`, print nothing."""
         if not self.as_json:
-            print(harmless.coloured(hints.with_env(text, self.env)))
+            print(harmless.coloured(hints.with_env(text, self.env)), flush=True)
 
     def warning(self, text: str) -> None:
         """Print a warning to standard error, also with `--json`."""

@@ -35,4 +35,7 @@ def _reason(view: View, node: Node, page: Page) -> str:
         answer = get(str(node.address), page.port, page.path, ca=view.ca, seconds=view.seconds)
     except UnansweredError as error:
         return str(error)
-    return "" if answer.status == 200 else f"answers {answer.status} to {page.path}"
+    if answer.status == 200:
+        return ""
+    own = answer.body[:200].decode(errors="replace").partition("\n")[0].strip()  # it may name another service
+    return f"answers {answer.status} to {page.path}" + (f": {own}" if own else "")

@@ -58,7 +58,7 @@ def lost(machine: Machine, error: Exception) -> OperatorError:
         where=where(machine) + behind,
         lines=[str(error) or type(error).__name__],
         cause="the machine is down, its sshd is, or the network between is",
-        next_step="start it and run the same command again; `bootstrap nodes` lists the addresses",
+        next_step=f"check that it runs, and that firewalls pass port {machine.port}; then run the same command again",
     )
 
 

@@ -72,7 +72,8 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
     ]
     of_set = _of_set(members, dict(apps)) if members and list(members.values()) != ["utopia.yaml"] else []
     if not own:
-        return own, ["There are no applications.", *(of_set or ["next: utopia init"])], Exit.OK
+        none = "Your teams have no applications." if apps else "There are no applications."
+        return own, [none, *(of_set or ["next: utopia init"])], Exit.OK
     return own, reports.apps(own) + of_set, Exit.PROBLEM if any(app["problem"] for app in own) else Exit.OK
 
 

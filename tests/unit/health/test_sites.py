@@ -29,3 +29,10 @@ def test_each_node_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
         ("control-3", "failed", "utopia-console refuses connections"),
     ]
     assert found[2].next_step.endswith("control-3 -- journalctl -n 50 -u utopia-console")
+
+
+def test_the_services_own_reason_is_quoted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
+    monkeypatch.setattr(sites, "get", lambda *_, **__: Answer(503, {}, b"docker-registry does not answer\n"))
+    (row,) = sites.check_of("registry")(View(config.load("local")))
+    assert row.detail == "utopia-registry answers 503 to /health: docker-registry does not answer"
