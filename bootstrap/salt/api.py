@@ -41,6 +41,10 @@ _WAITS = "waits.of"  # like _CHECK, but returns what the job waits for
 _CHECK_SECONDS = 4.0  # time limit for that answer; doubled from the third time on, because the node may be slow
 _CHECKS = 2  # consecutive checks without a working node, then nodes without a connection to the master are silent
 _PATIENT_CHECKS = 6  # the same for connected nodes, 150 s in all: on a busy machine an answer took more than 16 s
+# Checks compete with the jobs for a slow node's processor. So their pause and time limit grow with their duration.
+_SLOW_SECONDS = 1.0  # a faster check changes neither
+_PAUSE_FACTOR, _LONGEST_PAUSE_SECONDS = 30, 180.0
+_LIMIT_FACTOR, _LONGEST_LIMIT_SECONDS = 30, 90.0  # the jobs of all roles may check one node at once
 _ANSWERS_PER_SECOND = 25  # of a busy master
 _BUSY_RETURNS = 100  # of other jobs in one pause: then the master has a queue, and a check would only lengthen it
 
@@ -77,6 +81,7 @@ class SaltApi:
     ) -> None:
         self.url = url
         self._slowness = slowness
+        self._check_took = 0.0  # seconds, for recent checks of all jobs; 0 if they were fast
         self._connections = connections
         self._ca = ca
         self._user = user
@@ -237,11 +242,12 @@ class SaltApi:
         on_wait: _OnWait | None,
     ) -> set[str]:
         heard: set[str] = set()
-        checks, pause, heard_at = 0, _QUIET_SECONDS, time.monotonic()
+        checks, took, pause, heard_at = 0, 0.0, _QUIET_SECONDS, time.monotonic()
         while awaited - heard:
             left = deadline(awaited - heard, heard_at) - time.monotonic()
             received = self._mailbox.received
-            returns = self._mailbox.wait(jid, len(heard), min(left, pause))
+            rest = 0.0 if checks else min(_PAUSE_FACTOR * self._check_took, _LONGEST_PAUSE_SECONDS)
+            returns = self._mailbox.wait(jid, len(heard), min(left, max(pause, rest)))
             news = returns.keys() - heard
             for node in news:
                 hear(node, returns[node])
@@ -252,7 +258,7 @@ class SaltApi:
                     self._look_up(jid, heard, hear)
                 break
             if not news and check and self._mailbox.received - received < _BUSY_RETURNS:
-                quiet = self._not_working(jid, awaited - heard, _CHECK_SECONDS * 2 ** max(0, checks - 1), on_wait)
+                quiet, took = self._check(jid, awaited - heard, checks, on_wait)
                 if quiet:  # the others have no return yet, and a runner costs the master more than a job
                     self._look_up(jid, heard, hear)
                 if quiet >= awaited - heard:
@@ -261,7 +267,24 @@ class SaltApi:
                     checks, pause = 0, min(2 * pause, _PATIENT_SECONDS)
                 if self._are_silent(awaited - heard, checks):
                     break
+        if checks and awaited <= heard:  # the nodes that missed the last check were only slow
+            self._learn(took)
         return awaited - heard
+
+    def _check(self, jid: str, nodes: set[str], missed: int, on_wait: _OnWait | None) -> tuple[set[str], float]:
+        """Return the nodes that do not work on the job, and the seconds it took. `missed`: such checks in a row."""
+        started = time.monotonic()
+        learned = min(_LIMIT_FACTOR * self._check_took, _LONGEST_LIMIT_SECONDS)
+        quiet = self._not_working(jid, nodes, max(_CHECK_SECONDS * 2 ** max(0, missed - 1), learned), on_wait)
+        took = time.monotonic() - started
+        if not quiet:
+            self._learn(took)
+        return quiet, took
+
+    def _learn(self, took: float) -> None:
+        """Remember the duration of a check of living nodes. One fast answer does not outweigh slow ones."""
+        recent = max(took, self._check_took / 2)
+        self._check_took = recent if recent > _SLOW_SECONDS else 0.0
 
     def _are_silent(self, nodes: set[str], checks: int) -> bool:
         """Return whether so many checks are enough. A connected node may only be slow, so it gets more time."""

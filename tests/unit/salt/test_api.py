@@ -52,6 +52,7 @@ def quick(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
     monkeypatch.setattr(salt_api, "_QUIET_SECONDS", 0.3)
     monkeypatch.setattr(salt_api, "_PATIENT_SECONDS", 0.3)
+    monkeypatch.setattr(salt_api, "_LONGEST_PAUSE_SECONDS", 0.3)
 
 
 @pytest.fixture
@@ -147,6 +148,33 @@ def test_a_silent_minion_is_named_long_before_the_deadline_and_the_others_are_ke
     assert list(caught.value.returns) == ["control-1"]
     assert "control-2" in caught.value.what
     assert "bootstrap ssh control-2" in caught.value.next_step
+
+
+@pytest.mark.parametrize(("cost", "jobs", "most"), [(0.1, 1, 32), (2, 1, 11), (6, 1, 8), (20, 1, 9), (6, 40, 2)])
+def test_checks_leave_a_slow_node_its_processor(api: SaltApi, monkeypatch, cost: float, jobs: int, most: int) -> None:
+    """Jobs work for ten minutes in all, on a node that needs `cost` seconds to answer a check."""
+    passed, limits = [0.0], []
+
+    def wait(_jid, _known, seconds):
+        left = max(0, end - sum(passed))
+        passed.append(min(seconds, left))
+        return {"agent-1": FINE} if left <= seconds else {}
+
+    def not_working(_jid, nodes, seconds, _on_wait):
+        limits.append(seconds)
+        passed.append(min(cost, seconds))
+        return nodes if seconds < cost else set()
+
+    monkeypatch.undo()  # the real pauses, on a simulated clock
+    monkeypatch.setattr(salt_api, "time", SimpleNamespace(monotonic=lambda: sum(passed)))
+    monkeypatch.setattr(api._mailbox, "wait", wait)
+    monkeypatch.setattr(api, "_not_working", not_working)
+    monkeypatch.setattr(api, "_submit", lambda nodes, *_: ("1", set(nodes)))
+    monkeypatch.setattr(api, "_connections", SimpleNamespace(of=lambda nodes, _runner: nodes))
+    for _ in range(jobs):
+        end = sum(passed) + 600 / jobs
+        assert api.apply(["agent-1"], ["base"], timeout=900)["agent-1"].ok
+    assert 0 < len(limits) <= most
 
 
 def test_slow_machines_get_more_time(server):
