@@ -62,9 +62,20 @@ def addresses(cluster: Cluster) -> tuple[str, ...]:
         return ()
     found = {node.name: str(node.address) for node in cluster.with_role(sites.INGRESS)[:_EDGES]}
     existing = parts.existing(cluster)
-    if hosts := tuple(node for node in existing.nodes if node.name in found):
-        found |= {each.node: each.address for each in SshDriver(replace(existing, nodes=hosts)).machines()}
-    return tuple(dict.fromkeys(filter(None, [edge_address.given(cluster.settings), *found.values()])))
+    hosts = tuple(node for node in existing.nodes if node.name in found)
+    machines = SshDriver(replace(existing, nodes=hosts)).machines() if hosts else []
+    found |= {each.node: each.address for each in machines}
+    # Perhaps only the jump host reaches these addresses, and `utopia` does not use it.
+    former = _saved_addresses(cluster) if any(each.through for each in machines) else ()
+    return tuple(dict.fromkeys(filter(None, [edge_address.given(cluster.settings), *former, *found.values()])))
+
+
+def _saved_addresses(cluster: Cluster) -> tuple[str, ...]:
+    try:
+        saved = environments.saved().get(cluster.env)
+    except (UtopiaError, OSError):  # `ensure` reports it
+        return ()
+    return saved.addresses[:_EDGES] if saved and saved.url == console.of(cluster)["url"] else ()
 
 
 def ca_file(cluster: Cluster) -> Path:

@@ -66,6 +66,13 @@ def test_the_login_has_the_outer_address_and_the_ca(one, tokens):
     assert ([saved.token], saved.ca) == (tokens, Authority("one").ca_pem.decode())
 
 
+def test_a_new_jump_host_does_not_cost_the_outer_address(one):
+    _login.ensure(one)
+    behind = replace(one, driver_settings={"user": "ops", "jump": [{"address": "jump.example.com"}]})
+    assert [_login.ensure(behind), _login.ensure(behind)] == ["", ""]
+    assert environments.chosen("").addresses == ("host.example.com", "10.20.0.5")
+
+
 def test_a_lab_has_an_ordinary_login_without_addresses():
     assert _login.ensure(set_up("local")) == ""
     saved = environments.chosen("")
