@@ -17,7 +17,7 @@ import pytest
 import yaml
 from clients import host_memory
 from clients.marathon_api import IMAGE, SERVER
-from clients.packet_capture import Stream
+from clients.packet_capture import streams_of
 from labs.bare_hosts import JUMP, USER
 from labs.lab import say
 from labs.laptop import HOME, REPOSITORY, Laptop
@@ -72,8 +72,8 @@ def readme(network: RentedNetwork) -> dict[str, str]:
 
 
 @pytest.fixture(scope="module")
-def link() -> list[Stream]:
-    """What has passed between the laptop and the host."""
+def link() -> list[bytes]:
+    """The frames between the laptop and the host. An SSH connection outlasts the command that opened it."""
     return []
 
 
@@ -87,7 +87,7 @@ def installed(network: RentedNetwork, readme: dict[str, str]) -> list[str]:
 
 
 @pytest.fixture(scope="module")
-def laptop(network: RentedNetwork, readme: dict[str, str], installed: list[str], link: list[Stream]) -> Laptop:
+def laptop(network: RentedNetwork, readme: dict[str, str], installed: list[str], link: list[bytes]) -> Laptop:
     """Set up the host. It is a container, so it needs `--lab`; test_rented_host.py does without."""
     laptop = Laptop(network.home, LAPTOP)
     with network.captured(link):
@@ -100,7 +100,7 @@ def laptop(network: RentedNetwork, readme: dict[str, str], installed: list[str],
 
 
 @pytest.fixture(scope="module")
-def cart(laptop: Laptop, network: RentedNetwork, readme: dict[str, str], link: list[Stream]) -> str:
+def cart(laptop: Laptop, network: RentedNetwork, readme: dict[str, str], link: list[bytes]) -> str:
     """Deploy from an empty folder, and return the output."""
     laptop.shell("mkdir cart")
     with network.captured(link):
@@ -163,14 +163,15 @@ def test_a_new_outer_address_changes_nothing(laptop: Laptop, network: RentedNetw
     assert laptop.run("bootstrap", "ssh", "--env", NAME, NODE, "--", "printenv", "SSH_CLIENT").split()[0] == address
 
 
-def test_the_link_has_no_password(laptop: Laptop, cart: str, link: list[Stream]) -> None:
+def test_the_link_has_no_password(laptop: Laptop, cart: str, link: list[bytes]) -> None:
     values = json.loads(laptop.run("python", "-c", READ_SECRETS, f"{HOME}/{STATE}/secrets"))
     missing = {"mesos-operator", "mesos-framework", "console-operator"} - values.keys()
     assert not missing
     values["a header with a login"] = "uthorization:"
-    seen = [name for name, value in values.items() if value and any(value.encode() in each.content for each in link)]
+    streams = streams_of(link)
+    seen = [name for name, value in values.items() if value and any(value.encode() in each.content for each in streams)]
     assert not seen
-    starts = {(min(each.ports), each.content[:2]) for each in link if each.ports and each.content}
+    starts = {(min(each.ports), each.content[:2]) for each in streams if each.ports and each.content}
     assert {start for start in starts if start[0] != 80} == {(22, b"SS"), (443, b"\x16\x03")}
 
 

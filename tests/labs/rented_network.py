@@ -91,13 +91,13 @@ class RentedNetwork:
         return {tuple(element["concat"]) for element in listed.get("elem", ())}
 
     @contextmanager
-    def captured(self, streams: list[packet_capture.Stream]) -> Iterator[None]:
-        """Add to `streams` what laptop and host send each other during the block."""
+    def captured(self, link: list[bytes]) -> Iterator[None]:
+        """Add to `link` the frames that laptop and host send each other during the block."""
         # Through a file, because images pass faster than `docker exec` takes its output.
         buffered = ["sh", "-c", '"$@" >/root/frames && cat /root/frames && rm /root/frames', "sh"]
         with packet_capture.recorded([["docker", "exec", "-i", self.home.container(ROUTER), *buffered]]) as frames:
             yield
-        streams += packet_capture.streams_of(frames[0])
+        link += frames[0]
 
     def remove(self) -> None:
         """Remove the router first, which is in both networks."""
