@@ -26,7 +26,7 @@ benchmarks.md#logs: understand/benchmarks.md#logs
 benchmarks.md#memory: understand/benchmarks.md#memory
 benchmarks.md#operations-and-faults: understand/benchmarks.md#operations-and-faults
 benchmarks.md#registry: understand/benchmarks.md#registry
-benchmarks.md#rolls: understand/benchmarks.md#rolls
+benchmarks.md#rolls: understand/benchmarks.md#beside-nomad
 benchmarks.md#router: understand/benchmarks.md#router
 benchmarks.md#scheduled-jobs: understand/benchmarks.md#scheduled-jobs
 benchmarks.md#scheduler: understand/benchmarks.md#scheduler
