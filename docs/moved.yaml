@@ -240,7 +240,7 @@ security.md#requests-to-registries: understand/security.md#requests-to-registrie
 security.md#what-is-not-encrypted: understand/security.md#what-is-not-encrypted
 security.md#what-is-not-protected: understand/security.md#what-is-not-protected
 security.md#what-may-applications-do-on-their-hosts: operate/rules.md#what-may-applications-do-on-their-hosts
-security.md#which-pages-need-no-login: understand/security.md#certificates-and-passwords
+security.md#which-pages-need-no-login: understand/security.md#which-pages-need-no-login
 ssh.md: operate/environments.md#ssh
 status.md: operate/incidents.md
 status.md#an-archive-for-someone-who-helps: operate/incidents.md#an-archive-for-someone-who-helps
