@@ -211,12 +211,12 @@ rules.md#quotas: operate/rules.md#quotas
 rules.md#the-rules: operate/rules.md#the-rules
 rules.md#what-can-i-do-in-an-incident: operate/rules.md#what-can-developers-do-in-an-incident
 rules.md#your-own-rules: operate/rules.md#your-own-rules
-runs.md: reference/scheduler.md#additions-to-marathons-api
+runs.md: reference/scheduler.md#runs
 scheduler.md: reference/scheduler.md
-scheduler.md#a-lost-or-restored-store: reference/scheduler.md#additions-to-marathons-api
+scheduler.md#a-lost-or-restored-store: reference/scheduler.md#a-lost-or-restored-store
 scheduler.md#answers-that-differ: reference/scheduler.md#answers-that-differ
 scheduler.md#differences-from-marathon-111: reference/scheduler.md#differences-from-marathon-111
-scheduler.md#drains: reference/scheduler.md#additions-to-marathons-api
+scheduler.md#drains: reference/scheduler.md#drains
 scheduler.md#exit-statuses: reference/scheduler.md#exit-statuses
 scheduler.md#health-checks: reference/scheduler.md#health-checks
 scheduler.md#how-the-scheduler-waits-for-the-edges: reference/scheduler.md#additions-to-marathons-api
