@@ -48,7 +48,7 @@ def test_scaling_names_the_numbers():
 
 
 def test_every_key_is_documented():
-    section = (paths.CHECKOUT / "services/console/webhooks/README.md").read_text().partition("## The body")[2]
+    section = (paths.CHECKOUT / "docs/reference/console-api.md").read_text().partition("## Messages of webhooks")[2]
     assert {key for body in BODIES for key in body} <= set(re.findall(r"`(\w+)`", section))
 
 
