@@ -3,10 +3,11 @@ site_name: Utopia
 site_dir: build/site
 strict: true
 use_directory_urls: false
-hooks: [packaging/manual/pages.py, packaging/manual/redirects.py]
+hooks: [packaging/manual/pages.py, packaging/manual/changelog.py, packaging/manual/redirects.py]
 exclude_docs: |
   /*.md
   !/index.md
+  !/CHANGELOG.md
   *.py
   __pycache__/
   /moved.yaml

@@ -36,7 +36,13 @@ def test_a_page_has_the_lists_tables_and_code_that_commonmark_gives_it(page):
 
 def test_the_search_knows_every_page():
     index = json.loads((SITE / "search/search_index.json").read_text())["docs"]
-    assert {each["location"].partition(".html")[0] + ".md" for each in index} == set(PAGES)
+    assert {each["location"].partition(".html")[0] + ".md" for each in index} == {*PAGES, "CHANGELOG.md"}
+
+
+def test_the_upgrade_leads_to_the_steps_in_the_changelog():
+    assert 'href="../CHANGELOG.html#breaks-in-040"' in built("operate/upgrade.md")
+    tables = MarkdownIt().enable("table").render((CHECKOUT / "CHANGELOG.md").read_text()).count("<table")
+    assert built("CHANGELOG.md").count("<table") == tables
 
 
 def test_each_old_address_leads_to_its_new_one():
@@ -51,6 +57,7 @@ def test_the_build_fails_on_each_kind_of_broken_link(tmp_path):
     (docs / "start/unlisted.md").write_text("# B\n")
     (docs / "index.md").write_text("# A\n[a](no-page.md) [b](#no-anchor) [c](../no-file.py)\n")
     (docs / "moved.yaml").write_text("old.md: index.md#no-section\n")
+    (tmp_path / "CHANGELOG.md").write_text("# C\n")
     for name in ("mkdocs.yml", "packaging"):
         (tmp_path / name).symlink_to(CHECKOUT / name)
     command = [CHECKOUT / ".venv-docs/bin/mkdocs", "build"]

@@ -78,10 +78,14 @@ def test_an_index_has_every_page(index: str) -> None:
 
 
 def test_the_files_that_the_manual_names_exist() -> None:
-    name = re.compile(rf"`((?:{'|'.join(FOLDERS)})/[a-z_/.-]*(?:README\.md)?)`")
+    name = re.compile(rf"`((?:{'|'.join(FOLDERS)})/[a-z_/.-]*)`")
     named = {found for page in DOCS.glob("*/*.md") for found in name.findall(page.read_text())}
-    assert "services/backup/README.md" in named
+    assert "pillar/roles.yaml" in named
     assert [found for found in named if not (paths.CHECKOUT / found).exists()] == []
+
+
+def test_the_manual_sends_no_reader_to_a_readme() -> None:
+    assert [page.name for page in DOCS.rglob("*.md") if "README.md" in page.read_text()] == []
 
 
 def test_a_former_page_leads_to_its_new_place() -> None:
