@@ -26,7 +26,7 @@ jobs:
   prod:
     needs: validate
     if: github.event_name != 'pull_request' && github.ref == 'refs/heads/main'
-    runs-on: [self-hosted, linux]  # Debian, in a network that reaches the nodes
+    runs-on: [self-hosted, linux]  # in a network that reaches the nodes
     environment: prod  # has the secret SSH_KEY
     timeout-minutes: 180
     concurrency:

@@ -1,4 +1,4 @@
-"""Start, read and stop runs at the scheduler. services/scheduler/runs/README.md has its API."""
+"""Start, read and stop runs at the scheduler. docs/reference/scheduler.md has its API."""
 
 from __future__ import annotations
 

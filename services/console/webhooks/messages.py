@@ -1,4 +1,4 @@
-"""Write the bodies that webhooks receive. README.md has their keys. Pure.
+"""Write the bodies that webhooks receive. docs/reference/console-api.md has their keys. Pure.
 
 They have no output of an application, no command and no list of changes: those can contain secrets and config.
 """
