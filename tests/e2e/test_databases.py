@@ -114,4 +114,4 @@ def test_only_its_own_removal_deletes_it(orders):
     assert [each["state"] for each in orders.databases()] == ["healthy"]
     orders.utopia("database remove --yes orders-postgres")
     assert orders.databases() == []
-    eventually(lambda: "Found no data" in orders.utopia(f"data list -a {DATABASE}"), 120)  # hosts free the space later
+    eventually(lambda: "Found no data" in orders.utopia(f"data list -a {DATABASE}"), 120, "the host keeps the data")

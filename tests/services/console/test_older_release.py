@@ -30,7 +30,7 @@ def test_the_old_command_line_deploys_and_rolls_back():
     old, stored = OlderRelease("0.2.0"), files.read("0.2.0", "developers")["stored"]
 
     async def story():
-        async with developers._running(stored) as platform:
+        async with developers.running_with_checks(stored) as platform:
             await developers.Console(platform, {}).start(stored["logins"])
             for words, tag in (("deploy --tag 3", 3), ("releases", 3), ("rollback", 2), ("rollback 3", 3)):
                 done = await asyncio.to_thread(old.run, "utopia", *words.split(), cwd=Path.cwd())
