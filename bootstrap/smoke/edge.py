@@ -19,6 +19,9 @@ from bootstrap.health.net import Answer, Login, UnansweredError, send
 POLL_SECONDS = 0.1
 _HTTP_SECONDS = 5.0
 _PAUSE_SECONDS = 0.02  # between two requests of one caller
+# Callers pause longer after slow answers. Else they take the processor that the new instances need for their start.
+_PAUSE_FACTOR, _LONGEST_PAUSE_SECONDS = 10, 1.0
+_PAGE_SECONDS = 15.0  # more than the edge needs for its four attempts to connect
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +37,7 @@ class Edge:
 
     def call(self, host: str) -> Answer:
         """Send GET / with a host name. Raise UnansweredError."""
-        return send("GET", self.address, self.port, "/", headers={"Host": host}, seconds=_HTTP_SECONDS)
+        return send("GET", self.address, self.port, "/", headers={"Host": host}, seconds=_PAGE_SECONDS)
 
     def await_status(self, host: str, wanted: int, seconds: float, *, text: str = "") -> None:
         """Wait until the answer has this status, and `text` in its body."""
@@ -115,7 +118,7 @@ class SteadyCallers:
     ) -> None:
         self._over.set()
         for thread in self._threads:
-            thread.join(2 * _HTTP_SECONDS)
+            thread.join(2 * _PAGE_SECONDS)
 
     def await_more(self, answers: int, seconds: float) -> None:
         """Wait for that many more answers, so that requests also reach the changed version. Return at the limit."""
@@ -124,7 +127,9 @@ class SteadyCallers:
             time.sleep(_PAUSE_SECONDS)
 
     def _call(self) -> None:
-        while not self._over.wait(_PAUSE_SECONDS):
+        pause = _PAUSE_SECONDS
+        while not self._over.wait(pause):
+            started = time.monotonic()
             try:
                 status = self._edge.call(self._host).status
                 failure = "" if status == HTTPStatus.OK else f"status {status}"
@@ -133,3 +138,4 @@ class SteadyCallers:
             if failure:
                 self.failures[failure] += 1
             self.answers += 1
+            pause = min(max(_PAUSE_SECONDS, _PAUSE_FACTOR * (time.monotonic() - started)), _LONGEST_PAUSE_SECONDS)
