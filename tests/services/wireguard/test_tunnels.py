@@ -77,7 +77,8 @@ def is_silent(site: Site, host: str, address: str, port: int) -> bool:
 
 
 def test_connections_outlast_on_rotation_and_off(site: Site) -> None:
-    state = "ip -brief link; ip rule; nft list tables; find /run/disk -type f"
+    # Without the links' second column: the kernel needs up to a second to report a new bridge as up.
+    state = "ip -brief link | awk '{ $2 = 0; print }'; ip rule; nft list tables; find /run/disk -type f"
     before = site.on("agent", state)
     assert "the secret" in heard(site)
     with site.connected(*MESOS) as mesos, site.connected(*TO_CONTAINER) as task, talking(mesos, task) as seconds:
