@@ -21,6 +21,7 @@ jobs:
           - release-local
           - release-others-upgrade
           - release-others-growth
+          - release-others-host
           - release-others-rest
           - nightly-services-console
           - nightly-services-mesos

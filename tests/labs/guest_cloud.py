@@ -30,6 +30,8 @@ MEMORY = "4G"  # what the README asks for
 BOOT_SECONDS = 900.0
 NETWORK_NAME = "utopia-rented"
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
+# Each page of a guest's process can be a memory map of this computer. The log index has about 120,000 pages.
+MAP_LIMIT, MAPS = Path("/proc/sys/vm/max_map_count"), 262144
 NTP_PORT = 123
 SECONDS_FROM_1900_TO_1970 = 2_208_988_800
 
@@ -72,6 +74,9 @@ class RentedHost(Guest):
 def rented(disk: Disk, folder: Path) -> Iterator[RentedHost]:
     """Yield the host after its first boot."""
     with ExitStack() as running:
+        if int(former := MAP_LIMIT.read_text()) < MAPS:
+            MAP_LIMIT.write_text(str(MAPS))
+            running.callback(MAP_LIMIT.write_text, former)
         attempt("network", "rm", NETWORK_NAME)  # of a killed run
         options = ["--internal", f"--label={LABEL}=rented", f"--subnet={NETWORK}", f"--gateway={GATEWAY}"]
         network = docker("network", "create", *options, NETWORK_NAME)
