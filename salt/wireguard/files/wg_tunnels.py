@@ -18,6 +18,7 @@ _RULE = ("priority", "90", "not", "fwmark", str(MARK), "table", _TABLE, "protoco
 _UNUSED = "169.254.61.82"
 _HEADERS = 80  # bytes that WireGuard adds, at most
 _START_SECONDS = 30
+_SOCKETS = "/run/wireguard"  # of wireguard-go
 
 
 def existing() -> set[str]:
@@ -93,10 +94,16 @@ def _create(name: str) -> None:
     except OSError as error:
         run("systemctl", "restart", _unit(name))
         deadline = time.monotonic() + _START_SECONDS
-        while not run("wg", "show", name, "listen-port", check=False):
+        while not (_listens(name) and run("wg", "show", name, "listen-port", check=False)):
             if time.monotonic() > deadline:
                 raise OSError(f"{error} And wireguard-go does not start: journalctl -u {_unit(name)}") from None
             time.sleep(0.05)
+
+
+def _listens(name: str) -> bool:
+    """Return whether wireguard-go accepts commands. Before that, `wg` would delete its socket, which ends it."""
+    with socket.socket(socket.AF_UNIX) as probe:
+        return probe.connect_ex(f"{_SOCKETS}/{name}.sock") == 0
 
 
 def _delete(name: str) -> None:
