@@ -1,7 +1,7 @@
 """One host as users have it: Debian 13 with its own kernel, cgroup v2 and cloud-init, and no `--lab`.
 
-The kernel is User Mode Linux (tests/labs/guest_cloud.py). Debian builds it without the family `inet` of nftables, so the
-host has neither our packet filter nor calls between applications. test_laptop.py has both.
+The kernel is User Mode Linux (tests/labs/guest_cloud.py). Debian builds it without the family `inet` of nftables, so
+the host has neither our packet filter nor calls between applications. test_laptop.py has both.
 """
 
 from __future__ import annotations
