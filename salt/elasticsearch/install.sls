@@ -8,7 +8,8 @@ create the elasticsearch user:
     - name: elasticsearch
     - system: True
     - usergroup: True
-    - home: {{ elasticsearch.data_dir }}
+    # It stays when data_dir moves: usermod refuses a user with processes.
+    - home: {{ salt['user.info']('elasticsearch').get('home', elasticsearch.data_dir) | json }}
     - createhome: False
     - shell: /usr/sbin/nologin
 

@@ -5,7 +5,8 @@ create the zookeeper user:
     - name: zookeeper
     - system: True
     - usergroup: True
-    - home: {{ zookeeper.data_dir }}
+    # It stays when data_dir moves: usermod refuses a user with processes.
+    - home: {{ salt['user.info']('zookeeper').get('home', zookeeper.data_dir) | json }}
     - createhome: False
     - shell: /usr/sbin/nologin
 

@@ -73,6 +73,7 @@ class Tree:
         """Render the states of minion `name` from the top file, and each of its extra sls files separately."""
         self._become(name, minion["pillar"])
         self.state.functions["pkg.version"] = lambda package: minion.get("installed", {}).get(package, "")
+        self.state.functions["user.info"] = lambda user: minion.get("users", {}).get(user, {})
         answer = {"errors": [], "chunks": [], "files": {}, "extra": {}}
         if minion.get("top", True):
             top = self.highstate.get_top()
