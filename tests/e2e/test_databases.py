@@ -2,51 +2,16 @@
 
 from __future__ import annotations
 
-import json
-import shutil
-import subprocess
-import sys
-from dataclasses import dataclass
-from pathlib import Path
-
 import pytest
-import yaml
 from harness.waiting import eventually
 from labs import backup_lab
+from labs.applications import Orders
 
-from bootstrap.base import paths
 from utopia.errors import Exit
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 DATABASE = "databases/orders-postgres"
-REQUEST = """import sys, urllib.request
-print(urllib.request.urlopen("http://127.0.0.1:8000", sys.argv[1].encode() or None).read().decode(), end="")"""
-
-
-@dataclass(frozen=True)
-class Orders:
-    environment: str
-    folder: Path
-
-    def utopia(self, words: str, *command: str, status: int = Exit.OK) -> str:
-        """Run a command, check its exit status, and return its output."""
-        line = [sys.executable, "-m", "utopia.cli", *words.split(), "-e", self.environment]
-        line += ["--", *command] if command else []
-        done = subprocess.run(line, cwd=self.folder, input="", capture_output=True, text=True, timeout=900, check=False)
-        print(f"$ utopia {words}\n{done.stdout[-3000:]}{done.stderr[-3000:]}")  # noqa: T201 - for a failed test
-        assert done.returncode == status
-        return done.stdout
-
-    def add(self, item: str) -> None:
-        self.utopia("exec", "python3", "-c", REQUEST, f"item={item}")
-
-    def items(self) -> list[str]:
-        """Return the rows as Django reads them."""
-        return [line.partition(":")[0] for line in self.utopia("exec", "python3", "-c", REQUEST, "").splitlines()]
-
-    def databases(self) -> list[dict[str, str]]:
-        return json.loads(self.utopia("database list --json"))["databases"]
 
 
 @pytest.fixture(scope="module")
@@ -57,11 +22,7 @@ def environment(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def orders(environment, tmp_path_factory):
-    folder = shutil.copytree(paths.CHECKOUT / "examples" / "orders", tmp_path_factory.mktemp("source") / "orders")
-    settings = yaml.safe_load((folder / "utopia.yaml").read_text()) | {"team": "databases", "update": {"watch": 0}}
-    settings["databases"] = {"DATABASE_URL": {"engine": "postgres", "version": 15}}  # also on Debian 13
-    (folder / "utopia.yaml").write_text(yaml.safe_dump(settings))
-    return Orders(environment, folder)
+    return Orders(environment, tmp_path_factory.mktemp("orders")).write(team="databases")
 
 
 def test_one_deployment(orders):
