@@ -60,7 +60,9 @@ PARTS = {
     "nightly-services-mesos": _services("mesos", "scheduler"),
     "nightly-services-images": _services("drivers", "registry", "utopia"),
     "nightly-services-rest": Part(("services",)),
-    "nightly-local-releases": _e2e("applications", "autoscaling", "canary", "live", "previews", local=True),
+    "nightly-local-releases": _e2e(
+        "applications", "autoscaling", "canary", "dashboard", "live", "previews", local=True
+    ),
     "nightly-local-tasks": _e2e("data_move", "jobs", "links", "real_applications", "secrets", local=True),
     "nightly-local-damage": _e2e("damage", local=True),
     "nightly-local-faults": _e2e("faults", "logs", "monitoring", "outages", local=True),
@@ -69,6 +71,8 @@ PARTS = {
     "nightly-others-backup": _e2e("backup", "zookeeper_lost", local=False),
     "nightly-others-rehearsal": _e2e("rehearsal", local=False),
     "nightly-others-data": _e2e("data_backup", "databases", local=False),
+    "nightly-others-loss": _e2e("production_loss", local=False),
+    "nightly-others-growth": _e2e("production_growth", local=False),
     "nightly-others-hosts": _e2e("bare_hosts", "installed", local=False),
     "nightly-others-network": _e2e("edge_address", "wireguard", local=False),
     "nightly-others-company": _e2e("certificates", "company_login", "company_services", local=False),

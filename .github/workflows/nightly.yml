@@ -36,6 +36,8 @@ jobs:
           - nightly-others-backup
           - nightly-others-rehearsal
           - nightly-others-data
+          - nightly-others-loss
+          - nightly-others-growth
           - nightly-others-hosts
           - nightly-others-network
           - nightly-others-company

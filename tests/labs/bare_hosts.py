@@ -92,16 +92,25 @@ class BareHosts:
         """Create all hosts and the jump host, and wait until they answer. `routed`: they reach what we reach."""
         self.remove()
         engine.ensure(_quiet)
-        reference = ensure_image(self.release)
         self.folder.mkdir(parents=True, exist_ok=True)
         if not self.key.exists():
             subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.key)], check=True)
         options = [f"--label={LABEL}={self.name}", f"--subnet={self.network}", *([] if routed else ["--internal"])]
         docker("network", "create", *options, self._net)
-        wanted = [Bare(JUMP, self.jump_address), *hosts]
+        self.host_keys = {}
+        self.add(Bare(JUMP, self.jump_address), *hosts)
+
+    def add(self, *hosts: Bare) -> None:
+        """Create more hosts, and wait until they answer."""
+        reference = ensure_image(self.release)
         with ThreadPoolExecutor(AT_ONCE) as pool:
-            keys = pool.map(lambda host: self._boot(host, reference), wanted)
-            self.host_keys = {host.name: key for host, key in zip(wanted, keys, strict=True)}
+            keys = pool.map(lambda host: self._boot(host, reference), hosts)
+            self.host_keys |= {host.name: key for host, key in zip(hosts, keys, strict=True)}
+
+    def lose(self, host: str) -> None:
+        """Remove a host with its disk, without a shutdown."""
+        docker("rm", "--force", "--volumes", self.container(host), timeout=120)
+        del self.host_keys[host]
 
     def connect(self, container: str, address: str) -> None:
         """Give another container an address in the hosts' network."""

@@ -23,6 +23,7 @@ from samples import self_signed
 from bootstrap.base import engine, file_lock, paths
 
 S3_KEYS = "access-of-tests:secret#of;'tests'"
+MINIO_ALONE = {"MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "MINIO_CALLHOME_ENABLE": "off"}
 SFTP_SERVER = "/usr/lib/openssh/sftp-server"
 
 
@@ -54,7 +55,7 @@ def s3(folder: Path, region: str = "") -> Iterator[dict[str, str]]:
     (folder / "certs" / "private.key").write_bytes(begin + key)
     (folder / "keys").write_text(f"{S3_KEYS}\n")
     user, password = S3_KEYS.split(":")
-    alone = {"MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "MINIO_CALLHOME_ENABLE": "off", "HOME": str(folder)}
+    alone = {**MINIO_ALONE, "HOME": str(folder)}
     variables = {"MINIO_ROOT_USER": user, "MINIO_ROOT_PASSWORD": password, "PATH": os.environ["PATH"], **alone}
     variables |= {"MINIO_SITE_REGION": region} if region else {}
     options = [f"--address=127.0.0.1:{port}", f"--certs-dir={folder / 'certs'}", folder / "data"]
