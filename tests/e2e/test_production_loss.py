@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 NAME = "loss"
 PREVIEW = member("shop/orders", "pr-1")
 MIGRATED = "Applying orders.0001_initial... OK"
+ADDRESS = "import socket; print(socket.gethostbyname(socket.gethostname()))"
 CONNECT = "import socket, sys; print(socket.socket().connect_ex((sys.argv[1], 5432)) == 0)"
 
 
@@ -50,7 +51,7 @@ def notes(orders, statement="SELECT text FROM notes"):
 
 def reaching_the_database(orders, *apps):
     """Return those applications that can connect to the container of the live PostgreSQL."""
-    address = orders.utopia("exec -a shop/orders-postgres", "hostname", "-I").split()[0]
+    address = orders.utopia("exec -a shop/orders-postgres", "python3", "-c", ADDRESS).strip()
     return [app for app in apps if orders.utopia(f"exec -a {app}", "python3", "-c", CONNECT, address) == "True\n"]
 
 
