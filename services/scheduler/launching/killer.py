@@ -14,6 +14,7 @@ from services.scheduler.definitions.app import App
 from services.scheduler.events import EventBus
 from services.scheduler.instances.edges import Edges
 from services.scheduler.instances.instance import Condition, Instance
+from services.scheduler.instances.kill_selection import is_checked
 from services.scheduler.instances.registry import Change, Registry
 from services.scheduler.launching.statuses import publish_status
 from services.scheduler.mesos.calls import MesosCalls
@@ -213,7 +214,8 @@ class Killer:
         app = self._app_of(instance.app_id)
         if instance.started_at is None or instance.healthy is False or (app is not None and not app.service_ports):
             return 0.0
-        if app is not None and app.health_checks and instance.healthy is None:
+        # Without a result, routers still use an instance from before the first check, or from before a restore.
+        if app and app.health_checks and instance.healthy is None and is_checked(app, instance) and not instance.newer:
             return 0.0
         label = app.labels.get(DRAIN_LABEL) if app else None
         if label is None:

@@ -109,6 +109,16 @@ DRAINS = {  # instance, application, seconds
         {"port_definitions": PORTS, "health_checks": (HealthCheck(),)},
         0.0,
     ),
+    "is older than the first health check": (
+        {"condition": C.RUNNING, "version": "2000-01-01T00:00:00.000Z"},
+        {"port_definitions": PORTS, "health_checks": (HealthCheck(),)},
+        3.0,
+    ),
+    "has served since before a restore": (
+        {"condition": C.RUNNING, "newer": True},
+        {"port_definitions": PORTS, "health_checks": (HealthCheck(),)},
+        3.0,
+    ),
     "is healthy": (
         {"condition": C.RUNNING, "healthy": True},
         {"port_definitions": PORTS, "health_checks": (HealthCheck(),)},
