@@ -47,7 +47,7 @@ def run(context: Updating, phase: Phase) -> PhaseResult:
         changes[admin] = admin_packages.find(context.cluster).put(context.hosts, admin, context.progress_of(phase.name))
 
     def refresh(node: str) -> Found:
-        found = packages.step(context, node, "refresh")
+        found = packages.step(context, node, "refresh", phase.name)
         context.progress(phase.name, amount(len(found.packages), "update"), node=node, kind=Kind.DONE)
         return found
 

@@ -42,12 +42,12 @@ def _update(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, 
     # Also without a reboot: a bad update must not take the last member that the majority needs.
     safety.refuse_loss(context, batch, for_good=False, accepted=safety.ROLES)
     _say(context, phase, batch, "downloading")
-    before = packages.on_all(context, batch, "prepare")
+    before = packages.on_all(context, batch, "prepare", phase.name)
     if known := _rebooting(context, nodes, before):  # Docker must not change under running tasks
         safety.refuse_loss(context, known, for_good=False, accepted=context.accepted)
         drain.drain(context, phase, list(known), context.accepted)
     _say(context, phase, batch, "installing")
-    after = packages.on_all(context, batch, "install")
+    after = packages.on_all(context, batch, "install", phase.name)
     restarted: dict[str, list[str]] = {}
     rebooting = _rebooting(context, nodes, after)
     if others := [node for node in nodes if node.name not in rebooting and after[node.name].stale]:

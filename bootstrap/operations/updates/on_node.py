@@ -2,7 +2,7 @@
 
     python3 on_node.py refresh|look|prepare|install|finish [PINNED PACKAGE...]
 
-It prints the state of the machine as JSON.
+It prints the state of the machine as JSON, in its last line. Lines before it say what it waits for.
 """
 
 from __future__ import annotations
@@ -11,10 +11,13 @@ import fcntl
 import json
 import os
 import re
+import struct
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 UNFINISHED = Path("/var/lib/utopia/updating")  # from the first change until the node is ready again
@@ -26,6 +29,9 @@ PREFERENCES = Path("/etc/apt/preferences")
 PROC = Path("/proc")
 NEEDS_REBOOT = re.compile(r"linux-image-.*|.*-microcode|libc6|systemd|dbus|docker\.io|containerd|runc")
 
+_APT_LOCKS = ("/var/lib/dpkg/lock-frontend", "/var/lib/apt/lists/lock", "/var/cache/apt/archives/lock")
+_LOCK_SECONDS = 900
+_FLOCK = struct.Struct("hhqqi4x")  # Linux: type, whence, start, length, process
 _INSTALLS = re.compile(r"^Inst ([^\s:]+)\S* (?:\[(\S+)\] )?\((\S+)", re.MULTILINE)
 _KEPT = re.compile(r"kept back:\n((?: .*\n)+)")
 _REPLACED = re.compile(r"(/(?:usr|s?bin|lib\w*)/.*) \(deleted\)$")
@@ -69,6 +75,8 @@ def main(action: str, pinned: Sequence[str]) -> int:
 
 
 def _act(action: str, apt: Sequence[str]) -> None:
+    if action in ("refresh", "prepare", "install"):
+        _await_apt()
     if action == "refresh":
         _run(*apt, "update", "--error-on=any")
     elif action == "prepare":
@@ -79,6 +87,28 @@ def _act(action: str, apt: Sequence[str]) -> None:
         install(apt)
     elif action == "finish":
         UNFINISHED.unlink(missing_ok=True)
+
+
+def _await_apt() -> None:
+    """Wait for other users of apt, such as its daily timer. apt itself waits only for dpkg's lock, and silently."""
+    deadline, last = time.monotonic() + _LOCK_SECONDS, ""
+    while holder := next(filter(None, map(_holder, _APT_LOCKS)), ""):
+        if holder != last:
+            sys.stdout.write(f"waiting for apt's lock, held by {holder}\n")
+            sys.stdout.flush()
+        if time.monotonic() > deadline:
+            raise FailedError(f"{holder} still holds apt's lock after {_LOCK_SECONDS} s")
+        last = holder
+        time.sleep(0.2)
+
+
+def _holder(path: str) -> str:
+    """Return the process that has locked a file, or "". This takes no lock."""
+    with suppress(FileNotFoundError, ProcessLookupError), Path(path).open("rb") as file:  # or the holder has exited
+        answer = fcntl.fcntl(file, fcntl.F_GETLK, _FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0))
+        if pid := _FLOCK.unpack(answer)[-1]:
+            return f"{(PROC / str(pid) / 'comm').read_text(errors='replace').strip()} (process {pid})"
+    return ""
 
 
 def preferences(pinned: Sequence[str]) -> str:

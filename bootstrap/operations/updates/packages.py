@@ -62,12 +62,19 @@ def reboot_reasons(cluster: Cluster, node: Node, found: Found) -> list[str]:
     return [*found.reboot, *(f"{name} uses replaced files" for name in found.stale if name not in known)]
 
 
-def step(context: Context, node: str, action: str) -> Found:
+def step(context: Context, node: str, action: str, phase: str = "") -> Found:
     """Run one step, and return the state after it. Raise UnreachableError, DiskFullError or StateFailedError."""
     pinned = (context.plan.pillar["settings"]["mesos"]["package"], "fluent-package")  # `cluster` installs them
     command = shlex.join(["python3", "-I", "-", action, *pinned])
     program = Path(on_node.__file__).read_text(encoding="utf-8")
-    done = context.hosts.run(node, command, sudo=True, stdin=program, timeout=SECONDS)
+    lines: list[str] = []
+
+    def hear(line: str) -> None:
+        lines.append(line)
+        if phase and line.startswith("waiting"):
+            context.progress(phase, line, node=node)
+
+    done = context.hosts.run(node, command, sudo=True, stdin=program, timeout=SECONDS, on_line=hear)
     if not done.ok:
         is_full = "No space left" in done.err or "enough free space" in done.err
         raise (DiskFullError if is_full else StateFailedError)(
@@ -77,9 +84,9 @@ def step(context: Context, node: str, action: str) -> Found:
             cause=done.cause,
             next_step=f"correct what the lines report (bootstrap ssh {node}), then run the same command again",
         )
-    return Found(**json.loads(done.out))
+    return Found(**json.loads(lines[-1]))
 
 
-def on_all(context: Context, nodes: Sequence[str], action: str) -> dict[str, Found]:
+def on_all(context: Context, nodes: Sequence[str], action: str, phase: str = "") -> dict[str, Found]:
     """Run one step on several nodes at once. Raise the first error when all have ended."""
-    return all_or_raise(context.hosts.each(nodes, lambda name: step(context, name, action)))
+    return all_or_raise(context.hosts.each(nodes, lambda name: step(context, name, action, phase)))

@@ -37,7 +37,7 @@ class Lab:
             (check if phase.name == "check" else install).run(context, phase)
         return context
 
-    def step(self, _context, node, action):
+    def step(self, _context, node, action, _phase):
         if action == "install" and node in self.broken:
             raise StateFailedError(f"{node} could not install its updates")
         found = {"refresh": self.before, "prepare": self.before, "install": self.after}.get(action, {})

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 
 import pytest
 from samples import debian_packages
@@ -52,6 +54,21 @@ def test_an_open_session_does_not_count_after_the_restart_of_sshd(proc, monkeypa
     assert list(on_node.stale()) == found
 
 
+@pytest.mark.parametrize("action", ["refresh", "prepare", "install"])
+def test_the_holder_of_apts_lock_is_named_once_and_not_awaited_for_ever(tmp_path, monkeypatch, capsys, action):
+    monkeypatch.setattr(on_node, "LOCK", tmp_path / "ours")
+    monkeypatch.setattr(on_node, "_APT_LOCKS", [tmp_path / "missing", tmp_path / "held"])
+    monkeypatch.setattr(on_node, "_LOCK_SECONDS", 0.1)
+    monkeypatch.setattr(on_node, "preferences", lambda _pinned: "")
+    monkeypatch.setattr(on_node, "_run", lambda *command: pytest.fail(f"it ran {command}"))
+    hold = "import fcntl, sys; fcntl.lockf(file := open('held', 'w'), fcntl.LOCK_EX); print(); sys.stdin.read()"
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen([sys.executable, "-uc", hold], cwd=tmp_path, **pipes) as holder:
+        holder.stdout.readline()
+        assert on_node.main(action, []) == 1
+    assert [text.count(f"(process {holder.pid})") for text in capsys.readouterr()] == [1, 1]
+
+
 def test_apt_leaves_pinned_and_held_packages(tmp_path, monkeypatch, capsys, proc):
     for folder in ("etc/apt/apt.conf.d", "var/lib/apt/lists/partial", "var/cache/apt/archives/partial", "dpkg"):
         (tmp_path / folder).mkdir(parents=True)
@@ -67,6 +84,7 @@ def test_apt_leaves_pinned_and_held_packages(tmp_path, monkeypatch, capsys, proc
     monkeypatch.setenv("DPKG_ADMINDIR", str(tmp_path / "dpkg"))
     for name in ("UNFINISHED", "REBOOT", "DEBIANS_REBOOT", "LOCK", "PREFERENCES"):
         monkeypatch.setattr(on_node, name, tmp_path / name)
+    monkeypatch.setattr(on_node, "_APT_LOCKS", [tmp_path / "var/lib/apt/lists/lock"])
     (tmp_path / "REBOOT").write_text("linux-image-amd64")
     assert on_node.main("refresh", ["utopia-mesos", "not-installed"]) == 0
     assert json.loads(capsys.readouterr().out) == {
