@@ -27,6 +27,11 @@ def version():
     return _get("/version")["Version"]
 
 
+def reaches_containerd() -> bool:
+    """Return whether the engine is connected to containerd. After a restart of that, it takes some seconds."""
+    return any(each["Name"] == "containerd" for each in _get("/version")["Components"])
+
+
 def has_image(image):
     """Return whether the engine has `image` ("name:tag"), without a query to a registry."""
     return _get(f"/images/{urllib.parse.quote(image)}/json") is not None

@@ -424,6 +424,8 @@ def _container_names():
 
 def _docker():
     version = __salt__["engine.version"]()
+    if not __salt__["engine.reaches_containerd"]():
+        return _answer(False, f"engine {version} does not reach containerd")
     return _answer(True, f"engine {version}")
 
 

@@ -10,7 +10,7 @@ import time
 import pytest
 from clients.marathon_api import web_app
 from labs.lab import SPEC, bootstrap, on_node, say, wait_for
-from loads.steady_client import SteadyClient
+from loads.steady_client import WORKERS, SteadyClient
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.health import proof
@@ -125,8 +125,11 @@ def test_flushed_rules(agent, marathon):
     wait_for("the alert fires", lambda: "NodeProofFails" in agent.status(["firing"]), within=90, every=3)
     running = marathon.running(APP)
     with SteadyClient(agent.edge, 80, HOST) as client:
+        # Without the rules, Docker's proxy carries the requests. Its restart cuts those that are under way.
+        wait_for("the proxy is in use", lambda: "docker-proxy" in on_node(NODE, "ss -Htnp"), within=60, every=0)
         assert agent.repair()
-    assert (client.seen.failures, marathon.running(APP)) == ([], running)
+    assert len(client.seen.failures) <= WORKERS
+    assert marathon.running(APP) == running
     wait_for("the agent gets instances again", lambda: "failing" not in marathon.get("/v2/drains"), within=30)
     assert not agent.status()
     assert agent.repair() == 0

@@ -172,11 +172,10 @@ def test_docker_is_asked_for_its_version(load):
     def gone():
         raise ConnectionRefusedError("nobody there")
 
-    assert load("_modules/readiness", salt={"engine.version": lambda: "20.10.24"}).probe("docker") == {
-        "ready": True,
-        "mode": "",
-        "detail": "engine 20.10.24",
-    }
+    engine = {"engine.version": lambda: "20.10.24", "engine.reaches_containerd": iter([False, True]).__next__}
+    probe = load("_modules/readiness", salt=engine).probe
+    assert probe("docker") == {"ready": False, "mode": "", "detail": "engine 20.10.24 does not reach containerd"}
+    assert probe("docker") == {"ready": True, "mode": "", "detail": "engine 20.10.24"}
     answer = load("_modules/readiness", salt={"engine.version": gone}).probe("docker")
     assert (answer["ready"], answer["detail"]) == (False, "nobody there")
 
