@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
@@ -45,14 +46,17 @@ def _pinned(screen: Screen, app: Application, wanted: Database, registry: Regist
         raise UtopiaError(
             f"on this machine, {wanted.name} has the data of {f'{engine} {version}' if version else 'an application'}",
             Exit.INVALID,
-            next_steps=[f"docker volume rm {volume}    deletes that data", "or give the database another `name`"],
+            next_steps=[
+                f"{docker.command_name()} volume rm {volume}    deletes that data",
+                "or give the database another `name`",
+            ],
         )
     return server.new(app, replace(wanted, version=version), "")
 
 
 def _release(screen: Screen, registry: Registry) -> str:
     with screen.progress("Pulling the base image...") as show:
-        words = ["run", "--rm", building.base(registry, show), "sh", "-c", ". /etc/os-release; echo $VERSION_CODENAME"]
+        words = ["run", "--rm", _base(registry, show), "sh", "-c", ". /etc/os-release; echo $VERSION_CODENAME"]
     return docker.run(words, what="the base image does not start").strip()
 
 
@@ -69,10 +73,47 @@ def _one(screen: Screen, database: Server, registry: Registry) -> Iterator[None]
             options = replace(options, more=[*options.more, _NETWORK])
             running = stack.enter_context(container.started(_image(screen, database, registry), options))
             stack.callback(running.stop, app.update.stop)
-            remark = f"kept between runs; to empty it: docker volume rm {volume}"
+            remark = f"kept between runs; to empty it: {docker.command_name()} volume rm {volume}"
         local.wait_until_healthy(running, app)
         screen.line(f"  {database.name}: {database.title}, {remark}")
+        with _watched(screen, running, app):
+            yield
+
+
+@contextmanager
+def _watched(screen: Screen, running: container.Container, app: Application) -> Iterator[None]:
+    """Warn as soon as the database stops. Its application would show only connection errors."""
+
+    def watch() -> None:
+        waiting.communicate()
+        try:
+            if running.exit_status is None:
+                return
+            error = local.ended(running, app, lines=running.last_lines(5))
+        except UtopiaError:
+            error = UtopiaError(f"{app.id} is gone", Exit.PROBLEM)
+        cause = f": {error.cause}" if error.cause else ""
+        text = f"the database {error.what}{cause}. To start it on its data, repeat `utopia run`"
+        screen.warn("\n    ".join([text, *error.lines]))
+
+    waiting = docker.start(["wait", running.id])
+    watcher = threading.Thread(target=watch, daemon=True)
+    watcher.start()
+    try:
         yield
+    finally:
+        waiting.terminate()
+        watcher.join()
+
+
+def _base(registry: Registry, show: docker.Show) -> str:
+    try:
+        return building.base(registry, show)
+    except UtopiaError as error:
+        if not registry.address and error.status == Exit.INVALID:
+            error.cause = "without a login, a database is built from Debian's public image"
+            error.next_steps += ("utopia login URL    then the images come from the platform's registry",)
+        raise
 
 
 def _image(screen: Screen, database: Server, registry: Registry) -> str:
@@ -90,7 +131,7 @@ def _image(screen: Screen, database: Server, registry: Registry) -> str:
             else:
                 docker.run(["tag", offered, name], what="the image gets no name")
                 return name
-        return building.build(database.engine, database.version, building.base(registry, show), show)
+        return building.build(database.engine, database.version, _base(registry, show), show)
 
 
 def _password(app: str) -> bytes:

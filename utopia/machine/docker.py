@@ -39,6 +39,11 @@ def program() -> str:
     return found
 
 
+def command_name() -> str:
+    """Return the program's name, for commands that a message suggests."""
+    return "podman" if shutil.which("podman") and not shutil.which("docker") else "docker"
+
+
 def is_podman() -> bool:
     """Return whether the program is Podman, which may be installed under the name `docker`."""
     return not _version(program()).startswith("Docker version")

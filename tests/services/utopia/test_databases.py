@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import subprocess
-import tempfile
 import uuid
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import cache
-from pathlib import Path
 
 import pytest
+from samples.debian_image import base
 
-from bootstrap.artifacts import apt_sources, debian_system
 from bootstrap.base import engine as docker_engine
-from bootstrap.base import paths
 from utopia import definition
 from utopia.databases import building, server
 from utopia.definition.databases import ENGINES
@@ -29,17 +26,6 @@ REMOTE = {  # with the password in $1
     "mariadb": "MYSQL_PWD=$1 mariadb -h $HOSTNAME -u app app -e 'SELECT 1'",
     "redis": "redis-cli -e -u redis://default:$1@$HOSTNAME/0 dbsize",
 }
-
-
-@cache
-def base():
-    with tempfile.TemporaryDirectory() as folder:
-        done = debian_system.write(Path(folder, "debian.tar"), paths.CHECKOUT / "packaging/image/debian/packages")
-        assert done.ok, done.err
-        Path(folder, "apt").write_text(apt_sources.acquire_options())
-        Path(folder, "Dockerfile").write_text("FROM scratch\nADD debian.tar /\nCOPY apt /etc/apt/apt.conf.d/60-own\n")
-        docker.run(["build", "--tag=utopia-test-debian", folder], what="no base image")
-    return "utopia-test-debian"
 
 
 @cache
