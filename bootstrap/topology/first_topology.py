@@ -107,7 +107,7 @@ def text(answers: Answers) -> str:
         network=_value(answers.network),
         production=_value(answers.production),
         providers=_value(dict(answers.providers)),
-        nodes="\n".join(_nodes(answers.addresses)),
+        nodes="\n".join(_nodes(answers.addresses, answers.providers)),
         settings=_settings(answers),
     )
 
@@ -149,12 +149,14 @@ def _settings(answers: Answers) -> str:
     return "\n".join(["settings:", *lines]) if lines else "settings: {}"
 
 
-def _nodes(addresses: Mapping[str, Sequence[IPv4Address]]) -> list[str]:
+def _nodes(addresses: Mapping[str, Sequence[IPv4Address]], providers: Mapping[str, str]) -> list[str]:
     lines = []
     members = {group: set(addresses[group]) for group in GROUPS}
     for address, name in node_names(addresses).items():
         groups = [group for group in GROUPS if address in members[group]]
         node: dict[str, Any] = {"address": str(address), "roles": [role for each in groups for role in GROUPS[each]]}
+        if "admin" in groups and providers.get("monitoring") == "newrelic":
+            node["roles"].remove("alerts")  # Prometheus would find no exporters
         if "control" in groups:
             node["zookeeper_id"] = addresses["control"].index(address) + 1
         if compact.by_default(node["roles"]):

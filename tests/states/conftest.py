@@ -18,7 +18,8 @@ from bootstrap.base import paths
 from bootstrap.topology import component_settings, config, plan
 
 RUNNER = Path(__file__).with_name("render.py")
-ENVIRONMENTS = sorted(path.parent.name for path in (paths.PILLAR / "env").glob("*/cluster.yaml"))
+# `with_originals` takes the name of the shipped `originals`, which test_originals.py renders.
+ENVIRONMENTS = sorted({path.parent.name for path in (paths.PILLAR / "env").glob("*/cluster.yaml")} - {"originals"})
 COMPONENTS = sorted(path.parent.name for path in paths.SALT.glob("*/init.sls"))
 ARTIFACTS = {
     "mesos": {"file": "utopia-mesos_1.11.0-1_amd64.deb", "sha256": "ab" * 32, "version": "1.11.0-1"},

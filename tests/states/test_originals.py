@@ -92,3 +92,9 @@ def test_docker_is_read_once(rendered) -> None:
     """The package has a configuration of its own for Docker."""
     text = rendered["originals/agent-01"]["files"]["/etc/newrelic-infra.yml"]
     assert json.loads(text.partition("\n")[2])["features"] == {"docker_enabled": False}
+
+
+def test_the_shipped_environment_compiles_and_queries_no_cloud(render, minions):
+    for answer in render(paths.SALT, minions("originals")).values():
+        assert not answer["errors"]
+        assert '"disable_cloud_metadata": true' in answer["files"]["/etc/newrelic-infra.yml"]

@@ -13,7 +13,7 @@ from bootstrap.base import paths
 from bootstrap.cli.cluster import services
 from bootstrap.topology import config, plan
 
-ENVIRONMENTS = sorted(path.parent.name for path in (paths.PILLAR / "env").glob("*/cluster.yaml"))
+ENVIRONMENTS = sorted({path.parent.name for path in (paths.PILLAR / "env").glob("*/cluster.yaml")} - {"originals"})
 EXPENSIVE = {"creates", "onlyif", "unless"}  # Salt loads all its modules for them (salt/_states/once.py)
 
 

@@ -170,6 +170,14 @@ def test_a_wrong_provider_is_reported(folder, capsys, given, said):
     assert not (folder / "stage").exists()
 
 
+def test_the_original_stack_has_no_prometheus():
+    pairs = ("marathon=marathon", "ingress=bamboo", "logs=fluentd", "monitoring=newrelic")
+    assert init("stage", *(f"--provider={each}" for each in pairs)) == 0
+    own, shipped = config.load("stage"), config.load("originals")
+    assert [role.provider for role in own.roles.values()] == [role.provider for role in shipped.roles.values()]
+    assert not own.with_role("alerts")
+
+
 def test_encryption_is_offered(monkeypatch):
     answers = iter([*VALUES.values(), "", "maybe", "Yes"])
     monkeypatch.setattr(terminal, "typed", lambda _question: next(answers))
@@ -185,7 +193,7 @@ def test_it_never_overwrites():
 def test_own_environments_come_first_also_from_inside(folder, monkeypatch):
     assert [init("prod"), init("stage")] == [0, 0]
     monkeypatch.chdir("stage")
-    assert config.environments() == ["local", "prod", "small", "stage", "vagrant"]
+    assert config.environments() == ["local", "originals", "prod", "small", "stage", "vagrant"]
     assert config.locate("prod") == folder / "prod/cluster.yaml"
     assert config.locate("cluster.yaml") == folder / "stage/cluster.yaml"
     example = str(paths.PILLAR / "env/prod/cluster.yaml")

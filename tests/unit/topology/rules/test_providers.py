@@ -84,8 +84,8 @@ def components(checked, node: str) -> list[str]:
     return list(plan.make(checked.cluster).node_pillar[node]["components"])
 
 
-@pytest.mark.parametrize("env", config.environments())
-def test_no_environment_needs_files_of_the_operator(made, env: str) -> None:
+@pytest.mark.parametrize("env", sorted(set(config.environments()) - {"originals"}))
+def test_no_other_environment_than_originals_needs_files_of_the_operator(made, env: str) -> None:
     """Every file can be built, or downloaded and compared with a known checksum."""
     entries, names = catalogue.load(), set(plan.make(made(env).cluster).artifacts)
     names |= {name for known in names for source in entries[known].sources for name in source.inputs}
