@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from services.console.records import specs
-from services.console.rules import calls, container, data, databases, edge, image, neighbours, runs
+from services.console.rules import _without_effect, calls, container, data, databases, edge, image, neighbours, runs
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -49,6 +49,8 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     container.commands_run,
     runs.have_scheduler,
     runs.share_data,
+    _without_effect.with_marathon,
+    _without_effect.first_canary,
     _can_be_stored,
 )
 

@@ -57,6 +57,7 @@ async def gather(
     changed = [spec for spec in specs if before is None or spec.scaled(0) != before.scaled(0)]
     needs_labels = any(edge_labels(spec.application) for spec in changed)
     needs_labels |= any(spec.application.autoscale and spec.application.autoscale.requests for spec in changed)
+    needs_labels |= before is None and any(spec.application.update.canary is not None for spec in specs)
     used = sorted({app for spec in specs for app in spec.uses if all(map(is_label, app.split("/")))})
     found = await asyncio.gather(*(marathon.read(console.marathon, f"/{app}") for app in used))
     return Surroundings(
