@@ -9,6 +9,7 @@ from functools import cache, partial
 from pathlib import Path
 
 from utopia import editor_schema, names
+from utopia.cli import _original_marathon
 from utopia.cli._request import registry_of
 from utopia.compose import inspection, report
 from utopia.compose.conversion import converting
@@ -84,6 +85,9 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         shown = [name if name.isupper() else "a $ inside a value (write $$)" for name in found.unset]
         screen.warn(f"not set in .env or in your shell, and so empty: {', '.join(dict.fromkeys(shown))}")
     drafts = converting.convert(found, folder, team, cache(partial(_inspect, screen, saved, pulls=not args.no_pull)))
+    if _original_marathon.is_used(screen, saved):
+        for draft in drafts:
+            _original_marathon.fit_service(draft)
     files = {_file_name(each, alone=len(drafts) == 1): each for each in drafts}
     _write(screen, folder, files)
     _warn_of_namesakes(screen, saved, drafts)

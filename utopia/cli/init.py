@@ -62,7 +62,6 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia import editor_schema
     from utopia.cli import _compose, _context
     from utopia.machine import starter
-    from utopia.rules.of_safety import looks_secret
     from utopia.screen import layout
 
     newer = {"team": "", "compose": [], "profile": [], "no_compose": False, "no_pull": False}  # than 0.3.0's callers
@@ -96,11 +95,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     path.write_text(text, encoding="utf-8")
     if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, path):
         screen.warn(problem)
-    for name in (name for name, value in args.config if looks_secret(name, value)):
-        screen.warn(
-            f"{name} looks like a secret, and {path} has its value. Before you commit the file, "
-            f"remove it from `config`, list it under `secrets`, and run `utopia secret set {name}`"
-        )
+    _warn_of_secrets(args, screen, saved, path)
     screen.json({"file": str(path), "text": text})
     screen.gap()
     count = len(text.splitlines())
@@ -114,6 +109,21 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     width = max(map(len, steps))
     screen.lines(layout.steps("next: ", [f"{words:{width}}    {what}" for words, what in steps.items()]))
     return Exit.OK
+
+
+def _warn_of_secrets(args: argparse.Namespace, screen: Screen, saved: Environment, path: Path) -> None:
+    from utopia.cli import _original_marathon
+    from utopia.rules.of_safety import looks_secret
+
+    exposed = [name for name, value in args.config if looks_secret(name, value)]
+    advice = "list it under `secrets`, and run `utopia secret set {}`"
+    if exposed and _original_marathon.is_used(screen, saved):
+        advice = "and run `utopia config set {}=VALUE`. The original Marathon has no secrets, so your team can read it"
+    for name in exposed:
+        screen.warn(
+            f"{name} looks like a secret, and {path} has its value. Before you commit the file, "
+            f"remove it from `config`, {advice.format(name)}"
+        )
 
 
 def _copied(args: argparse.Namespace, screen: Screen) -> str:
@@ -152,7 +162,7 @@ def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
     from dataclasses import replace
 
     from utopia import definition
-    from utopia.cli import _source
+    from utopia.cli import _original_marathon, _source
     from utopia.cli._request import registry_of
     from utopia.definition.marathon import health_host
     from utopia.machine import detection, images, recipe
@@ -182,6 +192,8 @@ def _detected(args: argparse.Namespace, screen: Screen, folder: Path, saved: Env
         found = detection.detect(
             image, health_host(replace(app, port=detection.PORT), saved.domains), config, str(app.command or "")
         )
+    if (given.get("release") or found.tcp or found.more_data) and _original_marathon.is_used(screen, saved):
+        given, found = _original_marathon.fit_container(given, found)
     facts = [*_facts(found, f"{name}.{team}"), ("team", f"{team} ({reason})")]
     screen.lines(layout.fact(key, text, indent=2, width=12) for key, text in facts)
     for note in found.notes:

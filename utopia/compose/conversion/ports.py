@@ -11,6 +11,7 @@ from utopia.compose.conversion.images import STORE_PORTS
 from utopia.compose.project import Port
 from utopia.definition.values import TCP_PORTS
 
+INSIDE = "only other applications reach"  # starts the notes about ports that are not published
 _WEB = (80, 8080, 3000, 8000, 5000)
 _TLS = frozenset({443, 4443, 8443, 9443})
 _NOT_HTTP = _TLS | {21, 22, 25, 53, 110, 143, 389, 445, 465, 587, 636, 993, 995, 1025, 1883, 1935, 2222, 5222, 25565}
@@ -93,4 +94,4 @@ def _report(draft: Draft, inside: Sequence[Port], public: Sequence[Port]) -> Non
             note = (CHECK, "for HTTP, add {route: HOST, port: NUMBER} to `routes`")
         groups.setdefault(note, {})[str(port.target)] = None
     for (kind, advice), numbers in groups.items():
-        draft.note(kind, "ports", f"only other applications reach {names.some(numbers)}: {advice}")
+        draft.note(kind, "ports", f"{INSIDE} {names.some(numbers)}: {advice}")

@@ -1,0 +1,81 @@
+"""`utopia init` for an environment with Marathon and Bamboo. The console's own plan judges each file."""
+
+import asyncio
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+from stand_ins.planning_console import Planning
+
+from utopia.cli import main
+from utopia.errors import Exit
+from utopia.machine import detection
+
+INIT, MARATHON = ["init", "-a", "shop/cart"], {"GET /v1/about": {"scheduler": "marathon"}}
+STORE = detection.Detected(6379, "", 0, 1, 1.0, tcp=15379, data="/db", more_data=("/uploads",))
+COMPOSE = """
+services:
+  cart: {image: 'a:1', ports: ["80:80", "81:81"], links: ["db:store"], depends_on: [db], volumes: [/one]}
+  db: {image: 'b:1', expose: [5432], environment: {PASSWORD: hunter2}, volumes: ["a:/a", "b:/b", "./a.conf:/a.conf:ro"]}
+  migrate: {image: 'c:1', command: migrate}
+volumes: {a: {}, b: {}}
+"""
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch, settings, engine, prod):
+    engine()
+    (tmp_path / "cart").mkdir()
+    monkeypatch.chdir(tmp_path / "cart")
+    monkeypatch.setattr(detection, "detect", lambda *_: STORE)
+
+
+def accepted(file="utopia.yaml"):
+    platform, written = Planning(scheduler="marathon"), yaml.safe_load(Path(file).read_text())
+    del platform.answers["/api/problems"]
+    assert asyncio.run(platform.plan("deploy", file=yaml.safe_dump(written | {"image": "a:1"})))["changed"]
+    return written
+
+
+@pytest.mark.parametrize("files", [[], ["index.html"], ["Dockerfile"]])
+def test_a_web_server_needs_no_change(files, monkeypatch):
+    monkeypatch.setattr(detection, "detect", lambda *_: detection.Detected(8080, "/", 200, 1, 1.0))
+    for name in files:
+        Path(name).touch()
+    assert (main(INIT), accepted()["port"]) == (Exit.OK, 8080)
+
+
+def test_each_omission_is_named_and_no_port_becomes_public(console, capsys):
+    Path("Dockerfile").touch()
+    Path("Procfile").write_text("web: serve $PORT\nrelease: migrate\n")
+    console.script = [MARATHON, MARATHON]
+    assert main([*INIT, "--config", "API_TOKEN=written"]) == Exit.OK
+    written, shown = accepted(), " ".join(capsys.readouterr().err.split())
+    assert (written["data"], written["config"]["PORT"] in (6379, "6379")) == ("/db", True)
+    assert not written.keys() & {"port", "tcp"}
+    assert all(f"{each} is left out" in shown for each in ("`release` of the Procfile", "/uploads", "port 6379"))
+    assert "utopia config set API_TOKEN=VALUE" in shown
+
+
+@pytest.mark.parametrize("about", [{}, {"scheduler": "utopia-scheduler"}, "no console answers"])
+def test_other_consoles_get_all_settings(console, about):
+    console.script = [{"GET /v1/about": about}]
+    assert main(INIT) == Exit.OK
+    assert "private: true" in Path("utopia.yaml").read_text()
+
+
+def test_compose_services_that_need_a_decision_stay_drafts(console, capsys):
+    Path("compose.yaml").write_text(COMPOSE)
+    Path("a.conf").write_text("size 1\n")
+    console.script = [MARATHON, {"GET /v1/apps": {"apps": []}}]
+    assert main(["init", "--team", "shop", "--json"]) == Exit.INVALID
+    notes = {each["file"]: each["notes"] for each in json.loads(capsys.readouterr().out)["files"]}
+    assert {file: [each["key"] for each in found if "Marathon" in each["reason"]] for file, found in notes.items()} == {
+        "cart.utopia.yaml": ["aliases", "ports"],
+        "db.utopia.yaml.draft": ["secrets", "files", "data", "private"],
+        "migrate.utopia.yaml.draft": ["release"],
+    }
+    assert accepted("cart.utopia.yaml")["uses"] == ["db"]
+    assert "call db as db.shop" in str(notes)
+    assert "hunter2" not in Path("db.utopia.yaml.draft").read_text()

@@ -1,0 +1,64 @@
+"""Keep `init` from writing what the original Marathon cannot run. It writes no setting that Bamboo lacks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
+from utopia.compose.conversion.ports import INSIDE
+from utopia.console.client import Console
+from utopia.console.environments import Environment
+from utopia.definition import internal_name
+from utopia.errors import UtopiaError
+from utopia.machine.detection import Detected
+from utopia.screen.output import Screen
+
+_LACKS = "the original Marathon has no"
+_EXPOSED = "then everyone who reaches the edges can connect"
+_REASONS = {
+    "secrets": f"{_LACKS} secrets; `config` works, but the file, your team and operators then have the values",
+    "files": f"{_LACKS} `files`; copy them into the image",
+    "data": f"{_LACKS} second folder in `data`; keep all data below one",
+    "release": f"{_LACKS} release commands; run it at the start of an application's `command`",
+    "private": f"{_LACKS} private ports; write a line like `tcp: 15432` instead, but {_EXPOSED}",
+}
+
+
+def is_used(screen: Screen, saved: Environment) -> bool:
+    """Return whether the environment is known to run it."""
+    try:
+        return bool(saved.url) and Console(saved).get("/v1/about").get("scheduler") == "marathon"
+    except UtopiaError as error:
+        screen.warn(f"cannot check which settings the environment accepts: {error.what}")
+        return False
+
+
+def fit_container(given: dict[str, Any], found: Detected) -> tuple[dict[str, Any], Detected]:
+    """Return the settings and findings without what cannot work. The notes name each omission."""
+    given, notes = dict(given), list(found.notes)
+    if given.pop("release", ""):
+        notes.append(f"`release` of the Procfile is left out: {_REASONS['release']}")
+    notes += [f"{each} is left out, so a restart empties it: {_REASONS['data']}" for each in found.more_data]
+    if found.tcp:  # without `private`, its port would be public
+        notes.append(
+            f"port {found.port} is left out, so nothing reaches it: it is not HTTP, and {_LACKS} private ports. "
+            f"Add `port: {found.port}` and `tcp: {found.tcp}` to publish it; {_EXPOSED}"
+        )
+        given["config"] = {"PORT": str(found.port), **given["config"]}
+        found = replace(found, port=None, tcp=None)
+    return given, replace(found, more_data=(), notes=tuple(notes))
+
+
+def fit_service(draft: Draft) -> None:
+    """Refuse a Compose service that would lose data or expose something. Leave out what has no effect."""
+    for key, reason in _REASONS.items():
+        value = draft.settings.get(key)
+        if value and not (key == "data" and isinstance(value, str)):
+            draft.note(REFUSED, key, reason)
+    draft.notes = [note for note in draft.notes if not (note.kind == CHECK and note.reason.startswith(INSIDE))]
+    for key in ("aliases", "ports"):
+        if names := draft.settings.pop(key, None):
+            draft.note(LEFT_OUT, key, f"{_LACKS} direct calls, so nothing reaches {', '.join(names)}")
+    for used in (each for each in draft.uses if each.settings.get("port")):
+        draft.note(CHECK, "uses", f"call {used.key} as {internal_name(used.id)}, at its `tcp` port or else at port 80")
