@@ -11,6 +11,7 @@
 #   end_of_life  date of the last security updates, or null
 #   image        for Docker images: the name it is loaded under
 #   baked        false = not in the machine image, because it changes with every edit (default: true)
+#   origin       where an operator gets a file that has no public download, for messages
 #   releases     further releases that an environment can choose (`versions: {NAME: VERSION}` in its cluster.yaml):
 #                "version": {file, sha256, size, end_of_life, image, sources}
 #   sources      tried in order, each a single key:
@@ -75,25 +76,27 @@ artifacts:
     sources:
       - build: {with: base-image, from: []}
 
-  # Marathon's last release line. Its publisher's download site is gone: put the archive into a mirror of yours, check
-  # it (the only sum its publisher left is SHA-1 974b48fb9ecc5457fc9e6c03009a0d81685b75cd), then supply its sha256.
+  # Marathon's last release line. Its publisher's download site is gone.
   marathon:
     version: 1.11.24
     file: marathon-1.11.24-9ee9f3ceb.tgz
     sha256: null
     licence: Apache-2.0
     end_of_life: 2021-10-31
+    origin: >-
+      your copy of the publisher's archive (SHA-1 974b48fb9ecc5457fc9e6c03009a0d81685b75cd), or build commit 9ee9f3ceb of
+      github.com/d2iq-archive/marathon, and pack one folder that has lib/*.jar
     sources:
       - mirror: marathon/marathon-1.11.24-9ee9f3ceb.tgz
 
-  # Bamboo was never published as a binary: build 0.3.1 from its tagged source, and pack the program `bamboo`
-  # at the top of a tar archive into a mirror of yours.
+  # Bamboo was never published as a binary.
   bamboo:
     version: 0.3.1
     file: bamboo-0.3.1-linux-amd64.tar.gz
     sha256: null
     licence: Apache-2.0
     end_of_life: 2017-12-31
+    origin: build the tag 0.3.1 of github.com/QubitProducts/bamboo with Go 1.11 to 1.22, and pack the program `bamboo` at the top
     sources:
       - mirror: bamboo/bamboo-0.3.1-linux-amd64.tar.gz
 

@@ -68,7 +68,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 
 def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
-    from bootstrap.cli import _chosen_nodes, _login
+    from bootstrap.cli import _chosen_nodes, _login, _supplies
     from bootstrap.cli.verify import known
     from bootstrap.operations import _new_hosts
     from bootstrap.phases import Context, pinned, switch
@@ -86,6 +86,7 @@ def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
     known("pinned setting", args.accept_change, NAMES, f"read {paths.doc(pinned.PAGE)}")
     left_out = _chosen_nodes.left_out(made.cluster, args.node)
     _refuse_no_work(args, phases, left_out)
+    _supplies.require(made, phases, checked.warnings, left_out)
     if any(phase.kind == "machines" for phase in phases):
         cluster = _new_hosts.record(made.cluster, report, skip=left_out)
         made = made if cluster is made.cluster else plan.make(cluster)

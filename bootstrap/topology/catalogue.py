@@ -16,7 +16,19 @@ from bootstrap.base.events import amount
 from utopia.suggestions import nearest
 
 FILE = paths.PILLAR / "artifacts.yaml"
-KEYS = ("version", "file", "sha256", "size", "licence", "end_of_life", "image", "baked", "sources", "releases")
+KEYS = (
+    "version",
+    "file",
+    "sha256",
+    "size",
+    "licence",
+    "end_of_life",
+    "image",
+    "baked",
+    "sources",
+    "releases",
+    "origin",
+)
 _OF_A_RELEASE = ("file", "sha256", "size", "end_of_life", "image", "sources")
 KINDS = ("url", "mirror", "package-index", "maven", "npm", "build")
 BUILDERS = ("mesos", "task-image", "base-image", "open-files", "service-wheels", "services")
@@ -42,7 +54,7 @@ class Entry:
 
     `sha256` is None for files that we build, and "" where the operator must write it.
     `baked`: part of the machine image. Files that change with every edit are copied to the nodes instead.
-    `releases`: other versions that an environment may choose.
+    `releases`: other versions that an environment may choose. `origin`: where an operator gets the file.
     """
 
     name: str
@@ -56,6 +68,7 @@ class Entry:
     sources: tuple[Source, ...]
     baked: bool = True
     releases: Mapping[str, Entry] = field(default_factory=dict)
+    origin: str = ""
 
     @property
     def versions(self) -> tuple[str, ...]:
@@ -206,6 +219,7 @@ def _entry(name: str, row: Mapping[str, Any]) -> Entry:
         image=row.get("image"),
         sources=tuple(_source(source) for source in row["sources"]),
         baked=row.get("baked", True),
+        origin=str(row.get("origin") or ""),
         releases={
             version: _entry(name, _release_row(row, version, release))
             for version, release in (row.get("releases") or {}).items()

@@ -63,7 +63,7 @@ def _artifact(entry: Entry, row: Fields) -> Entry:
         if not _NAME.fullmatch(version):
             fields.add("", version, "is not a version", _NAME_FIX)
         if version not in releases:
-            releases[version] = replace(entry, version=version, sha256="", size=None, releases={})
+            releases[version] = replace(entry, version=version, sha256="", size=None, releases={}, origin="")
             for key in ("file", "sha256", "sources"):
                 if fields.understood and fields.raw.get(key) is None:
                     fields.add(key, None, "is missing", "a new release needs file, sha256 and sources")

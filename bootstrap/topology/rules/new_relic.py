@@ -29,13 +29,13 @@ def repository(draft: Draft) -> Iterator[FileFinding]:
 
 
 def fingerprint(draft: Draft) -> Iterator[FileFinding]:
-    """Warn of a missing fingerprint. A run is allowed, because it shows that of the supplied key."""
+    """Warn of a missing fingerprint. Only the phase `monitoring` needs it."""
     if _is_used(draft) and not at(draft.settings, "newrelic-infra.key_fingerprint"):
         yield draft.finding(
             ("settings", "newrelic-infra", "key_fingerprint"),
             None,
             "is missing, so nodes will reject the key of New Relic's repository",
-            "write the 40 hexadecimal digits that the vendor publishes",
+            "write the 40 hexadecimal digits that the vendor publishes; `gpg --show-keys FILE` must show the same",
             severity="warning",
         )
 
