@@ -175,6 +175,8 @@ class Lock:
                 self.revision()
 
     def _open(self, turn: str) -> Script:
+        if turn == "again" and self._released.is_set():  # a late heartbeat would take the lock from the next run
+            raise UnreachableError(f"this run has freed the lock on {self._node}", next_step="bootstrap lock")
         script = self._script = self._start()
         self._ask(script, f"{self.holder.line()}{turn}\n".encode(), turn)
         if self._released.is_set():  # while the connection was being opened

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from stand_ins.folder_nodes import LocalScript
 
-from bootstrap.base.errors import BusyError, SaltError
+from bootstrap.base.errors import BusyError, SaltError, UnreachableError
 from bootstrap.ssh.lock import Holder, Lock, Places
 
 
@@ -67,6 +67,14 @@ def test_a_holder_goes_on_after_a_lost_connection_if_no_run_came_between(admin):
     assert lock.write(b"1-a\nfiles") == "1-a"
     assert (admin.holder(), Path(admin.places.hint).read_text()) == ("a", "1-a\n")
     assert Path(admin.places.state).stat().st_mode & 0o777 == 0o600
+
+
+def test_a_heartbeat_after_the_release_does_not_take_it_again(admin):
+    lock = admin.lock("a")
+    lock.release()
+    with pytest.raises(UnreachableError, match="has freed"):
+        lock.revision()
+    assert len(admin.scripts) == 1
 
 
 def test_a_broken_lock_stops_its_holder(admin):
