@@ -69,7 +69,7 @@ def minions() -> dict[str, dict[str, Any]]:
     """Return one node of every kind of all environments, with the pillar that the master would give it."""
     found: dict[str, dict[str, Any]] = {}
     kinds = set()
-    for env in config.environments():
+    for env in sorted(set(config.environments()) - {"originals"}):  # its states name the vendors' repositories
         made = plan.make(config.load(env))
         for node, own in made.node_pillar.items():
             kind = (tuple(own["components"]), made.secrets[node])
