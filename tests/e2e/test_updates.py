@@ -18,6 +18,7 @@ from bootstrap.topology.model import Cluster
 pytestmark = pytest.mark.nightly
 
 FOLDER = "/var/lib/e2e-updates"
+DPKG_LOCK = "/var/lib/dpkg/lock-frontend"
 SETTING = "/etc/e2e-updates.conf"
 EVERYWHERE, KERNEL = "e2e-updates", "linux-image-e2e"
 UPGRADE = ("upgrade", "--env", SPEC, "--json", "--keep-image")
@@ -125,6 +126,42 @@ def test_a_failed_update_stops_the_roll_until_it_is_repaired(repository: Cluster
     on_node(edge, f"rm {FOLDER}/fails")
     upgrade("--node", f"{edge},{agent}").expect()
     assert (version(agent), version(first(repository, "admin")), on_node(edge, "dpkg --audit")) == ("2", "1", "")
+
+
+def held_up(node: str, words: tuple[str, ...], reports: dict[str, str]) -> None:
+    """Run `bootstrap`. `reports`: what it must say, each with the command that lets the node go on."""
+    with start(*words, "--node", node, "--verbose") as run:
+        for report, release in reports.items():
+            said = any(report in line for line in run.stderr)
+            on_node(node, release)
+            assert said, f"no {report!r}\n{run.stdout.read()}"
+        out, err = run.communicate(timeout=600)
+    assert run.returncode == ExitStatus.OK, out + err
+
+
+def hold(node: str, lock: str) -> dict[str, str]:
+    """Take a lock of apt, as its daily timer does."""
+    program = f"import fcntl, time; fcntl.lockf(file := open('{lock}', 'w'), fcntl.LOCK_EX); time.sleep(200)"
+    on_node(node, f'systemd-run --collect --unit=e2e-holder python3 -c "{program}"')
+    return {"waiting for apt's lock, held by python3": "systemctl stop e2e-holder || true"}
+
+
+def test_commands_say_why_apt_is_slow(repository: Cluster, variant) -> None:
+    edge = first(repository, "ingress")
+    server = f"python3 -m http.server --bind=127.0.0.1 --directory={FOLDER} 8098"
+    on_node(edge, f"systemd-run --collect --unit=e2e-mirror {server}")
+    on_node(edge, f"sed -i 's|file:{FOLDER}|http://127.0.0.1:8098|' {FOLDER}/sources.list")
+    held_up(edge, UPGRADE, hold(edge, "/var/lib/apt/lists/lock"))
+    assert version(edge) == "2"
+
+    more = variant(SPEC, lambda topology: topology["settings"].setdefault("base", {}).update(packages=[KERNEL]))
+    bootstrap("cluster", "--env", more, "--only", "salt", "--node", edge).expect()
+    on_node(edge, "systemctl kill --signal=STOP e2e-mirror")
+    reports = {"downloading with apt": "systemctl kill --signal=CONT e2e-mirror"}
+    held_up(edge, ("cluster", "--env", more, "--only", "base"), reports | hold(edge, DPKG_LOCK))
+    assert version(edge, KERNEL) == "2"
+    on_node(edge, "systemctl stop e2e-mirror")
+    bootstrap("cluster", "--env", SPEC, "--only", "salt").expect()
 
 
 def test_the_reboot_of_the_only_edge_is_refused_before_any_change(repository: Cluster) -> None:
