@@ -94,6 +94,7 @@ class _Bootstrap:
             untouched = [node for node in converged if node not in wrong and not self.changes.get(node)]
             self.changes |= peers.update(self.context, self.progress, untouched)
         if self.context.applies_roles and self.context.has_few_nodes:
+            self.progress("", f"checking all states of {brief(self.nodes)}")
             self.context.focus = focus.find(self.context, self.nodes)
         elif self.context.applies_roles and not any(self.changes.values()):
             self.progress("", f"checking all states of {brief(self.nodes)}")
