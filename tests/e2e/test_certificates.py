@@ -6,8 +6,10 @@ import base64
 import json
 
 import pytest
+from clients.marathon_api import IMAGE, SERVER
 from harness.waiting import eventually
 from labs import backup_lab
+from labs.applications import Application
 from samples.company_ca import CA, issue, shown
 from samples.self_signed import certificate
 
@@ -38,6 +40,14 @@ def start_pebble(made, tls):
     made.on(EDGE, "systemd-run -E PEBBLE_VA_NOSLEEP=1 pebble -config=/root/pebble.json -dnsserver=127.0.0.1:8053")
 
 
+def preview(made, name):
+    """Deploy a preview, and return its host name."""
+    settings = {"name": "cart", "team": "shop", "image": IMAGE, "command": ["sh", "-c", SERVER], "port": 8080}
+    cart = Application(NAME, made.folder / "cart").write(**settings, health="/", memory=32, update={"watch": 0})
+    cart.utopia(f"preview {name}")
+    return f"cart-preview--{name}.{NAME}.utopia"
+
+
 def test_the_companys_wildcard_and_then_acme(tmp_path):
     made = backup_lab.write(tmp_path, NAME, SUBNET, change=router(certificates=["company"]))
     company, secret = issue(CA, f"*.{NAME}.utopia", bits=2048), Secrets(NAME).path("given-certificate-company")
@@ -45,6 +55,8 @@ def test_the_companys_wildcard_and_then_acme(tmp_path):
         atomic.write(secret, company.pem)
         made.run("cluster").expect()  # it ends with `verify`
         assert shown(PORT, CONSOLE) == company.sha256
+        early = preview(made, "pr-1")
+        assert shown(PORT, early) == company.sha256
         own = shown(PORT, None)
 
         tls = certificate("pebble")
@@ -53,7 +65,8 @@ def test_the_companys_wildcard_and_then_acme(tmp_path):
         made.change(router(acme=acme))
         made.run("cluster").expect()
         assert made.on(EDGE, "ls /etc/utopia-router/certificates").strip() == ""
-        eventually(lambda: shown(PORT, CONSOLE) not in (own, company.sha256), 180, "no certificate by ACME")
+        names, former = (CONSOLE, early, preview(made, "pr-2")), {own, company.sha256}
+        eventually(lambda: former.isdisjoint(shown(PORT, name) for name in names), 180, "no certificates by ACME")
         made.run("verify").expect()
     finally:
         made.run("destroy", "--state").expect()

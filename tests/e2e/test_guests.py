@@ -20,7 +20,7 @@ from clients.marathon_api import IMAGE, MarathonApi, web_app
 from harness.waiting import eventually
 from labs import guest_disk
 from labs.guest import Guest, Place
-from labs.lab import NAME, SPEC, Run, bootstrap, changed_copy, healthy, say, wait_for
+from labs.lab import NAME, SPEC, Run, bootstrap, changed_copy, healthy, on_node, say, wait_for
 
 from bootstrap.contracts.mesos_framework import MesosFramework
 from bootstrap.drivers.docker_cli import inspect
@@ -220,8 +220,23 @@ def test_an_application_runs_on_each(mixed: Mixed) -> None:
         for task in app["tasks"]:
             answer = get(mixed.guests[task["host"]].place.address, task["ports"][0], "/", seconds=SECONDS)
             assert answer.body.decode().split() == ["one", task["id"]]
+            expect_rising_cpu_time(mixed, task)
     finally:
         marathon.remove(APP)
+
+
+def expect_rising_cpu_time(mixed: Mixed, task: dict[str, Any]) -> None:
+    """Read it as autoscaling does. Nothing else of that depends on cgroups."""
+    address, console = mixed.guests[task["host"]].place.address, mixed.before.with_role("console")[0].name
+    curl = "cd /etc/utopia-console; curl -fsS --cacert /etc/utopia/ca.crt --cert node.crt --key node.key"
+
+    def seconds() -> float:
+        get(address, task["ports"][0], "/", seconds=SECONDS)
+        answer = on_node(console, f"{curl} https://{address}:5052/v1/cpu?task={task['id']}", timeout=SECONDS)
+        return json.loads(answer)["tasks"][task["id"]]["seconds"]
+
+    first = seconds()
+    eventually(lambda: first < seconds() < SECONDS, SECONDS, "its processor time does not rise")
 
 
 @pytest.fixture(scope="module")
