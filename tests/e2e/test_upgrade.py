@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import shlex
 from functools import partial
 
 import pytest
@@ -38,6 +39,15 @@ ON_HOST = {
     "networks": [{"mode": "host"}],
     **SMALL,
 }
+CALLER = """import collections, json, pathlib, sys, time, urllib.request
+answers = collections.Counter()
+while not pathlib.Path("/data/enough").exists():
+    try:
+        answers[urllib.request.urlopen(f"http://{sys.argv[1]}/", timeout=30).status] += 1
+    except OSError as error:
+        answers[f"{time.strftime('%X')} {error}"] += 1
+    time.sleep(0.5)
+pathlib.Path("/data/calls").write_text(json.dumps(answers))"""
 
 
 @pytest.fixture
@@ -126,7 +136,7 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     is_healthy(lab, lab.old.number)
 
     assert lab.new("plan", "--json").document["upgrade_from"] == lab.old.number
-    with lab.undisturbed():
+    with lab.undisturbed(), steady_calls(lab, "notes.shop"):
         lab.new("cluster").expect()
     assert list(losses(before, stored())) == []
     assert is_upgraded(lab)["openings"] == []
@@ -144,6 +154,18 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
 def called_by_name(lab, name):
     program = f"import urllib.request; print(urllib.request.urlopen('http://{name}/', timeout=30).read())"
     return lab.on("agent-1", f'docker exec $(docker ps -q --filter volume=/data) python3 -c "{program}"')
+
+
+@contextlib.contextmanager
+def steady_calls(lab, name):
+    """Call a name of `uses` from the old container, twice a second. No call may fail."""
+    folder = "/var/lib/utopia-data/shop/notes"
+    lab.on("agent-1", f"docker exec -d $(docker ps -q --filter volume=/data) python3 -c {shlex.quote(CALLER)} {name}")
+    yield
+    lab.on("agent-1", f"touch {folder}/enough")
+    answers = json.loads(wait_for("the caller", lambda: lab.on("agent-1", f"cat {folder}/calls || true"), within=60))
+    say(f"calls: {answers}")
+    assert list(answers) == ["200"]
 
 
 def the_old_program_changes_a_secret(lab, folder):
