@@ -27,7 +27,7 @@ pytestmark = pytest.mark.e2e
 NAME = "utopia-bare-dry-run"
 RUNNERS = paths.CHECKOUT / "tests/states"
 STORE = "/var/cache/utopia/artifacts"
-SERVICES = ("scheduler", "router", "exporter", "console", "registry")
+SERVICES = [path.parent.name for path in paths.CHECKOUT.glob("services/*/__init__.py")]
 # What earlier steps than the states, or another state's program, put in place: test mode does not make it.
 MADE_BEFORE = (
     "/etc/utopia/ca.crt",

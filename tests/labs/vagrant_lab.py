@@ -19,7 +19,7 @@ def run_vagrant(spec: str, *args: str, timeout: float = 600, **environment: str)
     done = subprocess.run(
         ["vagrant", *args],
         cwd=paths.CHECKOUT,
-        env={**os.environ, **chosen, **environment},
+        env={**os.environ, "VAGRANT_CHECKPOINT_DISABLE": "1", **chosen, **environment},
         capture_output=True,
         text=True,
         timeout=timeout,
