@@ -54,6 +54,7 @@ PARTS = {
     "release-others-upgrade": _e2e("upgrade"),
     "release-others-growth": _e2e("growth"),
     "release-others-host": _e2e("rented_host"),
+    "release-others-vagrant": _e2e("vagrant_developer"),
     "release-others-rest": Part(("e2e",), local=False),
     # make test-nightly
     "nightly-services-console": _services("console"),

@@ -22,6 +22,7 @@ jobs:
           - release-others-upgrade
           - release-others-growth
           - release-others-host
+          - release-others-vagrant
           - release-others-rest
           - nightly-services-console
           - nightly-services-mesos
