@@ -21,7 +21,7 @@ from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health import ingress, marathon
 from bootstrap.health.net import Login, get, send
 from bootstrap.health.tls import ca_of
-from bootstrap.smoke import sample
+from bootstrap.smoke import _drains, sample
 from bootstrap.smoke.edge import Edge
 from bootstrap.smoke.marathon import Marathon
 from bootstrap.smoke.proof import Proof
@@ -171,12 +171,14 @@ def test_sample(
     ca: Path | None,
     secrets: Secrets,
 ) -> None:
-    """The sample application is healthy and answers through this edge by its host names"""
+    """The sample application is healthy and answers through this edge, unless all agents are drained"""
     if not any(phase.kind == "smoke" for phase in made.phases):
         return  # this environment runs no applications
     edge = Edge(node.name, str(node.address), ports["http"], ports["api"], login, ca)
     operator = Login("operator", secrets.value(marathon.SECRET))
     service = Marathon(made.pillar["marathon"]["endpoints"], operator, ca_of(cluster, marathon.ROLE, "http"))
+    if _drains.cover_all_agents(service, cluster):
+        return
     assert Proof(service, [edge], cluster.domain).holds(), "the sample application does not work: bootstrap cluster"
     for host in sample.hosts(sample.HELLO, cluster.domain):
         answer = edge.call(host)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bootstrap.health.net import Login
 from bootstrap.health.tls import ca_of
 from bootstrap.phases import Context, PhaseResult
-from bootstrap.smoke import sample
+from bootstrap.smoke import _drains, sample
 from bootstrap.smoke.edge import Edge
 from bootstrap.smoke.marathon import Marathon
 from bootstrap.smoke.proof import Proof
@@ -15,6 +15,7 @@ from bootstrap.topology.plan import Phase
 USER = "operator"
 _ROLES = ("marathon", "mesos-agent", sites.INGRESS)
 _NOT_RUN = "the sample application was not deployed, because nodes that it needs are absent"
+_DRAINED = "the sample application was not deployed, because all agents are drained; next: bootstrap node resume NODE"
 
 
 def run(context: Context, phase: Phase) -> PhaseResult:
@@ -28,6 +29,8 @@ def run(context: Context, phase: Phase) -> PhaseResult:
         return PhaseResult(notes=(note,))
     if any(context.absent.intersection(names) for names in needed):  # it would wait for them, or change them
         return PhaseResult(warnings=(_NOT_RUN,))
+    if _drains.cover_all_agents(proof.marathon, context.cluster):
+        return PhaseResult(warnings=(_DRAINED,))
     seen = proof.show(lambda text: context.progress(phase.name, text))
     return PhaseResult(changes={phase.nodes[0]: 1}, notes=(seen, note))
 
