@@ -136,9 +136,18 @@ def _moving(pin: Pin, old: str, new: str) -> str:
         ("systemctl", "start", *pin.unit.split()),
     )
     drained = " while it is drained" if pin.role in (AGENT, "docker") else ""
-    script = " && ".join(map(shlex.join, steps))
+    commands = list(map(shlex.join, steps))
+    if pin.role == AGENT:
+        commands.insert(2, _unbinding(old))
+    script = " && ".join(commands)
     wait = "Wait for a healthy `bootstrap status` in between"
     return f"on one node after another, run as root{drained}: `{script}`. {wait}. Then repeat this command"
+
+
+def _unbinding(folder: str) -> str:
+    """Return how to undo the mount of an agent's folder on itself, which Mesos may leave. A disk stays mounted."""
+    path, bound = shlex.quote(folder), shlex.quote(f"/{posixpath.basename(folder)}]")
+    return f"if findmnt -no SOURCE -M {path} | grep -qF {bound}; then umount {path}; fi"
 
 
 def _of_versions(given: Given, cluster: Cluster) -> Iterator[Change]:
