@@ -82,8 +82,8 @@ def _fingerprint(hosts: BareHosts, host: str) -> str:
 
 
 @contextmanager
-def written(folder: Path, name: str, subnet: int, *options: str) -> Iterator[Production]:
-    """Yield one bare host in 172.30.SUBNET.0/24, with its topology. `options`: of `bootstrap init`."""
+def empty(folder: Path, name: str, subnet: int) -> Iterator[Production]:
+    """Yield the network 172.30.SUBNET.0/24 with only its jump host."""
     hosts = BareHosts(name, f"172.30.{subnet}.0/24", f"172.30.{subnet}.5", folder / "keys", _RELEASE)
     site = Production(folder, name, hosts)
     with pytest.MonkeyPatch.context() as patch:
@@ -93,13 +93,21 @@ def written(folder: Path, name: str, subnet: int, *options: str) -> Iterator[Pro
         try:
             hosts.make([], routed=True)
             hosts.give_sources(JUMP)
-            jump = f"--jump={hosts.jump_address}", f"--host-key={hosts.jump_address}={_fingerprint(hosts, JUMP)}"
-            host = f"--host={USER}@{site.address(10)}", f"--key={hosts.key}"
-            lab.bootstrap("init", name, *host, *jump, f"--domain={name}.test", "--lab", *options).expect()
-            site.set("utopia-links", closed=True)  # the default of `production: true`, which --lab excludes
-            site.rent(FIRST, 10)
-            atomic.write(site.password_file, secrets.token_hex(16))
-            lab.bootstrap("artifacts", "fetch", "--env", site.spec).expect()  # or each new admin node builds them
             yield site
         finally:
             hosts.remove()
+
+
+@contextmanager
+def written(folder: Path, name: str, subnet: int, *options: str) -> Iterator[Production]:
+    """Yield one bare host, with its topology. `options`: of `bootstrap init`."""
+    with empty(folder, name, subnet) as site:
+        hosts = site.hosts
+        jump = f"--jump={hosts.jump_address}", f"--host-key={hosts.jump_address}={_fingerprint(hosts, JUMP)}"
+        host = f"--host={USER}@{site.address(10)}", f"--key={hosts.key}"
+        lab.bootstrap("init", name, *host, *jump, f"--domain={name}.test", "--lab", *options).expect()
+        site.set("utopia-links", closed=True)  # the default of `production: true`, which --lab excludes
+        site.rent(FIRST, 10)
+        atomic.write(site.password_file, secrets.token_hex(16))
+        lab.bootstrap("artifacts", "fetch", "--env", site.spec).expect()  # or each new admin node builds them
+        yield site
