@@ -16,6 +16,7 @@ from itertools import takewhile
 from pathlib import Path
 
 from utopia import __version__, file_access
+from utopia._target import Target
 from utopia.cli import _lost_output
 from utopia.cli._parser import Parser, common, parse
 from utopia.completion import REQUEST, candidates
@@ -93,7 +94,8 @@ def _run(words: list[str], screen: Screen) -> int:
     if words[0] not in names:
         raise UsageError(f"there is no command `utopia {words[0]}`", suggest(words[0], names, "utopia "))
     args = parse(parser_of(words[0]), words[1:], screen)
-    screen.chosen = getattr(args, "app", None) or "", getattr(args, "env", None) or ""
+    team = getattr(args, "team", "") if words[0] != "admin" else ""
+    screen.target = Target(args.env, args.file, args.app, team)
     return _lost_output.run(args, screen)
 
 

@@ -78,7 +78,7 @@ def show(args: argparse.Namespace, screen: Screen) -> int:
     screen.lines(layout.table([("name", "taken", "by", "size", "content"), *map(_row, found["backups"])]))
     newest = found["backups"][0]
     if newest.get("output") and newest.get("problem"):
-        screen.lines(["", f"Last lines of the command in {newest['name']}:", *layout.indented(newest["output"])])
+        screen.verbatim(["", f"Last lines of the command in {newest['name']}:", *layout.indented(newest["output"])])
     return Exit.OK
 
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from utopia import definition, yaml_file
+from utopia._target import USUAL_FILE, Target
 from utopia.cli import _files, _set
 from utopia.console import environments
 from utopia.console.client import Console
@@ -15,6 +16,8 @@ from utopia.definition import Application, DefinitionError, Finding, previews
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.names import is_label
 from utopia.screen.output import Screen
+
+_LIST = "utopia status --all    lists all applications"
 
 
 def console(args: argparse.Namespace) -> Console:
@@ -27,26 +30,78 @@ def environment(args: argparse.Namespace) -> Environment:
     return environments.chosen(args.env) if args.env or environments.default() else Environment("", "")
 
 
-def app(args: argparse.Namespace) -> str:
-    """Return TEAM/NAME from `--app` or from the file."""
-    if not args.app:
-        return identity(text(args), args.file)
-    team, slash, name = args.app.partition("/")
+def target(args: argparse.Namespace, name: str = "", *, needed: bool = False) -> Target:
+    """Return the target from -e, -a, -f, the folder, and a NAME or TEAM/NAME. Raise UsageError if they disagree.
+
+    A NAME is in the team and the preview of the application. Unless `needed`, the result may have no application.
+    """
+    found = Target(args.env, args.file)
+    if args.app:
+        found = found._replace(app=args.app, team=_team_in(args.app))
+    elif "/" not in name and (needed or args.file != USUAL_FILE or Path(args.file).exists()):
+        described = identity(text(args), args.file)
+        found = found._replace(app=described, team=_team_in(described), by_file=True)
+    if "/" in name:
+        agree(args, name, team=name.partition("/")[0], preview=previews.name_in(name))
+        return found._replace(app=name, team=name.partition("/")[0])
+    if name and found.app:
+        if previews.name_in(name):
+            agree(args, name, preview=previews.name_in(name))
+        elif found.preview and not found.by_file:
+            name = previews.member(name, found.preview)
+        return found._replace(app=f"{found.team}/{name}", by_file=False)
+    return found
+
+
+def _team_in(app: str) -> str:
+    team, slash, name = app.partition("/")
     if not (team and slash and name) or "/" in name:
-        raise UsageError(f"-a {args.app}: expected TEAM/NAME", "utopia status --all    lists all applications")
-    return str(args.app)
+        raise UsageError(f"-a {app}: expected TEAM/NAME", _LIST)
+    return team
+
+
+def agree(args: argparse.Namespace, words: str, *, team: str = "", preview: str | None = None) -> None:
+    """Raise UsageError if these words of the command lead out of the team or the preview of `-a`."""
+    if args.app and team not in ("", _team_in(args.app)):
+        raise disagreement(args, words, "are in two teams")
+    if (own := previews.name_in(args.app)) and preview not in (None, own):
+        raise disagreement(args, words, f"are not both in the preview {own}")
+
+
+def disagreement(args: argparse.Namespace, words: str, how: str) -> UsageError:
+    """Return the error for words that contradict `-a`."""
+    return UsageError(f"{words} and -a {args.app} {how}; nothing was changed", "name one of them")
+
+
+def aim(args: argparse.Namespace, screen: Screen, app: str, *, by_file: bool = False) -> None:
+    """Make TEAM/NAME the target of the remaining work, and of the suggested commands."""
+    args.app = app
+    screen.target = target(args)._replace(by_file=by_file)
+
+
+def app(args: argparse.Namespace) -> str:
+    """Return TEAM/NAME for a command that needs an application."""
+    return target(args, needed=True).app
 
 
 def team(args: argparse.Namespace) -> str:
-    """Return the team from `--team`, or that of the application."""
-    if not (args.team or args.app or Path(args.file).exists()):
+    """Return the team from `--team`, or that of the target."""
+    if not (name := str(args.team or target(args).team)):
         if len(teams := teams_of_set(args)) == 1:
             return teams[0]
         raise UsageError(f"there is no {args.file} that names the team", "add --team NAME")
-    name = str(args.team or app(args).partition("/")[0])
     if not is_label(name):
-        raise UsageError(f"{name!r} is not the name of a team", "utopia status --all    lists all applications")
+        raise UsageError(f"{name!r} is not the name of a team", _LIST)
     return name
+
+
+def reported(args: argparse.Namespace, screen: Screen) -> str:
+    """Return TEAM/NAME for a report, or an empty text if it is about all applications."""
+    if args.app or Path(args.file).is_file():
+        return app(args)
+    if args.file != USUAL_FILE:
+        screen.warn(f"--file has no effect, because there is no {args.file}")
+    return ""
 
 
 def teams_of_set(args: argparse.Namespace) -> list[str]:

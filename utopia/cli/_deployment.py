@@ -351,7 +351,7 @@ class _Follower:
             self._screen.lines(layout.event({**document, "text": end["text"]}, self._clock))
         if end.get("log"):
             self._screen.gap()
-            self._screen.lines([f"Last log lines of {end['log_of']}:", *layout.indented(end["log"])])
+            self._screen.verbatim([f"Last log lines of {end['log_of']}:", *layout.indented(end["log"])])
         if end.get("error"):
             self._screen.gap()
             self._screen.failure(end["error"])

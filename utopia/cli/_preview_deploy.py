@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 
 from utopia.cli import _context, _set, _set_deploy
-from utopia.definition.previews import DAYS
+from utopia.definition.previews import DAYS, member
 from utopia.screen.output import Screen
 
 
@@ -13,7 +13,8 @@ def deploy(args: argparse.Namespace, screen: Screen, name: str) -> list[str]:
     """Return the teams of the files. Raise UtopiaError at the first failure."""
     own = _set.changed(args, preview=name, overwrite=True)
     found = _set_deploy.Checked(own, screen)
-    _context.check_app(args, args.file, found.members[0].app.id)
+    if args.app != member(found.members[0].app.id, name):
+        _context.check_app(args, args.file, found.members[0].app.id)
     teams = sorted({each.app.team for each in found.members})
     life = {"seconds": DAYS * 86400 if args.life is None else args.life}
     for team in teams:  # before the builds, because the team may be at its limit

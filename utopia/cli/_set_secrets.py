@@ -6,7 +6,6 @@ import argparse
 import base64
 from collections.abc import Mapping, Sequence
 
-from utopia.cli._repeating import command
 from utopia.console.client import Console, app_path
 from utopia.definition import Application
 from utopia.errors import DeclinedError, Exit, UtopiaError
@@ -36,7 +35,7 @@ def agree(args: argparse.Namespace, screen: Screen, names: Names, environment: s
     what = f"{environment} lacks secrets that this machine has"
     is_settled = args.command_name == "plan" or args.local_secrets
     if not (is_settled or screen.asks):
-        steps = [f"{command('deploy --all --local-secrets', args)}    copies them"]
+        steps = ["utopia deploy --all --local-secrets    copies them"]
         steps.append("or set other values: utopia secret set NAME -a TEAM/NAME")
         raise UtopiaError(f"{what}; nothing was changed", Exit.INVALID, lines=_lines(names), next_steps=steps)
     screen.json({"local_secrets": names})

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-from pathlib import Path
 
 from utopia.errors import Exit
 from utopia.screen.output import Screen
@@ -23,8 +22,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.screen import layout
 
     console = _context.console(args)
-    is_one = args.app or Path(args.file).is_file()
-    scope = [] if args.all else [_context.app(args)] if is_one else console.get("/v1/me")["teams"]
+    app = "" if args.all else _context.reported(args, screen)
+    scope = [] if args.all else [app] if app else console.get("/v1/me")["teams"]
     found = console.get("/v1/calls", {"of": ",".join(scope)})
     screen.json(found)
     rows = [(each["caller"], each["target"], each["state"]) for each in found["calls"]]

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 from utopia.cli._parser import common, wait_option
-from utopia.cli._repeating import command
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 from utopia.suggestions import nearest
@@ -86,7 +85,7 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
         rows = [each for each in document["variables"] if each["source"] == "config" and each["next"] is not None]
         _exactly(screen, env_file.lines_of({each["name"]: each["next"] for each in rows}))
     else:
-        screen.lines(settings.variables(document))
+        screen.verbatim(settings.variables(document))
     return Exit.OK
 
 
@@ -108,7 +107,7 @@ def _get(args: argparse.Namespace, screen: Screen) -> int:
 def _exactly(screen: Screen, lines: list[str]) -> None:
     """Print values. Only a terminal gets them without control characters."""
     if sys.stdout.isatty():
-        screen.lines(lines)
+        screen.verbatim(lines)
     else:
         screen.part("".join(f"{line}\n" for line in lines))
 
@@ -118,7 +117,7 @@ def _history(args: argparse.Namespace, screen: Screen) -> int:
 
     document = _read(args, "history")
     screen.json(document)
-    screen.lines(settings.history(document["history"]))
+    screen.verbatim(settings.history(document["history"]))
     return Exit.OK
 
 
@@ -141,7 +140,7 @@ def _set(args: argparse.Namespace, screen: Screen) -> int:
         what = (
             f"{', '.join(secret)} {'look like secrets' if secret[1:] else 'looks like a secret'}; nothing was changed"
         )
-        steps = [*(command(f"secret set {name}", args) for name in secret), _INSIST]
+        steps = [*(f"utopia secret set {name}" for name in secret), _INSIST]
         raise UtopiaError(what, Exit.INVALID, next_steps=steps)
     return _change(args, screen, edits)
 
@@ -188,10 +187,10 @@ def _import(args: argparse.Namespace, screen: Screen) -> int:
 def _split(args: argparse.Namespace, is_secret: Mapping[str, bool]) -> tuple[str, ...]:
     """Return the commands that import a file without these names, and the secrets among them."""
     source, later = shlex.quote(args.source), " --later" if args.later else ""
-    rest = command(f"config import {source}{later} --except {shlex.join([*args.skipped, *is_secret])}", args)
+    rest = f"utopia config import {source}{later} --except {shlex.join([*args.skipped, *is_secret])}"
     if not (secret := [name for name in is_secret if is_secret[name]]):
         return (rest,)
-    secrets = command(f"secret import {source} --only {' '.join(secret)}", args)
+    secrets = f"utopia secret import {source} --only {' '.join(secret)}"
     return (secrets, rest) if args.plain else (secrets, rest, _INSIST.replace(" it", " them"))
 
 

@@ -76,7 +76,7 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     chosen = args.app or args.file != "utopia.yaml"
     if args.all and chosen:
         raise UsageError("--all cannot be combined with -a or -f", "use one of them")
-    app = _context.app(args) if chosen or (not args.all and Path(args.file).exists()) else ""
+    app = "" if args.all else _context.target(args).app
     found = _context.console(args).get(f"{app_path(app) if app else '/v1'}/data", {"host": args.host})
     screen.json(found)
     folders = sorted([*found["folders"], *found.get("former", ())], key=lambda each: (each["app"], each["host"]))
@@ -93,13 +93,14 @@ def _move(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli._deployment import Deployment
 
     if args.name and args.app not in ("", args.name):
-        raise UsageError(f"{args.name} and -a {args.app} are two applications", "name one of them")
+        raise _context.disagreement(args, args.name, "are two applications")
     if not (args.yes or args.plan or screen.asks):
         raise UsageError(
             "a move stops the application, and there is no terminal to ask; nothing was changed",
             "run the same command with --yes, or with --plan",
         )
-    args.app = args.name or args.app
+    if args.name:
+        _context.aim(args, screen, args.name)
     deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait)
     request = {"do": "move", "to": args.to}
     if args.plan:

@@ -74,7 +74,9 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    found = console.get("/v1/databases", {"team": _application(args).partition("/")[0]})
+    from utopia.cli import _context
+
+    found = console.get("/v1/databases", {"team": _context.target(args).team})
     screen.json(found)
     keys = ("app", "title", "state", "host")
     rows = [(*(each[key] for key in keys), ", ".join(each["users"]) or "none") for each in found["databases"]]
@@ -90,21 +92,22 @@ def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
 def _connect(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     from utopia.cli import _database_streams
 
-    return _database_streams.connect(args, screen, _running(args, console)["app"])
+    return _database_streams.connect(args, screen, _running(args, screen, console)["app"])
 
 
 def _backup(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    args.app = _chosen(args, console)["app"]
+    _chosen(args, screen, console)
     return _backups.take(args, screen)
 
 
 def _backup_list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    args.app = _chosen(args, console)["app"]
+    _chosen(args, screen, console)
     return _backups.show(args, screen)
 
 
 def _restore(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    args.app, args.name = _chosen(args, console)["app"], args.backup
+    _chosen(args, screen, console)
+    args.name = args.backup
     return _backups.restore(args, screen)
 
 
@@ -117,7 +120,7 @@ def _export(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     if args.to != "-" and (not path.parent.is_dir() or (path.exists() and not path.is_file())):
         raise UsageError(f"--to {args.to}: expected a file in a folder that exists", "for a pipe, leave out --to")
     try:
-        _database_streams.export(screen, console, _running(args, console)["app"], args.to)
+        _database_streams.export(screen, console, _running(args, screen, console)["app"], args.to)
     except BrokenPipeError:
         return Exit.OUTPUT_LOST
     return Exit.OK
@@ -127,8 +130,8 @@ def _import(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     from utopia.cli import _database_streams
 
     if args.source == "-" and sys.stdin.isatty():
-        raise UsageError("there is no dump to import", "utopia database import --from FILE")
-    app = _running(args, console)["app"]
+        raise UsageError("there is no dump to import", "add --from FILE")
+    app = _running(args, screen, console)["app"]
     if not (args.yes or screen.confirm(f"Replace all data of {app} on {console.environment.name}?")):
         raise DeclinedError
     _database_streams.load(screen, console, app, args.source)
@@ -140,13 +143,13 @@ def _upgrade(args: argparse.Namespace, screen: Screen, console: Console) -> int:
 
     if not 0 < args.patience <= 86400:
         raise UsageError("--patience: expected 1s to 24h")
-    return _database_changes.upgrade(args, screen, console, _running(args, console))
+    return _database_changes.upgrade(args, screen, console, _running(args, screen, console))
 
 
 def _remove(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     from utopia.cli import _database_changes
 
-    return _database_changes.remove(args, screen, console, _chosen(args, console))
+    return _database_changes.remove(args, screen, console, _chosen(args, screen, console))
 
 
 def _build(args: argparse.Namespace, screen: Screen, console: Console) -> int:
@@ -172,32 +175,17 @@ def _build(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     return Exit.OK
 
 
-def _application(args: argparse.Namespace) -> str:
-    """Return TEAM/NAME, or an empty text outside the folder of an application."""
-    from utopia.cli import _context
+def _chosen(args: argparse.Namespace, screen: Screen, console: Console) -> Json:
+    """Return the database that the command is about, and make it the target."""
+    from utopia.cli import _context, _database_choice
 
-    return _context.app(args) if args.app or args.file != "utopia.yaml" or Path(args.file).exists() else ""
-
-
-def _chosen(args: argparse.Namespace, console: Console) -> Json:
-    """Return the database that the command is about. Raise UsageError unless exactly one fits."""
-    app = args.name if "/" in (args.name or "") else _application(args)
-    rows = console.get("/v1/databases", {"team": app.partition("/")[0]})["databases"]
-    if args.name is None:
-        found = [each for each in rows if app in (each["app"], *each["users"])]
-    else:
-        found = [each for each in rows if args.name in (each["app"], each["name"], *each["users"].get(app, ()))]
-    if len(found) == 1:
-        return dict(found[0])
-    missing = (
-        f"there is no database {args.name!r}" if args.name is not None else f"{app or 'this folder'} has no database"
-    )
-    steps = [f"utopia {args.command_name} {each['app']}" for each in found] or ["utopia database list"]
-    raise UsageError(f"{len(found)} databases fit; name one" if found else missing, *steps)
+    row = _database_choice.only(args, console)
+    _context.aim(args, screen, row["app"], by_file=not (args.app or "/" in (args.name or "")))
+    return row
 
 
-def _running(args: argparse.Namespace, console: Console) -> Json:
-    row = _chosen(args, console)
+def _running(args: argparse.Namespace, screen: Screen, console: Console) -> Json:
+    row = _chosen(args, screen, console)
     steps = {"removed": "name it in `databases`, and deploy", "stopped": f"utopia scale 1 -a {row['app']}"}
     if row["state"] in steps:
         raise UtopiaError(f"{row['app']} is {row['state']}", Exit.INVALID, next_steps=[steps[row["state"]]])

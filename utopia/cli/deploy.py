@@ -46,7 +46,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     if args.plan:
         app, request = _plan_file.read(args.plan)
         _context.check_app(args, args.plan, app)
-        screen.file = request.get("path", args.file)
+        screen.file = args.file = request.get("path", args.file)
+        _context.aim(args, screen, app)
     else:
         text = _context.text(args)
         app = _context.identity(text, args.file) if args.wait else ""

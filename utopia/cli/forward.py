@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import re
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from utopia.errors import UsageError
@@ -38,6 +37,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     console = _context.console(args)
     app, (local, port) = _app(args, console), args.ports
+    if args.name:
+        _context.aim(args, screen, app)
 
     def connected(started: dict[str, Any]) -> None:
         address = f"{_LOOPBACK}:{listener.getsockname()[1]}"
@@ -73,10 +74,8 @@ def _app(args: argparse.Namespace, console: Console) -> str:
         return _context.app(args)
     if not all(map(is_label, name.split("/", 1))):
         raise UsageError(f"expected NAME or TEAM/NAME, found {name!r}", "utopia status --all    lists all applications")
-    if "/" in name:
-        return name
-    if args.app or args.file != "utopia.yaml" or Path(args.file).exists():
-        return f"{_context.app(args).partition('/')[0]}/{name}"
+    if app := _context.target(args, name).app:
+        return app
     teams = _context.teams_of_set(args) or console.get("/v1/me")["teams"]
     if len(teams) != 1:
         steps = (f"utopia forward {team}/{name} {args.ports[1]}" for team in teams or ["TEAM"])

@@ -43,5 +43,5 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             screen.remark(reports.log_event(document))
         elif "text" in document:
             screen.json(document)
-            screen.line(reports.log_line(document))
+            screen.verbatim([reports.log_line(document)])
     return Exit.OK

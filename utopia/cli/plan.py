@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import shlex
 
 from utopia.cli._parser import all_option, from_option, image_options
 from utopia.errors import Exit
@@ -42,5 +43,5 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     if args.out:
         image = plan.get("image") or request.get("image", "")  # the tag may move until the plan is deployed
         _plan_file.write(args.out, app.id, {**request, "image": image, "base": plan["base"]})
-        screen.lines(["", f"next: utopia deploy --plan {args.out}"])
+        screen.lines(["", f"next: utopia deploy --plan {shlex.quote(args.out)}"])
     return Exit.OK

@@ -53,6 +53,9 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         )
     if args.team and not (args.list or args.end):
         raise UsageError("--team is only for --list and --end; nothing was changed", "set `team` in utopia.yaml")
+    if args.end:
+        _context.agree(args, f"--team {args.team}", team=args.team)
+        _context.agree(args, name, preview=name)
     console = _context.console(args)
     if args.end:
         return _end(screen, console, _teams(args) or [_context.team(args)], name, args.timeout or _END_SECONDS)

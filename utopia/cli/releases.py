@@ -26,7 +26,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     query = {"diff": ",".join(map(str, args.diff))} if args.diff else {}
     document = console.get(app_path(app, "releases"), query)
     screen.json(document)
-    screen.lines(reports.changes(document["changes"]) if args.diff else reports.releases(document["releases"]))
+    screen.verbatim(reports.changes(document["changes"]) if args.diff else reports.releases(document["releases"]))
     screen.lines(_remarks(document.get("releases", [])))
     return Exit.OK
 

@@ -141,7 +141,7 @@ def _show(screen: Screen, at: float, text: str) -> None:
     from utopia.screen import layout
 
     screen.json({"at": at, "text": text})
-    screen.line(f"{layout.time_of_day(at)}  {text}")
+    screen.verbatim([f"{layout.time_of_day(at)}  {text}"])
 
 
 def _chosen(args: argparse.Namespace, screen: Screen, app: Application, saved: Environment) -> str:

@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NoReturn
 
 from utopia.cli._parser import Parser, common
-from utopia.cli._repeating import command
 from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 
@@ -99,9 +98,7 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
         screen.warn(text)
     behind = [each for each in document["secrets"] if _is_behind(each) and each.get("state") != "deploying"]
     if steps := dict(step for each in behind for step in secret_steps(each["name"], each.get("state", ""))):
-        screen.lines(
-            ["", *layout.steps("next: ", [f"{command(words, args)}    {aim}" for words, aim in steps.items()])]
-        )
+        screen.lines(["", *layout.steps("next: ", [f"utopia {words}    {aim}" for words, aim in steps.items()])])
     return Exit.OK
 
 
@@ -212,13 +209,13 @@ def _report(
             "It is not live until the next restart or deployment." if waits else "New instances get the new revision."
         )
         screen.line(f"{text} {settings.older(older)}." if older else text)
-        steps.append(f"{command('restart', args)}    use it now")
+        steps.append("utopia restart    use it now")
     if unused := [each["name"] for each in rows if not each["used"]]:
         app = _variables.described(args, after["environment"])
         if unlisted := [name for name in unused if not app or name not in app.secrets]:
             steps.append(f"list {', '.join(unlisted)} under `secrets` in {args.file}, then deploy")
         else:
-            steps.append(f"{command('deploy', args)}    {args.file} lists {', '.join(unused)} already")
+            steps.append(f"utopia deploy    {args.file} lists {', '.join(unused)} already")
     screen.lines(layout.steps("next: ", steps))
 
 

@@ -25,8 +25,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli import _context
 
     console = _context.console(args)
-    one = args.app or (Path(args.file).is_file() and not args.all)
-    app = _context.app(args) if one else ""
+    app = "" if args.all and not args.app else _context.reported(args, screen)
     members = {} if app else _members(args, screen)
     while True:
         document, lines, status = _one(console, app) if app else _every(console, members)

@@ -51,7 +51,7 @@ def _set(args: argparse.Namespace, screen: Screen, path: str) -> int:
     after = console.request("PUT", path, {"url": _address() if is_on else ""})
     screen.json(after)
     screen.line(f"Messages of {_subject(after)} go to {after['webhook']['receiver']}. The address cannot be read back.")
-    screen.line(f"next: {_command('test', args, after)}")
+    screen.line(f"next: {_command('test', after)}")
     return Exit.OK
 
 
@@ -65,7 +65,7 @@ def _show(args: argparse.Namespace, screen: Screen, path: str) -> int:
     if not allowed:
         screen.lines([f"Notifications are off on {state['environment']}: no address is allowed.", f"next: {_ASK}"])
     elif not hook:
-        screen.lines([*allowed, f"next: {_command('set', args, state)}"])
+        screen.lines([*allowed, f"next: {_command('set', state)}"])
     elif not hook["allowed"]:
         screen.lines(["Nothing is sent: the address is no longer allowed.", *allowed, f"next: {_ASK}"])
     return Exit.OK
@@ -122,8 +122,8 @@ def _subject(state: Mapping[str, Any]) -> str:
     return f"team {state['team']} on {state['environment']}"
 
 
-def _command(action: str, args: argparse.Namespace, state: Mapping[str, Any]) -> str:
-    return f"utopia webhook {action} --team {state['team']}" + (f" -e {args.env}" if args.env else "")
+def _command(action: str, state: Mapping[str, Any]) -> str:
+    return f"utopia webhook {action} --team {state['team']}"
 
 
 def _moment(at: float) -> str:

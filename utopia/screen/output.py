@@ -13,8 +13,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any, TextIO
 
+from utopia._target import Target, hints
 from utopia.errors import DeclinedError, UtopiaError
-from utopia.screen import harmless, layout, naming
+from utopia.screen import harmless, layout
 
 _RED, _BOLD, _PLAIN = "\x1b[31m", "\x1b[1m", "\x1b[0m"
 
@@ -32,7 +33,7 @@ class Screen:
         self._last = ""  # line
         self.file = "utopia.yaml"  # that findings are about
         self._member: dict[str, str] = {}  # of a set
-        self.chosen = "", ""  # the values of -a and -e
+        self.target = Target()  # of the suggested commands
         self._decoders = [codecs.getincrementaldecoder("utf-8")("replace") for _ in range(2)]  # for `output`
         self.stops = False
         self.lost: OSError | None = None if sys.stdout else BrokenPipeError(errno.EPIPE, "it is closed")
@@ -48,31 +49,40 @@ class Screen:
         """Return whether a person can answer questions."""
         return not self.as_json and sys.stdin.isatty() and sys.stdout.isatty()
 
+    @property
+    def chosen(self) -> tuple[str, str]:
+        """Return the application and the environment of the target."""
+        return self.target.app, self.target.env
+
+    @chosen.setter
+    def chosen(self, values: tuple[str, str]) -> None:
+        self.target = self.target._replace(app=values[0], env=values[1])
+
     @contextmanager
     def about(self, file: str, app: str = "") -> Iterator[None]:
         """In the block, documents and suggested commands name this member of a set."""
-        before = self.file, self._member
+        before = self.file, self._member, self.target
+        self.target = Target(self.target.env, file, app, by_file=True)
         self.file, self._member = file, {"file": file} | ({"app": app} if app else {})
         try:
             yield
         finally:
-            self.file, self._member = before
-
-    def _named(self, steps: Iterable[str]) -> list[str]:
-        member = self._member
-        return [naming.named(each, member["file"], member.get("app", "")) if member else each for each in steps]
+            self.file, self._member, self.target = before
 
     def json(self, document: Any) -> None:
         """Print a document for programs. Without `--json`, print nothing."""
         if self.as_json:
+            document = hints.document(document, self.target)
             self._write(sys.stdout, f"{json.dumps(self._member | document if self._member else document)}\n")
 
     def lines(self, lines: Iterable[str]) -> None:
-        """Print lines for people."""
-        if self._member and (lines := list(lines)) and lines[0].startswith(("next: ", "undo: ")):
-            lines = self._named(lines)
+        """Print lines for people. The commands in them get the target."""
+        self.verbatim(hints.lines(lines, self.target))
+
+    def verbatim(self, lines: Iterable[str]) -> None:
+        """Print lines that are not ours, such as a log or a value."""
         if not self.as_json:
-            for line in naming.as_chosen(lines, *self.chosen):
+            for line in lines:
                 self._write(sys.stdout, f"{harmless.coloured(line)}\n")
                 self._last = line
 
@@ -130,7 +140,7 @@ class Screen:
         if self.as_json or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
             started = time.monotonic()
             self.line(text)
-            yield lambda line: self.remark(f"  {harmless.plain(line)}")
+            yield lambda line: self._write(sys.stderr, f"  {harmless.plain(line)}\n")
             self.line(f"  done after {time.monotonic() - started:.0f} s")
             return
         import shutil
@@ -151,7 +161,7 @@ class Screen:
 
     def remark(self, text: str) -> None:
         """Print a line that is not part of the result."""
-        self._errors([text])
+        self._errors(text.split("\n"))
 
     def error(self, error: UtopiaError, path: str = "") -> None:
         """Print an error, and first what is wrong in the file."""
@@ -162,8 +172,10 @@ class Screen:
 
     def failure(self, document: layout.Json) -> None:
         """Print what failed."""
-        first, *rest = layout.error({**document, "next": self._named(document.get("next") or ())})
-        self._errors([_styled(first), *rest])
+        first, *rest = layout.error(document)  # the first line may name the command that has failed
+        self._write(sys.stderr, f"{harmless.coloured(_styled(first))}\n")
+        if rest:
+            self._errors(rest)
 
     def ask(self, question: str, keys: str) -> str:
         """Return the first letter of the answer if it is one of `keys`. Ask again for other answers."""
@@ -193,7 +205,7 @@ class Screen:
         return self.ask(f"{question} (y/n) ", "yn") == "y"
 
     def _errors(self, lines: Iterable[str]) -> None:
-        self._write(sys.stderr, harmless.coloured("\n".join(lines)) + "\n")
+        self._write(sys.stderr, harmless.coloured("\n".join(hints.lines(lines, self.target))) + "\n")
 
     def _write(self, stream: TextIO, text: str) -> None:
         try:

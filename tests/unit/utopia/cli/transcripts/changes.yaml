@@ -111,8 +111,8 @@ transcripts:
     status: 2
     screen: |
       error: `ten` is not a number of instances
-        next:  utopia scale N
-               utopia scale file
+        next:  utopia scale N -a shop/cart
+               utopia scale file -a shop/cart
 
   - title: a restart that is not rolled back
     command: restart -a shop/cart
@@ -134,7 +134,7 @@ transcripts:
       shop/cart on prod      restart
 
       error: the restart failed and was NOT rolled back: Marathon does not answer
-        next:  utopia why
+        next:  utopia why -a shop/cart
 
   - title: an application is removed in production, once its name is typed
     command: remove -a shop/cart

@@ -18,7 +18,7 @@ transcripts:
       shop       healthy   release                   age
         cart     6 of 6    45   dev2: fix rounding   2 h
         report   1 of 2    12   dev1: new totals     4 min   deploying
-        mail     0 of 1    7    ci: nightly          3 d     next: utopia why -a shop/mail
+        mail     0 of 1    7    ci: nightly          3 d     next: utopia why -a shop/mail -e prod
 
   - title: one application
     command: status -e prod -a shop/cart
@@ -59,7 +59,7 @@ transcripts:
         limit       128 MiB
         restart     delayed by 5 minutes
 
-      next: set `memory: 256` in utopia.yaml, then run `utopia deploy -e prod`
+      next: set `memory: 256` in utopia.yaml, then run `utopia deploy -a shop/mail -e prod`
             utopia rollback -a shop/mail -e prod    return to release 6
 
   - title: what closing would refuse
