@@ -83,7 +83,7 @@ body people.operator: The person may do everything.
 body robots.name: The name of the token.
 body robots.team: The team whose applications it may change.
 body robots.days: Days until it expires.
-body robots.actions: What it may do.
+body robots.actions: What it may do. `preview` without any of the default actions limits all its rights to previews.
 body robots.also: "More actions: `config`, `secret`, `job`, `exec`, `backup`, `certificate`."
 body rules.text: The text of the file with the rules.
 body rules.plan: Only show the effect.
@@ -129,7 +129,7 @@ POST /v1/welcome/{code}: The answer of `POST /v1/login`. Browsers use `/welcome/
 GET /v1/tokens: >-
   `{"tokens"}`.
 POST /v1/tokens: >-
-  `{"token", "expires"}`.
+  `{"token", "expires", "scope"}`. The scope is `team` or `previews`.
 DELETE /v1/tokens/{team}/{name}: "`{}`."
 GET /v1/certificates: >-
   `{"certificates"}`.

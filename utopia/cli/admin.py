@@ -38,7 +38,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     add.add_argument("--days", type=int, default=365, help="until it expires (%(default)s)")
     also = "also allow `config`, `secret`, `job`, `exec`, `backup` or `certificate`; can be repeated"
     add.add_argument("--also", action="append", default=[], metavar="ACTION", help=also)
-    add.add_argument("--only-previews", action="store_true", help="for pull requests: it changes no application")
+    add.add_argument(
+        "--only-previews", action="store_true", help="for pull requests: it changes only previews, also with --also"
+    )
     remove = _action(tokens, "remove", _remove_token, "make a token invalid")
     remove.add_argument("name", metavar="NAME")
     remove.add_argument("--team", required=True)
@@ -123,9 +125,13 @@ def _list_tokens(console: Any, _args: argparse.Namespace) -> tuple[Any, list[str
     from utopia.screen import layout
 
     tokens = console.get("/v1/tokens")["tokens"]
-    rows = [("name", "team", "expires", "created by")]
-    rows += [(each["name"], each["team"], _date(each["expires"]), each["by"]) for each in tokens]
+    rows = [("name", "team", "expires", "created by", "may")]
+    rows += [(each["name"], each["team"], _date(each["expires"]), each["by"], _rights(each)) for each in tokens]
     return tokens, layout.table(rows)
+
+
+def _rights(token: Any) -> str:
+    return ", ".join(token["actions"]) + ("; only in previews" if token.get("scope") == "previews" else "")
 
 
 def _add_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
@@ -135,6 +141,10 @@ def _add_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
     only_previews = getattr(args, "only_previews", False)
     more |= {"actions": ["preview"]} if only_previews else {}
     answer = console.post("/v1/tokens", {"name": args.name, "team": args.team, "days": args.days, **more})
+    if only_previews and args.also and "scope" not in answer:
+        Screen().warn("until the platform is upgraded, the rights of --also hold for live applications, too")
+    elif only_previews and (idle := {"certificate", "push"}.intersection(args.also)):
+        Screen().warn(f"--also {min(idle)} has no effect with --only-previews")
     usage = f"UTOPIA_TOKEN=... utopia {'preview NAME' if only_previews else 'deploy'} -e {console.environment.url}"
     if login := _without_dns.login(console.environment, console.environment.url, "--token-stdin"):
         login.insert(0, "The job must log in first, with the token on standard input.")

@@ -11,6 +11,7 @@ ACTIONS = (*CHANGES, "push")  # what a CI token can be limited to. `push`: image
 # A CI token has these only if its creator names them.
 ON_REQUEST = ("config", "secret", "job", "exec", "backup", "certificate")
 PREVIEW = "preview"  # deploy and end previews, and push their images. `deploy` includes it
+TEAM, PREVIEWS = "team", "previews"  # scopes: everything of a team, or only its previews
 OPERATOR = "operator"  # the first operator of each environment; the password comes from the platform's secrets
 SHARED_IMAGES = "base"  # its images are for all teams
 
@@ -26,14 +27,20 @@ class Person:
     operator: bool = False
     actions: tuple[str, ...] | None = None
     until: float = field(default=math.inf, compare=False)  # the end of a person's token, in seconds since 1970
+    scope: str = TEAM  # of all actions
 
 
-def may(person: Person, action: str, team: str) -> bool:
-    """Return whether a person may do something to what belongs to a team. Everyone may read."""
+def may(person: Person, action: str, team: str, scope: str = TEAM) -> bool:
+    """Return whether a person may do something to what belongs to a team. Everyone may read.
+
+    `scope` is PREVIEWS if the action affects nothing but previews.
+    """
     if action == "read" or person.operator:
         return True
     if action == PREVIEW and may(person, "deploy", team):
         return True
+    if person.scope not in (TEAM, PREVIEWS if action == PREVIEW else scope):
+        return False
     return team in person.teams and (person.actions is None or action in person.actions)
 
 

@@ -1,14 +1,14 @@
-"""Tokens of CI systems. Each belongs to one team and is limited to a list of actions."""
+"""Tokens of CI systems. Each belongs to one team and is limited to a list of actions on one scope."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from typing import NamedTuple
 
 from services.common.accounts import hashes
-from services.common.accounts.people import ACTIONS, Person, is_name
+from services.common.accounts.people import ACTIONS, PREVIEW, PREVIEWS, TEAM, Person, is_name
 from services.common.zookeeper.documents import Documents, record
 from utopia.names import is_label
 
@@ -26,6 +26,7 @@ class Robot:
     hash: str
     expires: float
     by: str  # the person who created it
+    scope: str = ""  # 0.4.0 stored none
 
 
 class Owner(NamedTuple):
@@ -46,11 +47,13 @@ class Robots:
     def __init__(self, documents: Documents) -> None:
         self._documents = documents
 
-    async def create(self, owner: Owner, *, days: int, by: str, actions: Sequence[str] = ACTIONS) -> str | None:
+    async def create(
+        self, owner: Owner, *, days: int, by: str, actions: Sequence[str] = ACTIONS, scope: str = ""
+    ) -> str | None:
         """Return a new token, or None if the team has a valid one with this name."""
         token = hashes.new_token(f"{owner.team}/{owner.name}")
         end = time.time() + days * DAY
-        robot = asdict(Robot(owner.name, owner.team, tuple(actions), hashes.of_token(token), end, by))
+        robot = asdict(Robot(owner.name, owner.team, tuple(actions), hashes.of_token(token), end, by, scope))
         if await self._documents.create(owner.path, robot):
             return token
         before = await self._documents.get(owner.path, newest=True)
@@ -66,7 +69,7 @@ class Robots:
         for newest in (False, True):
             robot = await self._read(Owner(team, name), newest=newest)
             if robot and robot.hash == hashes.of_token(token) and robot.expires > time.time():
-                return Person(name, (team,), actions=robot.actions)
+                return Person(name, (team,), actions=robot.actions, scope=robot.scope)
         return None
 
     async def list(self) -> list[Robot]:
@@ -83,4 +86,8 @@ class Robots:
 
     async def _read(self, owner: Owner, *, newest: bool = False) -> Robot | None:
         stored = await self._documents.get(owner.path, newest=newest)
-        return record(Robot, stored.document) if stored else None
+        if stored is None:
+            return None
+        robot = record(Robot, stored.document)
+        # `--only-previews` of 0.4.0 stored this action first, and those of `--also` after it.
+        return replace(robot, scope=robot.scope or (PREVIEWS if robot.actions[:1] == (PREVIEW,) else TEAM))

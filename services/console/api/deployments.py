@@ -11,7 +11,7 @@ from aiohttp import web
 from services.common.accounts.people import PREVIEW, belongs
 from services.common.numbers import whole
 from services.console import audit
-from services.console.api import private_logs, streams
+from services.console.api import _scope, private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, shown, source
 from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
@@ -23,7 +23,6 @@ from services.console.records.running import Running
 from services.console.releases import plan as planning
 from services.console.releases import promotion, requests, stream
 from services.console.releases.request import ACTIONS, Request
-from utopia.definition.previews import name_in
 
 _APP = "/v1/apps/{team}/{name}"
 _TURN_SECONDS = 5  # for which an answer may wait; well below the limit of a request
@@ -99,7 +98,7 @@ async def turn(request: web.Request) -> web.Response:
     """Take, renew or leave a place among the clients that wait to deploy. Return who is ahead."""
     wanted = await body(request, _Turn)
     action = wanted.do if wanted.do in ACTIONS else "deploy"
-    if kind_of(action).reads_file and name_in(app_of(request)):
+    if kind_of(action).reads_file and await _scope.is_for_preview(request.app[CONSOLE].store, app_of(request)):
         action = PREVIEW
     person = permit(request, action, request.match_info["team"])
     place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name)

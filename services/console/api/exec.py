@@ -17,7 +17,7 @@ from aiohttp import WSCloseCode, hdrs, web
 from services.common.accounts import tokens
 from services.common.accounts.people import may
 from services.console import audit, defects
-from services.console.api import limits, streams
+from services.console.api import _scope, limits, streams
 from services.console.api import runs as runs_api
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
 from services.console.errors import AwayError, ConsoleError, Exit
@@ -154,7 +154,7 @@ async def _until_revoked(request: web.Request, action: str) -> NoReturn:
         except AwayError as error:  # people need their sessions most when the platform has trouble
             log.warning("cannot check the login of a session again: %s", error)
             continue
-        if person is None or not may(person, action, request.match_info["team"]):
+        if person is None or not may(person, action, request.match_info["team"], _scope.of(request)):
             raise ConsoleError(
                 "the login has lost its permission; the command is stopped",
                 status=Exit.NO_PERMISSION,

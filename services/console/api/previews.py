@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
-from services.common.accounts.people import PREVIEW
+from services.common.accounts.people import PREVIEW, PREVIEWS
 from services.console.api.requests import CONSOLE, PERSON, app_of, audited, body, permit, with_environment
 from services.console.config import secret_checks, secret_reports
 from services.console.config.editing import audit_names
@@ -67,7 +67,7 @@ async def secrets_changed(request: web.Request, values: Mapping[str, bytes], uns
     """Change the secrets for the previews of the application in the path, and return the list. Raise ConsoleError."""
     console, app = request.app[CONSOLE], app_of(request)
     with audited(request, "secret for previews", app=app, names=audit_names(values), removed=audit_names(unset)):
-        person = permit(request, "secret", request.match_info["team"])
+        person = permit(request, "secret", request.match_info["team"], PREVIEWS)
         secret_checks.check_form(values, unset)
         if await previews.has(console.store, app):
             raise unchanged(f"{app} is a preview itself", 422, "choose the application of utopia.yaml")

@@ -11,9 +11,10 @@ import orjson
 from aiohttp import hdrs, web
 
 from services.common import settings
-from services.common.accounts.people import ACTIONS, ON_REQUEST, Person, belongs, may
+from services.common.accounts.people import ACTIONS, ON_REQUEST, PREVIEWS, Person, belongs, may
 from services.common.rights import HIDDEN
 from services.console import audit
+from services.console.api import _scope
 from services.console.errors import ConsoleError, unchanged
 from services.console.platform.context import Console
 from services.console.records import masking
@@ -49,19 +50,23 @@ def app_of(request: web.Request) -> str:
     return f"{request.match_info['team']}/{request.match_info['name']}"
 
 
-def permit(request: web.Request, action: str, team: str = "") -> Person:
+def permit(request: web.Request, action: str, team: str = "", scope: str = "") -> Person:
     """Return the person who sent the request. Raise ConsoleError if the person may not do this for the team.
 
-    Without a team, only operators may.
+    Without a team, only operators may. The default scope is that of the application in the path.
     """
-    person = request[PERSON]
-    if may(person, action, team):
+    person, scope = request[PERSON], scope or _scope.of(request)
+    if may(person, action, team, scope):
         return person
     step = "ask an operator"
     if person.actions is not None and team in person.teams:
         cause = f"this token may only {', '.join(person.actions)}"
-        if action in (*ACTIONS, *ON_REQUEST):
-            also = f" --also {action}" if action in ON_REQUEST else ""
+        if person.scope == PREVIEWS and scope != PREVIEWS:
+            cause = "this token is only for previews"
+            step = "choose an application of `utopia preview --list` with -a, or use another token"
+        elif action in (*ACTIONS, *ON_REQUEST):
+            also = " --only-previews" if person.scope == PREVIEWS else ""
+            also += f" --also {action}" if also or action in ON_REQUEST else ""
             step = f"a member of the team can create one that may: utopia admin tokens add NAME --team {team}{also}"
     elif team:
         cause = f"{person.name} is not a member of team {team}"

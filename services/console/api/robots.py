@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
-from services.common.accounts.people import ACTIONS, ON_REQUEST, PREVIEW, is_name
+from services.common.accounts.people import ACTIONS, ON_REQUEST, PREVIEW, PREVIEWS, TEAM, is_name
 from services.common.accounts.robots import DAY, Owner, Robots
 from services.console import audit
 from services.console.api.people import ACCOUNTS
@@ -33,7 +33,14 @@ async def listed(request: web.Request) -> web.Response:
     """Return all CI tokens without their secrets."""
     robots = await Robots(request.app[CONSOLE].store).list()
     tokens = [
-        {"name": each.name, "team": each.team, "actions": each.actions, "expires": int(each.expires), "by": each.by}
+        {
+            "name": each.name,
+            "team": each.team,
+            "actions": each.actions,
+            "expires": int(each.expires),
+            "by": each.by,
+            "scope": each.scope,
+        }
         for each in robots
     ]
     return web.json_response({"tokens": tokens})
@@ -55,12 +62,15 @@ async def create(request: web.Request) -> web.Response:
         problems.append(f"days {wanted.days}: use 1 to {MOST_DAYS}")
     owner = Owner(wanted.team, wanted.name)
     robots = Robots(request.app[CONSOLE].store)
-    token = None if problems else await robots.create(owner, days=wanted.days, by=person.name, actions=actions)
+    scope = PREVIEWS if PREVIEW in wanted.actions and set(ACTIONS).isdisjoint(wanted.actions) else TEAM
+    token = (
+        None if problems else await robots.create(owner, days=wanted.days, by=person.name, actions=actions, scope=scope)
+    )
     if token is None:
         problems = problems or [f"team {wanted.team} has a token {wanted.name}: remove it first, or use another name"]
         raise ConsoleError("no token was created", status=Exit.USAGE, http=400, lines=problems)
     audit.record(person.name, "create token", "ok", source=source(request), token=f"{wanted.team}/{wanted.name}")
-    return web.json_response({"token": token, "expires": int(time.time() + wanted.days * DAY)})
+    return web.json_response({"token": token, "expires": int(time.time() + wanted.days * DAY), "scope": scope})
 
 
 async def remove(request: web.Request) -> web.Response:
