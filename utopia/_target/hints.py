@@ -19,9 +19,9 @@ _FEATURES = ("utopia config", "utopia exec", "utopia forward", "utopia init")  #
 
 _NAMES = "|".join((*READ_A_FILE, *OF_AN_APPLICATION, *OF_AN_ENVIRONMENT))
 # Two blanks lead to the purpose. Options must come before a redirection, and before the command after `--`.
-_WORDS = rf"utopia (?:{_NAMES})(?: (?!< |-- )(?:'[^']*'|[^ `,;\n])+)*"
-IN_STEP = re.compile(rf"(^ *|: +|`)({_WORDS})")
-IN_SENTENCE = re.compile(rf"(: +|`)({_WORDS})")
+_WORDS = rf"utopia (?:{_NAMES})\b(?: (?!< |-- )(?:'[^']*'|[^ `,;\n])+)*"
+_IN_STEP = re.compile(rf"(^ *|[:|] +|`)({_WORDS})")
+_IN_SENTENCE = re.compile(rf"([:|] +|`)({_WORDS})")
 _HAS_SUBJECT = re.compile(
     r" (-a|--file|--team)\b|(?<!job list) --all\b|(?<!logs) -f |^utopia (deploy --plan|database build)"
     r"|^utopia (data move|database \w+|forward) [\w-]+/"
@@ -31,17 +31,17 @@ _HAS_SUBJECT = re.compile(
 def step(text: str, target: Target) -> str:
     """Return a next step with the target in each command, and with the name of its file."""
     text = re.sub(r"(?<![\w./-])utopia\.yaml", lambda _: target.file, text) if target.file not in text else text
-    return IN_STEP.sub(lambda found: found[1] + _command(found[2], target), text)
+    return _IN_STEP.sub(lambda found: found[1] + _command(found[2], target), text)
 
 
 def sentence(text: str, target: Target) -> str:
-    """Return a message with the target in each command that is quoted, or follows a colon."""
+    """Return a message with the target in each command that is quoted, or follows a colon or a pipe."""
 
     def completed(found: re.Match[str]) -> str:
         is_name = found[2] in _FEATURES and not text.startswith(" -- ", found.end())
         return found[0] if is_name else found[1] + _command(found[2], target)
 
-    return IN_SENTENCE.sub(completed, text)
+    return _IN_SENTENCE.sub(completed, text)
 
 
 def lines(texts: Iterable[str], target: Target, *, sentences: bool = True) -> Iterator[str]:
@@ -82,8 +82,9 @@ def _command(words: str, target: Target) -> str:
 def _subject(words: str, target: Target) -> dict[str, str]:
     """Return the options that choose the application."""
     name, file = words.split()[1], "" if target.file == USUAL_FILE else target.file
-    if target.team and re.match(r"utopia (certificate|webhook|preview.* --(list|end))", words):
-        return {"--team": target.team}
+    team = target.team or target.app.partition("/")[0]
+    if team and re.match(r"utopia (certificate|webhook|preview.* --(list|end))", words):
+        return {"--team": team}
     if name in READ_A_FILE:  # with -a, these refuse the file of another application
         is_plain = target.by_file or (target.preview and name not in ("deploy", "preview"))
         return {"-a": "" if is_plain else target.app, "-f": file}

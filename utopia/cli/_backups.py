@@ -99,7 +99,7 @@ def restore(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli._deployment import Deployment
 
     if "/" in args.name:  # `data move` takes the application in this place
-        raise UsageError(f"{args.name} is not the name of a backup", f"utopia data restore [NAME] -a {args.name}")
+        raise UsageError(f"{args.name} is not the name of a backup", f"utopia data restore NAME -a {args.name}")
     if not (args.yes or args.plan or screen.asks):
         raise UsageError(
             "a restore replaces the data, and there is no terminal to ask; nothing was changed",

@@ -8,13 +8,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
 
+from utopia._target import releases
 from utopia.cli import _database_creation
 from utopia.cli._busy import ASK_SECONDS, OUTDATED, waited
 from utopia.console import _without_dns, saved_rules
 from utopia.console.client import AwayError, Console, app_path
 from utopia.console.following import BACK, LOST, follow
 from utopia.console.turn import Turn
-from utopia.definition.canaries import NEXT_STEPS
 from utopia.errors import DeclinedError, Exit, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
@@ -36,7 +36,7 @@ class Deployment:
     wait: float = 0.0
     detach: bool = False
     verdict: bool | None = False
-    paused: bool = field(default=False, init=False)  # its canary waits
+    paused: int = field(default=0, init=False)  # the release whose canary waits
     _turn: Turn | None = field(default=None, init=False)
     _deadline: float = field(default=0.0, init=False)  # of `wait`
     _shown: list[str] = field(default_factory=list, init=False)
@@ -210,6 +210,18 @@ class Deployment:
         """Show the events of a deployment, and return its exit status. `stops`: the aim is that it is rolled back."""
         return _Follower(self, release, stops, promotes=promotes, after=after).run()
 
+    def stop(self, release: int) -> int:
+        """Stop the deployment of this release and no other. It is no error if the platform has been faster."""
+        found = self.console.delete(app_path(self.app, "deployments", release))
+        self.screen.json({"stop": found})
+        what = f"release {release} of {self.app}"
+        if "result" in found:
+            self.screen.line(f"Nothing to stop: {what} was {found['result']}.")
+            return Exit.OK
+        self.screen.line(f"Stopping {what}.")
+        status = self.follow(release, stops=True)
+        return Exit.OK if status == Exit.ROLLED_BACK else status
+
     def free_plan(self, request: Mapping[str, Any]) -> Json:
         """Return the plan when no other deployment is in progress."""
         while True:
@@ -234,10 +246,13 @@ class Deployment:
         """Let a person wait for the other deployment. Raise the error for everyone else."""
         self.screen.lines(_other(plan))
         waits = plan["running"].get("canary", {}).get("stage") == "waiting"
+        steps = ["try again later, or wait with `--wait 10m`"]
+        if waits:
+            steps = releases.of_canary(plan["running"]["release"])
         busy = UtopiaError(
             "another deployment is in progress; nothing was changed",
             Exit.IN_PROGRESS,
-            next_steps=NEXT_STEPS if waits else ["try again later, or wait with `--wait 10m`"],
+            next_steps=steps,
             more={"running": plan["running"]},
         )
         if waits or not self.screen.asks:
@@ -308,7 +323,7 @@ class _Follower:
         raise AssertionError("a stream ends with an event or an error")
 
     def _paused(self, pause: Json) -> int:
-        self._deployment.paused = True
+        self._deployment.paused = self._release
         self._screen.gap()
         self._screen.line(f"Release {self._release} is not live yet. Testers reach it at {pause['url']}")
         self._show_request(pause["url"])
@@ -331,7 +346,8 @@ class _Follower:
 
     def _event(self, document: Json) -> None:
         self._screen.json(document)
-        self._screen.lines(layout.event(document, self._clock))
+        is_output = document["text"].startswith("|")  # of the release command
+        (self._screen.verbatim if is_output else self._screen.lines)(layout.event(document, self._clock))
         self._after, self._clock = document["n"], layout.clock(document["at"])
         self._progress = document["text"].partition(",")[0]
 
@@ -365,7 +381,7 @@ class _Follower:
         progress = f" ({self._progress})" if self._progress else ""
         text = f"The deployment of release {self._release} continues{progress}. If it fails, it is rolled back."
         self._screen.line(reason + text)
-        steps = ["utopia status -w    watch it", "utopia rollback     stop it and roll back"]
+        steps = ["utopia status -w    watch it", f"{releases.stop(self._release)}    stop it and roll back"]
         self._screen.lines(layout.steps("next: ", steps))
         return status
 

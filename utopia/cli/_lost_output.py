@@ -14,7 +14,7 @@ _FOLLOWING = ("logs", "job logs", "status")  # they only read, so it is no failu
 _ENDLESS = ("logs", "job logs", "run")
 _SHOWN_ONCE = {
     "admin people add": "the link is lost: run the same command again",
-    "admin tokens add": "the token is lost: remove it with `utopia admin tokens remove`, then add it again",
+    "admin tokens add": "the token is lost: run `utopia admin tokens remove NAME --team TEAM`, then add it again",
 }
 
 

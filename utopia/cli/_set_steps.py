@@ -50,7 +50,8 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
         if status := _status(screen, step):
             _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
             again = "the same command continues there; it skips what is done"
-            first = [f"utopia promote -a {app}"] if step.deployment.paused and status == Exit.CONTINUES else []
+            canary = step.deployment.paused
+            first = [f"utopia promote {canary} -a {app}"] if canary and status == Exit.CONTINUES else []
             command = "preview" if step.request.get("preview") else f"{do} --all"
             raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
         results[app] = _DONE[do] if step.plan["changed"] else "unchanged"

@@ -16,6 +16,7 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "deploy": {"plan": ("tag", "build", "overwrite", "file"), "detach": ("timeout", "verdict")},
     "login": {"list": ("url", "env", *_OF_LOGIN), "url": ("env",), "token_stdin": ("user", "password_stdin")},
     "preview": {"list": (*_OF_PREVIEW, "timeout"), "end": _OF_PREVIEW},
+    "rollback": {"stop": ("why", "wait")},
     "run": {"build": ("tag",)},
     "init": {"source": ("context", "team", "no_pull"), "app": ("team",), "no_compose": ("no_pull",)},
     "config": {"later": ("wait", "verdict")},

@@ -95,6 +95,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     path.write_text(text, encoding="utf-8")
     if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, path):
         screen.warn(problem)
+    screen.target = screen.target._replace(app="")  # the new file names it
     _warn_of_secrets(args, screen, saved, path)
     screen.json({"file": str(path), "text": text})
     screen.gap()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 
 from utopia.cli._parser import duration, wait_option
+from utopia.errors import UsageError
 from utopia.screen.output import Screen
 
 HELP = "Return to the last good release. During a deployment or a canary: stop it"
@@ -13,6 +14,7 @@ HELP = "Return to the last good release. During a deployment or a canary: stop i
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("release", nargs="?", type=int, metavar="N", help="default: the last good release")
+    parser.add_argument("--stop", type=int, metavar="N", help="only stop the deployment or canary of this release")
     parser.add_argument("--only", choices=["image"], help="keep the settings, and return to the image alone")
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
@@ -26,6 +28,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
     request = {"do": "rollback", "release": args.release, "only": args.only or "", "why": args.why}
     deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), timeout=args.timeout)
+    if (stopped := getattr(args, "stop", None)) is not None:
+        if args.release is not None or args.only or not 0 <= stopped < 10**9:
+            raise UsageError("--stop takes one release, and no --only; nothing was changed", "utopia rollback --help")
+        return deployment.stop(stopped)
     if args.release is not None:
         deployment.wait = args.wait
     elif args.wait:

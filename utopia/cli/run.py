@@ -45,7 +45,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     _image.check_volumes(screen, app, image)
     screen.line(local.summary(app, saved.name))
     if stored := [name for name in values if name not in given]:
-        screen.line(f"  {', '.join(stored)} from `utopia secret set --local` (only on this machine)")
+        screen.line(f"  {', '.join(stored)} from `utopia secret set --local NAME` (only on this machine)")
     original = local.original_data(app)
     for path, volume in local.volumes(app, original).items():
         screen.line(f"  {path} is kept between runs; to empty it: {docker.command_name()} volume rm {volume}")

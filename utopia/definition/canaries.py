@@ -12,7 +12,6 @@ PROCESS = "canary"
 SUFFIX = f"--{PROCESS}"  # of the name in the host name for testers
 MOST_SHARE = 50  # percent. The old release needs requests, too: it is the measure
 AUTO, MANUAL = "auto", "manual"
-NEXT_STEPS: tuple[str, ...] = ("utopia promote     give it all requests", "utopia rollback    stop the canary")
 _OF_PARENT = (labels.JOBS, labels.CALLERS, labels.AUTOSCALE)
 
 

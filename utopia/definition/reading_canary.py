@@ -34,7 +34,7 @@ def check(app: Application, top: Section) -> None:
         return
     update = top.section("update")
     if not update.has("canary"):
-        update.reject("promote", WrongError("`canary`, too", why="only a canary waits for `utopia promote`"))
+        update.reject("promote", WrongError("`canary`, too", why="only a canary waits for a promotion"))
         return
     is_routed = top.has("port") and not app.private and (app.routes or not app.tcp)
     for is_wrong, needs, why in (

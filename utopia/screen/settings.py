@@ -66,7 +66,7 @@ def stored(document: Json) -> list[str]:
     lines = [layout.heading(document["app"], document["environment"], f"config {step}")]
     lines += layout.indented(change["text"] for change in document["changes"])
     if document["exists"]:
-        return [*lines, "", "The next `utopia deploy` applies this. So does `utopia config set` without `--later`."]
+        return [*lines, "", "The next `utopia deploy` applies this. So does `config set` without `--later`."]
     return [*lines, "", f"{document['app']} is not deployed. `utopia deploy` applies this."]
 
 

@@ -20,8 +20,8 @@ from services.console.records import turns
 from services.console.records.actions import kind_of
 from services.console.records.documents import Json
 from services.console.records.running import Running
+from services.console.releases import _too_late, promotion, requests, stream
 from services.console.releases import plan as planning
-from services.console.releases import promotion, requests, stream
 from services.console.releases.request import ACTIONS, Request
 
 _APP = "/v1/apps/{team}/{name}"
@@ -134,6 +134,18 @@ async def stop(request: web.Request) -> web.Response:
     return web.json_response(found.document(), status=202)
 
 
+async def _stop_release(request: web.Request) -> web.Response:
+    """Stop the deployment of this release, and no other: 202, or 200 if it has ended without going live."""
+    app, number = app_of(request), int(request.match_info["release"])
+    try:
+        return web.json_response((await halt(request, app, number)).document(), status=202)
+    except ConsoleError as error:
+        if error.http not in (404, 409):
+            raise
+        result = await _too_late.result(request.app[CONSOLE], app, number)
+    return web.json_response({"release": number, "result": result})
+
+
 async def halt(request: web.Request, app: str, release: int | None = None) -> Running:
     """Stop the deployment in progress, and record it. Raise ConsoleError."""
     person = permit(request, "rollback", app.partition("/")[0])
@@ -172,5 +184,6 @@ ROUTES = (
     web.post(_APP + "/turns/{ticket:[0-9a-f]{16}}", turn),
     web.get(_APP + r"/deployments/{release:current|\d{1,9}}/events", events),
     web.delete(f"{_APP}/deployments/current", stop),
+    web.delete(_APP + r"/deployments/{release:\d{1,9}}", _stop_release),
     web.post(f"{_APP}/deployments/current/promote", promote),
 )

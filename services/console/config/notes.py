@@ -30,7 +30,11 @@ def staying(state: State) -> list[Change]:
     """Return the line for the plan of a removal."""
     number = len(state.values)
     text = f"{count(number, 'variable')} {either(number, 'stays', 'stay')} for a new deployment"
-    return [Change("config", f"{text}; `utopia config unset` removes {either(number, 'it', 'them')}")] if number else []
+    return (
+        [Change("config", f"{text}; `utopia config unset NAME` removes {either(number, 'it', 'them')}")]
+        if number
+        else []
+    )
 
 
 def named(names: Sequence[str]) -> str:

@@ -51,7 +51,9 @@ async def staying(console: Console, app: str) -> list[Change]:
         return []  # a scheduler of an earlier release has none
     text = f"{count(number, 'secret')} {either(number, 'stays', 'stay')} for a new deployment"
     return (
-        [Change("secrets", f"{text}; `utopia secret unset` removes {either(number, 'it', 'them')}")] if number else []
+        [Change("secrets", f"{text}; `utopia secret unset NAME` removes {either(number, 'it', 'them')}")]
+        if number
+        else []
     )
 
 
@@ -98,7 +100,7 @@ def to_revert(facts: Facts, found: Sequence[secrets.Secret], names: Sequence[str
     problems = [
         f"the newest value of {name} is live" for name, each in known.items() if each.live == each.secret.revision
     ]
-    _refuse(problems, "utopia rollback   return to the release before, with its values", http=409)
+    _refuse(problems, "utopia rollback N   return to a release of `utopia releases`, with its values", http=409)
     return {name: each.live for name, each in known.items()}
 
 

@@ -6,7 +6,7 @@ from services.console.explain.problem import Problem
 from services.console.records.canaries import FAILED
 from services.console.records.documents import Json
 from services.console.records.running import Running
-from utopia.definition.canaries import NEXT_STEPS
+from utopia._target.releases import of_canary
 
 
 def in_explanation(document: Json, found: Running | None) -> Json:
@@ -19,7 +19,7 @@ def in_explanation(document: Json, found: Running | None) -> Json:
     entry = Problem(
         f"Release {canary['release']} {state} {canary['share']}% of the requests.",
         facts=[(name, text) for name, text in facts.items() if text],
-        next=list(NEXT_STEPS[1:] if has_failed else NEXT_STEPS),
+        next=of_canary(canary["release"], has_failed=has_failed),
     )
     kind = "problems" if has_failed else "notes"
     return {**document, kind: [entry.document(), *document[kind]]}

@@ -320,4 +320,4 @@ def _changed(situation: Situation) -> list[tuple[str, str]]:
 def _back(situation: Situation) -> list[str]:
     if not situation.previous or not situation.may_return:
         return []
-    return [f"utopia rollback    return to release {situation.previous.release}"]
+    return [f"utopia rollback {situation.previous.release}    return to release {situation.previous.release}"]

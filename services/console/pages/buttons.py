@@ -26,6 +26,10 @@ def of_step(step: str, app: str) -> Button | None:
     match command.split():
         case ["utopia", "rollback"]:
             found = Button(label or "Roll back", f"/apps/{app}/rollback", command, "rollback")
+        case ["utopia", "rollback", number] if number.isdecimal():
+            found = Button(label or "Roll back", f"/apps/{app}/rollback?release={number}", command, "rollback")
+        case ["utopia", "rollback", "--stop", _]:
+            found = Button(label or "Stop", f"/apps/{app}/stop", command, "rollback")
         case ["utopia", "scale", number] if number.isdecimal() or number == "file":
             found = Button(label or "Scale", f"/apps/{app}/scale?instances={number}", command, "scale")
         case ["utopia", "restart"]:
@@ -42,6 +46,6 @@ def of_step(step: str, app: str) -> Button | None:
             found = Button(
                 label or "Set the secret", f"/apps/{app}/secrets/set?secret={quote(name)}", command, "secret"
             )
-        case ["utopia", "promote"]:
+        case ["utopia", "promote", *_]:
             found = Button(label or "Promote", f"/apps/{app}/promote", command, "deploy")
     return found

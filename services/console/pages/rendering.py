@@ -13,8 +13,9 @@ from aiohttp import web
 
 from services.common.accounts.people import may
 from services.console import phrases
-from services.console.api.requests import CONSOLE, PERSON
+from services.console.api.requests import CONSOLE, PERSON, app_of
 from services.console.pages import session
+from utopia._target import Target, hints
 from utopia.screen import layout
 
 TEMPLATES = Path(__file__).with_name("templates")
@@ -62,17 +63,20 @@ _environment = jinja2.Environment(
     auto_reload=False,
 )
 _environment.filters.update(clock=clock, day=day, minute=minute, span=layout.clock, short=short)
-_environment.globals.update(count=phrases.count, now=time.time)
+_environment.globals.update(count=phrases.count, now=time.time, aimed=str)  # without a request, there is no target
 
 
 def page(request: web.Request, template: str, *, refresh: int = 0, status: int = 200, **values: Any) -> web.Response:
     """Return a page. `refresh`: seconds after which the browser asks for it again."""
     person = request.get(PERSON)
+    app = app_of(request) if request.path.startswith("/apps/") and "name" in request.match_info else ""
+    target = Target(request.app[CONSOLE].settings.environment, app=app)
     text = _environment.get_template(template).render(
         **values,
         settings=request.app[CONSOLE].settings,
         person=person,
         may=lambda action, team: person is not None and may(person, action, team),
+        aimed=lambda step: hints.step(step, target),
         path=request.path,
         address=request.path_qs,
         proof=session.proof(request) if person else "",

@@ -100,6 +100,7 @@ class Job(HasKind):
     beside: Json | None = None  # a job that scales the old release while the canary runs
     autoscaled: bool = False  # its numbers may be outdated, until releases/handover.py has checked them
     pauses: bool | None = None  # `scale` of a process with `autoscale`: it pauses that, or resumes it
+    last_good: int | None = None  # the newest release that has not failed. `previous` may have
 
     @property
     def app_id(self) -> str:

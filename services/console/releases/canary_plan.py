@@ -56,7 +56,7 @@ def lines(do: str, spec: Spec, canary: Json | None) -> list[Change]:
         return [Change("note", "no canary this time: it needs an old release that keeps serving")] if is_skipped else []
     instances = count(canaries.size(canary["share"], spec.application.instances), "more instance")
     then = f"promoted after {exact_duration(canary['compare'])} if it passes"
-    then = then if canary["promote"] == canaries.AUTO else "waits for `utopia promote`"
+    then = then if canary["promote"] == canaries.AUTO else "waits until you promote it"
     return [Change("canary", f"{canary['share']}% of the requests, on {instances}; {then}")]
 
 

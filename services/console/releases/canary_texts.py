@@ -7,7 +7,8 @@ from services.console.phrases import exact_duration
 from services.console.records.canaries import FAILED, PASSED, TOO_FEW, State
 from services.console.records.documents import Job, Json
 from services.console.releases import ends
-from utopia.definition.canaries import AUTO, NEXT_STEPS
+from utopia._target.releases import of_canary
+from utopia.definition.canaries import AUTO
 
 
 def starts(job: Job) -> str:
@@ -27,9 +28,9 @@ def serves(job: Job) -> str:
 
 def pause(job: Job, state: State, obstacle: str = "") -> Json:
     """Return `pause` of the event with which a canary begins to wait. Only one that is ready has status 0."""
-    wanted, status, steps = job.canary or {}, Exit.CONTINUES, NEXT_STEPS
+    wanted, status = job.canary or {}, Exit.CONTINUES
     if state.verdict == FAILED:
-        status, steps = Exit.NOT_ROLLED_BACK, NEXT_STEPS[1:]
+        status = Exit.NOT_ROLLED_BACK
         text = f"has failed, and keeps its share because of --no-rollback: {state.text}"
     elif obstacle:
         text = f"waits, because {obstacle}"
@@ -44,7 +45,7 @@ def pause(job: Job, state: State, obstacle: str = "") -> Json:
         "verdict": state.verdict,
         "text": f"the canary of release {job.release} {text}",
         "url": wanted["url"],
-        "next": list(steps),
+        "next": of_canary(job.release, has_failed=state.verdict == FAILED),
     }
 
 

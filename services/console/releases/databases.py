@@ -156,7 +156,7 @@ async def _obstacles(console: Console, facts: Facts, new: Server, image: str, pr
             _KEY,
             f"the database {new.id} breaks the house rule {each.rule}",
             each.brief,
-            (f"change `databases` in utopia.yaml, or: utopia rules ask {each.rule} -a {new.id}",),
+            (f"change `databases`, or: utopia rules ask {each.rule} -a {new.id} --until DAY --why TEXT",),
         )
         for each in ruling.verdict.violations
         if each.level == ERROR

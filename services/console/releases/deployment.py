@@ -116,7 +116,7 @@ class Deployment:
         elif app and self._scales_blindly(app):
             what = f"{job.app} cannot be scaled while instances from before an unfinished deployment run"
             cause = "the original Marathon would not replace them, and may stop the healthy ones"
-            steps = ["first run `utopia rollback`, `utopia deploy` or `utopia restart`"]
+            steps = ["first run `utopia rollback N`, `utopia deploy` or `utopia restart`"]
             await self._record.end(documents.NOT_STARTED, ends.not_started(Exit.INVALID, what, cause, steps))
         else:
             await self._record.save(step=SENDING)

@@ -158,7 +158,7 @@ def existing(facts: Facts) -> App:
             f"{facts.app} does not exist here",
             status=Exit.INVALID,
             http=404,
-            next_steps=("utopia status   list all applications", "utopia deploy   create this one"),
+            next_steps=("utopia status --all   list all applications", "utopia deploy   create this one"),
         )
     return facts.live
 

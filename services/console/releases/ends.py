@@ -49,7 +49,7 @@ def live(job: Job, seconds: float, requests: str = "", address: str = "", *, job
         where = " and ".join(filter(None, (job.url, address)))
         text = f"Release {job.release} is live {after}{f': {where}' if where else '.'}"
     if job.previous and job.makes_release and job.undoable:
-        undo = f"utopia rollback {job.previous}" if job.kind.returns else "utopia rollback"
+        undo = f"utopia rollback {job.previous if job.kind.returns else job.last_good or job.previous}"
     url = job.url if job.instances else ""
     return document(Exit.OK, "\n".join(filter(None, (text, *_new_values(job), requests))), url=url, undo=undo)
 
@@ -80,10 +80,10 @@ def stopped(job: Job, *, replaced: bool = False, outage: float = 0.0) -> Json:
 def not_rolled_back(job: Job, cause: str, advice: str, reason: str) -> Json:
     """Return the end of a deployment that failed and could not be reverted, or should not."""
     error = _error(f"{_name(job)} failed and was NOT rolled back: {reason}", job, cause, advice)
-    error["next"] = [
-        "utopia why        see the state of each instance",
-        "utopia rollback   return to the last good release",
-    ]
+    back = "utopia releases   choose a release to return to"
+    if job.last_good and job.makes_release:
+        back = f"utopia rollback {job.last_good}   return to the last good release"
+    error["next"] = ["utopia why        see the state of each instance", back]
     return document(Exit.NOT_ROLLED_BACK, "", error=error)
 
 
@@ -146,7 +146,7 @@ def _error(what: str, job: Job | None = None, cause: str = "", advice: str = "")
         if job.kind.new_settings or job.revisions:
             steps.append(f"utopia logs --release {job.release}")
         if job.kind.reads_file:
-            steps.append("utopia deploy --no-rollback ...   keep the failing instance to inspect it")
+            steps.append("utopia deploy --no-rollback   keep the failing instance to inspect it")
     if job and cause and job.revisions:
         steps.append(f"utopia secret set {next(iter(job.revisions))}   if the value is wrong")
     if job and cause and job.secrets:

@@ -78,7 +78,8 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     from_processes.refuse_worker(facts)
     if facts.running and request.kind.returns and request.release is None:
         title = f"release {facts.running.job.release} is stopped and rolled back"
-        return Plan(facts=facts, draft=Draft(title=title), capacity=UNKNOWN, stops=True)
+        mark = f"+stop-{facts.running.job.id}"  # after its end, the same request would roll back the live release
+        return Plan(facts=facts, draft=Draft(title=title), capacity=UNKNOWN, stops=True, mark=mark)
     config = await config_state.read(console.store, facts)
     mark = config.mark(request.do)
     if request.base not in (None, facts.base + mark, facts.lasting_base + mark):

@@ -14,6 +14,7 @@ from services.console.records.running import Running
 from services.console.records.spec import Spec
 from services.console.releases import draft, from_autoscale
 from services.console.rules import house
+from utopia._target.releases import of_canary
 
 
 async def request(console: Console, app: str, by: str, release: int | None = None) -> Running:
@@ -28,7 +29,8 @@ async def request(console: Console, app: str, by: str, release: int | None = Non
         if job.stopped_by or stage == canaries.STOPPING:
             raise unchanged(f"release {job.release} is being stopped", 409, "utopia status")
         if canary["verdict"] == canaries.FAILED:
-            raise unchanged(f"release {job.release} has failed", 409, "utopia rollback   stop it", cause=canary["text"])
+            steps = of_canary(job.release, has_failed=True)
+            raise unchanged(f"release {job.release} has failed", 409, *steps, cause=canary["text"])
         if stage == canaries.STARTING:
             what = f"the canary of release {job.release} is still starting"
             raise unchanged(what, 409, "utopia status -w   watch it", status=Exit.IN_PROGRESS)

@@ -24,7 +24,7 @@ from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import checks, house, way_back
 from services.console.rules.finding import Proposal
-from utopia.definition import canaries
+from utopia._target.releases import of_canary
 from utopia.definition.marathon import rule_routes
 
 
@@ -46,8 +46,10 @@ async def start(console: Console, app: str, request: Request, by: str, *, may_st
         is_database = request.kind.reads_file and databases.generated(plan.draft.spec)
         if is_database and await databases.give_password(console, app, by):
             plan = await planning.make(console, app, request)  # it names the new revision
-        if plan.stops and may_stop:
-            await stop(console, app, by)
+        if plan.stops and may_stop and plan.facts.running:
+            if request.base is not None and not request.base.endswith(plan.mark):
+                raise in_progress(console, app, plan.facts.running)  # it began after the client's plan
+            await stop(console, app, by, plan.facts.running.job.release)
             return Started(planning.document(console, plan), True)
         return await launch(console, plan, request, by)
 
@@ -109,7 +111,7 @@ def in_progress(console: Console, app: str, found: Running | None) -> ConsoleErr
     return unchanged(
         "another deployment is in progress",
         409,
-        *(canaries.NEXT_STEPS if found and found.is_steady else ()),
+        *(of_canary(found.job.release) if found and found.is_steady else ()),
         "try again later, or wait with `--wait 10m`",
         status=Exit.IN_PROGRESS,
         lines=lines,
@@ -164,6 +166,7 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
         instances=drafted.instances,
         instances_before=facts.live.wanted if facts.live else 0,
         previous=facts.release,
+        last_good=next((each.release for each in facts.releases if each.result == LIVE), None),
         routes=rule if changes_routes else None,
         routes_before=rule_before,
         patience=drafted.patience,

@@ -1,6 +1,7 @@
 """The stages of a canary through `utopia`, with real ZooKeeper, scheduler and consoles. No requests arrive."""
 
 import json
+import re
 import signal
 from pathlib import Path
 
@@ -40,12 +41,34 @@ def test_workers_and_jobs_wait_for_the_promotion(lab, app, utopia, old):
     assert state(lab, app) == {"": ("1", 1), ".mail": ("1", 1), ".canary": ("2", 1)}
     assert "UTOPIA_JOBS" not in json.dumps(lab.marathon(f"/v2/apps?id=/{app}"))
     assert tasks(lab, app) == old
-    assert "utopia promote" in utopia("deploy", 15)
+    assert "utopia promote 2" in utopia("deploy", 15)
     assert "is release 2, not 1" in utopia("promote 1", 3)
     assert "Release 2 is live" in utopia("promote")
     assert state(lab, app) == {"": ("2", 1), ".mail": ("2", 1)}
     assert "canary: no verdict, promoted by dev1" in utopia("releases")
     assert "has no canary" in utopia("promote", 3)
+
+
+def test_the_printed_stop_means_one_canary_at_any_time(lab, app, utopia, old):
+    def started(version):
+        write(app, version, processes=WORKER)
+        Path("utopia.yaml").rename("api.utopia.yaml")
+        write("shop/front", 1)
+        return re.search(r"utopia (.*?) +stop the canary", utopia("deploy -f api.utopia.yaml --wait 5m"))[1]
+
+    first = started(2)
+    [task] = tasks(lab, f"{app}.canary")
+    lab.do(lambda: lab.mesos.update(lab.mesos.tasks[task], "TASK_FAILED", message="Container exited with status 1"))
+    assert lab.client().follow(app, 2)[1]["status"] == 21
+    utopia(first)
+    second = started(3)
+    assert "Nothing to stop" in utopia(first)
+    assert state(lab, app)[".canary"] == ("3", 1)
+    assert "utopia releases" in utopia(f"rollback --stop 1 -a {app}", 3)
+    assert "has no release 9" in utopia(f"rollback --stop 9 -a {app}", 3)
+    utopia(f"{second} 1", 2)
+    assert "release 1 stayed live" in utopia(second)
+    assert (".canary" in state(lab, app), tasks(lab, app)) == (False, old)
 
 
 def test_the_end_of_a_canary_counts_old_instances_that_are_unhealthy(lab, app, utopia, old):
@@ -131,6 +154,6 @@ def test_a_set_with_a_release_command_stops_at_its_canary(lab, app, utopia):
 
     lab.mesos.behaviour = behave
     write(app, 2, release="migrate")
-    assert f"utopia promote -a {app}" in utopia("deploy --all", 23)
+    assert f"utopia promote 2 -a {app}" in utopia("deploy --all", 23)
     utopia("promote")
     assert (runs, state(lab, app)) == ([False], {"": ("2", 1)}), "the command runs once, before the canary"

@@ -42,7 +42,7 @@ def test_the_life_of_a_shared_database(utopia):
     write("shop/b", name="db", memory=300)
     assert "restarts with other limits" in utopia("deploy --no-verdict")
     assert "is used by shop/a, shop/b" in utopia("database remove db --yes", Exit.INVALID)
-    assert "undo: utopia rollback -a shop/db" in utopia("database upgrade DB --yes")
+    assert "undo: utopia rollback 2 -a shop/db" in utopia("database upgrade DB --yes")
     assert "--to can be 17" in utopia("database upgrade --to 15 --yes", Exit.USAGE)
     assert "Nothing to change" in utopia("plan")
     write("shop/b")

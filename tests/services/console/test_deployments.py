@@ -70,7 +70,7 @@ def test_two_releases(lab: ConsoleLab, app: str) -> None:
     assert (plan["title"], lines(plan)) == ("release 1 -> 2", [{"name": "image", "text": "1 -> 2"}])
     texts, end = client.follow(app, 2)
     assert texts[-2] == "2 of 2 healthy, all old instances stopped"
-    assert end["undo"] == "utopia rollback"
+    assert end["undo"] == "utopia rollback 1"
 
 
 def test_a_missing_image(lab: ConsoleLab, app: str) -> None:

@@ -73,7 +73,7 @@ def _import(engine: Engine, folders: Folders) -> None:
 def _use(engine: Engine, folders: Folders, folder: Path) -> None:
     """Switch to a folder, and print the name of the former one."""
     if version_of(folder) != engine.version:
-        raise FailedError(f"{folder.name} is not of version {engine.version}; `utopia rollback` undoes an upgrade")
+        raise FailedError(f"{folder.name} is not of version {engine.version}; `utopia rollback N` undoes an upgrade")
     former = folders.history()[-1]
     serving.switch(folder)
     print(former.name)

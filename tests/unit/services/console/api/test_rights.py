@@ -42,6 +42,7 @@ ROUTES = [
     ("POST", f"{APP}/plan", "team", {"do": "deploy", "file": "?"}),
     *(("POST", APP + "/turns/{ticket}", do, {"do": do}) for do in KINDS),
     ("DELETE", f"{APP}/deployments/current", "rollback", None),
+    ("DELETE", APP + "/deployments/{release}", "rollback", None),
     ("POST", f"{APP}/deployments/current/promote", "deploy", {}),
     ("PATCH", f"{APP}/config", "config", {"config": {"A": "1"}}),
     *(("PATCH", f"{APP}/secrets{end}", "secret", {"unset": ["A"]}) for end in ("", "/previews")),

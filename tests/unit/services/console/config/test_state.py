@@ -173,7 +173,7 @@ def test_a_wrong_change_stores_nothing(platform, edits, expected):
 def test_config_stays_after_a_removal(platform):
     platform.set(A="1")
     platform.set(ROLLED_BACK, A="bad")
-    assert "config: 1 variable stays for a new deployment; `utopia config unset` removes it" in lines(
+    assert "config: 1 variable stays for a new deployment; `utopia config unset NAME` removes it" in lines(
         run(platform.do("remove"))
     )
     platform.release()

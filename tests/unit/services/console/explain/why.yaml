@@ -34,7 +34,7 @@ out of memory:
       next:
         - set a higher `memory` in utopia.yaml
         - utopia logs --instance b81c    show its last lines
-        - utopia rollback    return to release 6
+        - utopia rollback 6    return to release 6
 
 too many files:
   app:
@@ -84,7 +84,7 @@ the health check returns an error:
       facts: {only on: b, changed: release 42 changed image and config; release 41 worked}
       next:
         - utopia logs --instance 0001    show what it logs
-        - utopia rollback    return to release 41
+        - utopia rollback 41    return to release 41
 
 several instances with the same cause are one problem:
   app:

@@ -85,3 +85,16 @@ def test_a_later_freeze_prevents_the_promotion_but_not_the_stop(platform):
     with pytest.raises(ConsoleError, match="1 house rule failed"):
         run(promotion.request(platform.console, APP, "dev1"))
     assert start(platform, "rollback").document["stops"]
+
+
+def test_a_planned_rollback_and_a_planned_stop_do_not_become_each_other(platform):
+    run(platform.deploy(**OLD, memory=300))
+    back = run(platform.plan("rollback"))
+    waiting(platform)
+    with pytest.raises(ConsoleError, match="another deployment is in progress"):
+        start(platform, "rollback", base=back["base"])
+    stop, store = run(platform.plan("rollback")), platform.console.store
+    assert start(platform, "rollback", base=stop["base"]).document["stops"]
+    run(running.finish(store, run(running.job_of(store, APP))))
+    with pytest.raises(ConsoleError, match="was changed since this plan"):
+        start(platform, "rollback", base=stop["base"])

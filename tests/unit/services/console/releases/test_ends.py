@@ -25,13 +25,14 @@ def job(**fields: Any) -> Job:
 
 LIVE = [
     (FIRST, "Release 1 is live after 41 s: https://cart.example.com", ""),
-    (NEXT, "Release 42 is live after 41 s: https://cart.example.com", "utopia rollback"),
-    (WORKER, "Release 42 is live after 41 s.", "utopia rollback"),
+    (NEXT, "Release 42 is live after 41 s: https://cart.example.com", "utopia rollback 41"),
+    ({**WORKER, "last_good": 39}, "Release 42 is live after 41 s.", "utopia rollback 39"),
+    (WORKER, "Release 42 is live after 41 s.", "utopia rollback 41"),
     (ROLLBACK, "Release 42 is live after 41 s: https://cart.example.com", "utopia rollback 41"),
     (
         {**NEXT, "instances": 0},
         "Release 42 is ready, but shop/cart is stopped. `utopia scale file` starts it.",
-        "utopia rollback",
+        "utopia rollback 41",
     ),
     (
         {**SCALE, "instances": 0},

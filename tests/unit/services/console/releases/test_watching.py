@@ -241,7 +241,7 @@ def test_a_script_of_0_2_0_can_read_the_verdict(crashes):
         platform.ends()
     end = platform.at(30).verdict
     assert end.keys() >= {"status", "text", "url", "undo", "log", "log_of", "error", "result", "seconds", "left"}
-    assert (end["url"], end["undo"]) == (("", "") if crashes else ("https://cart.example.com", "utopia rollback"))
+    assert (end["url"], end["undo"]) == (("", "") if crashes else ("https://cart.example.com", "utopia rollback 1"))
 
 
 def test_a_rollback_does_not_wait_for_ever():

@@ -304,7 +304,7 @@ transcripts:
 
       The deployment of release 48 continues (3 of 6 healthy). If it fails, it is rolled back.
       next: utopia status -w    watch it
-            utopia rollback     stop it and roll back
+            utopia rollback --stop 48    stop it and roll back
 
   - title: the connection is lost
     file: *file
