@@ -92,7 +92,7 @@ def test_a_good_release_promotes_itself(shop):
 
 def test_blue_green_waits_for_a_person(shop):
     with shop.users() as client:
-        assert "tried--canary.localhost" in shop.deploy({"VERSION": "green"}, canary=0, promote="manual")
+        assert "tried-canary--" in shop.deploy({"VERSION": "green"}, canary=0, promote="manual")
         assert shop.versions("tried--canary") == {"green"}
         assert "green" not in client.seen.bodies
         say(shop.utopia("status", status=None) + shop.utopia("promote"))

@@ -21,7 +21,7 @@ def id_of(app: str) -> str:
 
 
 def testers_host(name: str, domain: str) -> str:
-    """Return the host name that leads only to the canary of an application."""
+    """Return the short host name of a canary. Another team may have taken it."""
     return f"{name}{SUFFIX}.{domain}"
 
 
@@ -35,8 +35,13 @@ def size(share: int, instances: int) -> int:
     return -(-instances * (share or 100) // 100)
 
 
-def definition(app: Application, released: dict[str, Any], domains: Sequence[str]) -> dict[str, Any]:
-    """Return the canary for the definition of a release. It has no jobs, and the edges give it its parent's routes."""
+def definition(
+    app: Application, released: dict[str, Any], domains: Sequence[str], hosts: Sequence[str] = ()
+) -> dict[str, Any]:
+    """Return the canary for the definition of a release. It has no jobs, and the edges give it its parent's routes.
+
+    `hosts` replace the usual host names for testers.
+    """
     share = app.update.canary or 0
     kept = {
         name: value
@@ -46,7 +51,7 @@ def definition(app: Application, released: dict[str, Any], domains: Sequence[str
     own = {
         labels.PROCESS: PROCESS,
         labels.CANARY: str(share),
-        labels.CANARY_HOST: " ".join(testers_host(app.name, domain) for domain in domains),
+        labels.CANARY_HOST: " ".join(hosts or [testers_host(app.name, domain) for domain in domains]),
         labels.ROUTES: "",
     }
     container = released["container"]

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 
+from utopia.definition._generated_names import LABEL, hashed
 from utopia.definition.application import Application
 
 ENVIRONMENT = "preview"  # its part of `environments` in utopia.yaml
 DAYS, MOST_DAYS = 7, 30
 _MARK = "-preview--"  # CAs refuse names with `--` after two letters, so a word comes first
-_LONGEST, _LABEL = 30, 63
+_LONGEST = 30
 
 
 def name_of(text: str) -> str:
     """Return the name for any text, such as a branch. Different texts get different names, and a name stays."""
     plain = re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
-    return text if plain == text and 0 < len(text) <= _LONGEST else _hashed(plain, text, _LONGEST)
+    return text if plain == text and 0 < len(text) <= _LONGEST else hashed(plain, text, _LONGEST)
 
 
 def member(app: str, name: str) -> str:
@@ -24,8 +24,8 @@ def member(app: str, name: str) -> str:
     team, slash, own = app.rpartition("/")
     if name_in(own) == name:
         return app
-    room = _LABEL - len(_MARK + name)
-    return f"{team}{slash}{own if len(own) <= room else _hashed(own, own, room)}{_MARK}{name}"
+    room = LABEL - len(_MARK + name)
+    return f"{team}{slash}{own if len(own) <= room else hashed(own, own, room)}{_MARK}{name}"
 
 
 def name_in(app: str) -> str:
@@ -47,8 +47,3 @@ def secret_owner(app: str) -> str:
 def as_callers(team: str) -> str:
     """Return the entry of `callers` that admits the previews of a team."""
     return f"{team}/previews"
-
-
-def _hashed(start: str, text: str, most: int) -> str:
-    digest = hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:6]
-    return f"{start[: most - 7].rstrip('-')}-{digest}".lstrip("-")

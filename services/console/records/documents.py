@@ -95,7 +95,7 @@ class Job(HasKind):
     source: str = ""  # a move: the host that has the data
     target: str = ""  # and the host that gets it
     revisions: dict[str, list[int]] = field(default_factory=dict)  # `secrets` of its release
-    canary: Json | None = None  # if it begins as one: share, promote, compare, url
+    canary: Json | None = None  # if it begins as one: share, promote, compare, url, hosts
     promoted_by: str = ""
     beside: Json | None = None  # a job that scales the old release while the canary runs
     autoscaled: bool = False  # its numbers may be outdated, until releases/handover.py has checked them

@@ -8,6 +8,7 @@ from dataclasses import replace
 from services.console.records.addresses import address
 from services.console.settings import Settings
 from utopia.definition import Application, calls, host_names, route_options, routes
+from utopia.definition._generated_names import of_host
 from utopia.definition.application import Preview
 from utopia.definition.previews import member
 
@@ -60,6 +61,5 @@ def _calling(app: Application, name: str, together: Collection[str]) -> Applicat
 def _routes(route: str, name: str, domains: Sequence[str]) -> Iterator[str]:
     """Yield the route in each domain. Applications that share a host name by their paths still share one."""
     host = routes.host(route)
-    first, _, rest = host.partition(".")
-    label = (first if rest in domains else host).replace("*", "any").replace(".", "-")
+    label = of_host(host, domains)
     return (f"{member(label, name)}.{domain}{route.removeprefix(host)}" for domain in domains)

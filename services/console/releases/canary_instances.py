@@ -30,7 +30,8 @@ async def create(console: Console, job: Job, new: Spec) -> str:
     service, app_id = console.marathon, canaries.id_of(job.app)
     for removal in await marathon.deployments(service, app_id):  # of the last canary, whose host may be lost
         await marathon.abandon(service, removal)
-    definition = canaries.definition(new.application, job.definition or {}, console.settings.app_domains)
+    hosts = (job.canary or {}).get("hosts", ())  # 0.4.0 stored none
+    definition = canaries.definition(new.application, job.definition or {}, console.settings.app_domains, hosts)
     return (await marathon.put(service, app_id, definition)).version
 
 

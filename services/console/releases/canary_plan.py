@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from services.console.explain.capacity import Left, capacity
 from services.console.phrases import count, exact_duration, joined
@@ -32,7 +32,7 @@ _KEY = "update.canary"
 _WITHOUT = "deploy this release without `update.canary`"
 
 
-def wanted(settings: Settings, do: str, spec: Spec, facts: Facts) -> Json | None:
+def wanted(settings: Settings, do: str, spec: Spec, facts: Facts, hosts: Sequence[str] = ()) -> Json | None:
     """Return `canary` of the job, if the release begins as one. A half-deployed release is no measure. Pure."""
     if facts.spec is None or facts.left or not is_due(do, spec, facts.spec):
         return None
@@ -40,12 +40,14 @@ def wanted(settings: Settings, do: str, spec: Spec, facts: Facts) -> Json | None
     _, slash, path = routes.example(route_options.to_main_port(facts.spec.application, facts.spec.routes)).partition(
         "/"
     )
-    hosts = [canaries.testers_host(app.name, domain) for domain in settings.app_domains]
+    hosts = hosts or [canaries.testers_host(app.name, domain) for domain in settings.app_domains]
+    shown = list(hosts[: len(settings.app_domains)])
     return {
         "share": app.update.canary,
         "promote": canaries.promotion(app.update),
         "compare": app.update.compare,
-        "url": address(settings, f"{app.id}{canaries.SUFFIX}", hosts) + slash + path,
+        "url": address(settings, "".join(shown).partition(".")[0], shown) + slash + path,
+        "hosts": list(hosts),
     }
 
 
@@ -60,7 +62,7 @@ def lines(do: str, spec: Spec, canary: Json | None) -> list[Change]:
     return [Change("canary", f"{canary['share']}% of the requests, on {instances}; {then}")]
 
 
-async def findings(console: Console, spec: Spec, before: Spec) -> list[Finding]:
+async def findings(console: Console, spec: Spec, before: Spec, hosts: Sequence[str] = ()) -> list[Finding]:
     """Return what prevents the canary. A release never goes on untried instead. Raise AwayError."""
     app, settings = spec.application, console.settings
     if settings.scheduler != scheduler.OURS or not await router.reads_labels(console.router):
@@ -71,7 +73,7 @@ async def findings(console: Console, spec: Spec, before: Spec) -> list[Finding]:
     if other and labels.CANARY not in other.labels:
         causes.append(f"Marathon has another application {other.id}")
     elif not causes:
-        own = canaries.definition(app, spec.definition(), settings.app_domains)
+        own = canaries.definition(app, spec.definition(), settings.app_domains, hosts)
         causes += await router.objections(console.router, own["id"], own, [])
     return [Finding(_KEY, "this release cannot begin as a canary", cause, (_WITHOUT,)) for cause in causes]
 

@@ -22,6 +22,7 @@ from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
+    _testers,
     canary_plan,
     databases,
     digests,
@@ -152,7 +153,9 @@ async def _with_canary(console: Console, plan: Plan, request: Request, spec: Spe
         return plan
     canary = canary_plan.wanted(console.settings, request.do, spec, facts)
     if canary and facts.spec:
-        refuse(await canary_plan.findings(console, spec, facts.spec))
+        hosts = await _testers.hosts(console, spec)
+        refuse(await canary_plan.findings(console, spec, facts.spec, hosts))
+        canary = canary_plan.wanted(console.settings, request.do, spec, facts, hosts)
         if plan.capacity["fits"]:
             plan = replace(plan, capacity=await canary_plan.room(console, spec, facts, request.left) or plan.capacity)
     lines = [*drafted.changes, *canary_plan.lines(request.do, spec, canary)]

@@ -8,7 +8,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from services.console.records import specs
-from services.console.rules import _without_effect, calls, container, data, databases, edge, image, neighbours, runs
+from services.console.rules import (
+    _generated_hosts,
+    _without_effect,
+    calls,
+    container,
+    data,
+    databases,
+    edge,
+    image,
+    neighbours,
+    runs,
+)
 from services.console.rules.finding import Finding, Proposal
 
 
@@ -28,6 +39,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.keeps_identity,
     databases.keep_server,
     neighbours.free_routes,
+    _generated_hosts.stay_free,
     neighbours.free_name,
     neighbours.free_port,
     edge.has_router,

@@ -37,7 +37,7 @@ def old(lab, app, utopia):
 
 def test_workers_and_jobs_wait_for_the_promotion(lab, app, utopia, old):
     write(app, 2, processes=WORKER, jobs="{sums: {command: [add], schedule: '@yearly'}}")
-    assert f"http://{app[5:]}--canary.localhost:10080" in utopia("deploy")
+    assert f"http://{app[5:]}-canary--shop.localhost:10080" in utopia("deploy")
     assert state(lab, app) == {"": ("1", 1), ".mail": ("1", 1), ".canary": ("2", 1)}
     assert "UTOPIA_JOBS" not in json.dumps(lab.marathon(f"/v2/apps?id=/{app}"))
     assert tasks(lab, app) == old

@@ -123,3 +123,14 @@ def test_blue_green(site, app):
         assert follow(site, app, 2)[1]["status"] == 0
     client.expect_no_failure()
     assert client.seen.bodies["old"] == answered, "all requests change sides at once"
+
+
+def test_two_teams_with_one_name(site, app):
+    other, client = app.replace("shop/", "pay/"), site.client(name="dev2", team="pay")
+    settings = {"routes": "[pay.localhost]", "update": "{watch: 0, canary: 0}"}
+    assert follow(site, other, client.deploy(other, utopia_yaml(other, **settings))["release"])[1]["status"] == 0
+    next(event for event in events(site, app, deploy(site, app, "shop", "canary: 0")) if "pause" in event)
+    client.deploy(other, utopia_yaml(other, config="{VERSION: pay}", **settings))
+    assert "-canary--pay." in next(event["pause"]["url"] for event in events(site, other, 2) if "pause" in event)
+    for suffix, team in (("-canary--pay", "pay"), ("-canary--shop", "shop"), ("--canary", "shop")):
+        eventually(lambda suffix=suffix, team=team: set(sample(site, app, 5, suffix).bodies) == {team}, 60, site.logs)

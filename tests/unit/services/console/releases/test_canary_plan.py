@@ -11,6 +11,8 @@ from services.console.records import journals, running
 from services.console.releases import promotion, requests
 from services.console.releases.request import Request
 from services.console.rules import published
+from utopia.definition._generated_names import of_canary
+from utopia.names import is_label
 
 OLD = {"owner": "shop@example.com", "health": "/health", "instances": 4, "update": {"canary": "30%"}}
 NEW = OLD | {"image": "example/cart:2"}
@@ -98,3 +100,10 @@ def test_a_planned_rollback_and_a_planned_stop_do_not_become_each_other(platform
     run(running.finish(store, run(running.job_of(store, APP))))
     with pytest.raises(ConsoleError, match="was changed since this plan"):
         start(platform, "rollback", base=stop["base"])
+
+
+def test_each_application_has_its_own_name_for_testers():
+    words = ("a", "b", "a-canary--b", "b-canary--a", "a" * 55, "a" * 54 + "b")
+    names = {of_canary(f"{team}/{name}") for team in words for name in words}
+    assert len(names) == len(words) ** 2
+    assert all(map(is_label, names))

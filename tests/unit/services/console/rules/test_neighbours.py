@@ -56,3 +56,16 @@ def test_a_domain_that_ends_in_a_team_goes_to_the_first_who_needs_it():
 def test_the_first_of_two_that_call_each_other_can_be_deployed():
     found = asyncio.run(Planning().deploy(uses="pay/api", callers="pay/api"))
     assert "warning: pay/api does not exist on local" in lines(found)
+
+
+@pytest.mark.parametrize("label", ["api--canary", "api-canary--pay", "pay-example-preview--pr-2"])
+def test_the_generated_names_of_another_team_are_no_new_routes(label):
+    platform, route = Planning(), f"{label}.example.com"
+    rules = {"/pay/api": {"Acl": "hdr(host) -i pay.example"}}
+    platform.answers["/api/services"] = rules
+    with pytest.raises(ConsoleError, match="kept for a canary or preview of pay/api"):
+        asyncio.run(platform.deploy(routes=f"{route}/path"))
+    platform.answers["/api/services"] = {"/shop/api": rules["/pay/api"]}
+    asyncio.run(platform.deploy(routes=route))
+    platform.answers["/api/services"] = rules
+    assert asyncio.run(platform.deploy(routes=[route, "more.example"]))["changed"]
