@@ -208,8 +208,6 @@ GET /v1/apps/{team}/{name}/runs:
 POST /v1/apps/{team}/{name}/runs: The run, with `warnings`.
 GET /v1/apps/{team}/{name}/runs/{run}: The run.
 DELETE /v1/apps/{team}/{name}/runs/{run}: The run, which is being stopped.
-DELETE /v1/apps/{team}/{name}/deployments/{release}: >-
-  The deployment that is being stopped, or `{"release", "result"}`. 409 if the release went live, or was not rolled back.
 GET /v1/apps/{team}/{name}/runs/{run}/output: >-
   A stream, which `utopia job run --json` prints. `{"run"}` is a new state. `{"stream", "data", "after"}` has output in
   base64, and the position after it. `{"note", "after"}` is a remark for people. `{"end", "exact"}` has the finished run;

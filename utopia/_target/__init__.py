@@ -15,6 +15,7 @@ class Target(NamedTuple):
     app: str = ""  # TEAM/NAME
     team: str = ""
     by_file: bool = False  # the file is known to deploy the application
+    secrets: str = ""  # --local or --previews, which choose other values than the live ones
 
     @property
     def preview(self) -> str:

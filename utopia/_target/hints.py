@@ -70,6 +70,8 @@ def _command(words: str, target: Target) -> str:
     name, options = words.split()[1], {}
     if words.endswith(" --help"):
         return words
+    if target.secrets and target.secrets not in words and re.match(r"utopia secret (set|unset|import|list)", words):
+        words += f" {target.secrets}"
     if name not in OF_AN_ENVIRONMENT and not _HAS_SUBJECT.search(words):
         options = _subject(words, target)
         if name == "deploy" and target.preview:  # that would make the branch live

@@ -95,7 +95,8 @@ def _run(words: list[str], screen: Screen) -> int:
         raise UsageError(f"there is no command `utopia {words[0]}`", suggest(words[0], names, "utopia "))
     args = parse(parser_of(words[0]), words[1:], screen)
     team = getattr(args, "team", "") if words[0] != "admin" else ""
-    screen.target = Target(args.env, args.file, args.app, team)
+    secrets = next((f"--{name}" for name in ("local", "previews") if getattr(args, name, False)), "")
+    screen.target = Target(args.env, args.file, args.app, team, secrets=secrets)
     return _lost_output.run(args, screen)
 
 

@@ -22,7 +22,7 @@ async def find(request: web.Request, store: Store, person: Person) -> None:
 
 def of(request: web.Request) -> str:
     """Return the scope that `find` has noted."""
-    return request.get(_SCOPE, TEAM)
+    return str(request.get(_SCOPE, TEAM))
 
 
 async def is_for_preview(store: Store, app: str) -> bool:

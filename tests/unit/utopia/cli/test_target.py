@@ -111,3 +111,9 @@ def test_advice_has_the_target_of_the_request(words, before, path, options, *, c
     shown = capsys.readouterr()
     assert f"utopia rollback 1 {options}\n" in shown.err
     assert (f'"utopia rollback 1 {options}"' in shown.out) == ("--json" in words)
+
+
+@pytest.mark.parametrize("option", ["--local", "--previews"])
+def test_advice_does_not_lead_to_the_live_secret(option, capsys):
+    assert cli.main(["secret", "set", "KEY=value", option]) == 2
+    assert f"utopia secret set NAME {option} < FILE" in capsys.readouterr().err
