@@ -219,7 +219,10 @@ class Deployment:
             self.screen.line(f"Nothing to stop: {what} was {found['result']}.")
             return Exit.OK
         self.screen.line(f"Stopping {what}.")
-        status = self.follow(release, stops=True)
+        follower = _Follower(self, release, stops=True)
+        status = follower.run()
+        if follower.went_live:
+            raise UtopiaError(f"{what} went live before the stop", Exit.INVALID, next_steps=["utopia releases"])
         return Exit.OK if status == Exit.ROLLED_BACK else status
 
     def free_plan(self, request: Mapping[str, Any]) -> Json:
@@ -290,6 +293,7 @@ class _Follower:
         self._release, self._timeout = release, deployment.timeout
         self._stops, self._after = stops, after
         self._clock = self._progress = ""
+        self.went_live = False
         self._verdict_path = app_path(deployment.app, "releases", release, "verdict")
         waits = not self._screen.asks if deployment.verdict is None else deployment.verdict
         self._waits = waits and not deployment.detach
@@ -358,6 +362,7 @@ class _Follower:
             self._screen.lines(layout.event({**document, "text": end["text"]}, self._clock))
             return Exit.OK
         if end["status"] == Exit.OK:
+            self.went_live = True
             self._screen.gap()
             self._screen.line(end["text"])
             self._show_request(end.get("url") or "")

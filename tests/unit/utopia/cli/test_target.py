@@ -117,3 +117,10 @@ def test_advice_has_the_target_of_the_request(words, before, path, options, *, c
 def test_advice_does_not_lead_to_the_live_secret(option, capsys):
     assert cli.main(["secret", "set", "KEY=value", option]) == 2
     assert f"utopia secret set NAME {option} < FILE" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("ended", "status"), [(21, 0), (22, 22), (0, 3)])
+def test_a_stop_succeeds_only_if_the_release_is_gone(ended, status, console):
+    path, end = "/v1/apps/shop/cart/deployments/3", {"n": 1, "at": 0, "end": {"status": ended, "text": ""}}
+    console.script = [{f"DELETE {path}": {"release": 3}}, {f"GET {path}/events": [end]}]
+    assert cli.main(["rollback", "--stop", "3"]) == status
