@@ -83,7 +83,7 @@ body people.operator: The person may do everything.
 body robots.name: The name of the token.
 body robots.team: The team whose applications it may change.
 body robots.days: Days until it expires.
-body robots.actions: What it may do.
+body robots.actions: What it may do. `preview` without any of the default actions limits all its rights to previews.
 body robots.also: "More actions: `config`, `secret`, `job`, `exec`, `backup`, `certificate`."
 body rules.text: The text of the file with the rules.
 body rules.plan: Only show the effect.
@@ -129,7 +129,7 @@ POST /v1/welcome/{code}: The answer of `POST /v1/login`. Browsers use `/welcome/
 GET /v1/tokens: >-
   `{"tokens"}`.
 POST /v1/tokens: >-
-  `{"token", "expires"}`.
+  `{"token", "expires", "scope"}`. The scope is `team` or `previews`.
 DELETE /v1/tokens/{team}/{name}: "`{}`."
 GET /v1/certificates: >-
   `{"certificates"}`.
@@ -148,6 +148,8 @@ POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment 
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
   A stream of events, also after the deployment's end. The release `current` is the one in progress.
 DELETE /v1/apps/{team}/{name}/deployments/current: The deployment that is being stopped.
+DELETE /v1/apps/{team}/{name}/deployments/{release}: >-
+  The deployment that is being stopped, or `{"release", "result"}`. 409 if the release went live, or was not rolled back.
 POST /v1/apps/{team}/{name}/deployments/current/promote: The deployment, with its `canary`.
 POST /v1/apps/{team}/{name}/turns/{ticket}: >-
   Takes or renews a place among the clients that wait to deploy. `ahead` lists who comes first.

@@ -11,7 +11,7 @@ from aiohttp import web
 from services.common.accounts.people import PREVIEW, belongs
 from services.common.numbers import whole
 from services.console import audit
-from services.console.api import private_logs, streams
+from services.console.api import _scope, private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, shown, source
 from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
@@ -20,10 +20,9 @@ from services.console.records import turns
 from services.console.records.actions import kind_of
 from services.console.records.documents import Json
 from services.console.records.running import Running
+from services.console.releases import _too_late, promotion, requests, stream
 from services.console.releases import plan as planning
-from services.console.releases import promotion, requests, stream
 from services.console.releases.request import ACTIONS, Request
-from utopia.definition.previews import name_in
 
 _APP = "/v1/apps/{team}/{name}"
 _TURN_SECONDS = 5  # for which an answer may wait; well below the limit of a request
@@ -99,7 +98,7 @@ async def turn(request: web.Request) -> web.Response:
     """Take, renew or leave a place among the clients that wait to deploy. Return who is ahead."""
     wanted = await body(request, _Turn)
     action = wanted.do if wanted.do in ACTIONS else "deploy"
-    if kind_of(action).reads_file and name_in(app_of(request)):
+    if kind_of(action).reads_file and await _scope.is_for_preview(request.app[CONSOLE].store, app_of(request)):
         action = PREVIEW
     person = permit(request, action, request.match_info["team"])
     place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name)
@@ -133,6 +132,18 @@ async def stop(request: web.Request) -> web.Response:
     """Stop the deployment in progress and roll it back."""
     found = await halt(request, app_of(request))
     return web.json_response(found.document(), status=202)
+
+
+async def _stop_release(request: web.Request) -> web.Response:
+    """Stop the deployment of this release, and no other: 202, or 200 if it has ended without going live."""
+    app, number = app_of(request), int(request.match_info["release"])
+    try:
+        return web.json_response((await halt(request, app, number)).document(), status=202)
+    except ConsoleError as error:
+        if error.http not in (404, 409):
+            raise
+        result = await _too_late.result(request.app[CONSOLE], app, number)
+    return web.json_response({"release": number, "result": result})
 
 
 async def halt(request: web.Request, app: str, release: int | None = None) -> Running:
@@ -173,5 +184,6 @@ ROUTES = (
     web.post(_APP + "/turns/{ticket:[0-9a-f]{16}}", turn),
     web.get(_APP + r"/deployments/{release:current|\d{1,9}}/events", events),
     web.delete(f"{_APP}/deployments/current", stop),
+    web.delete(_APP + r"/deployments/{release:\d{1,9}}", _stop_release),
     web.post(f"{_APP}/deployments/current/promote", promote),
 )

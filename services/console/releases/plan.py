@@ -22,6 +22,7 @@ from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
+    _testers,
     canary_plan,
     databases,
     digests,
@@ -78,7 +79,8 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     from_processes.refuse_worker(facts)
     if facts.running and request.kind.returns and request.release is None:
         title = f"release {facts.running.job.release} is stopped and rolled back"
-        return Plan(facts=facts, draft=Draft(title=title), capacity=UNKNOWN, stops=True)
+        mark = f"+stop-{facts.running.job.id}"  # after its end, the same request would roll back the live release
+        return Plan(facts=facts, draft=Draft(title=title), capacity=UNKNOWN, stops=True, mark=mark)
     config = await config_state.read(console.store, facts)
     mark = config.mark(request.do)
     if request.base not in (None, facts.base + mark, facts.lasting_base + mark):
@@ -151,7 +153,9 @@ async def _with_canary(console: Console, plan: Plan, request: Request, spec: Spe
         return plan
     canary = canary_plan.wanted(console.settings, request.do, spec, facts)
     if canary and facts.spec:
-        refuse(await canary_plan.findings(console, spec, facts.spec))
+        hosts = await _testers.hosts(console, spec)
+        refuse(await canary_plan.findings(console, spec, facts.spec, hosts))
+        canary = canary_plan.wanted(console.settings, request.do, spec, facts, hosts)
         if plan.capacity["fits"]:
             plan = replace(plan, capacity=await canary_plan.room(console, spec, facts, request.left) or plan.capacity)
     lines = [*drafted.changes, *canary_plan.lines(request.do, spec, canary)]
