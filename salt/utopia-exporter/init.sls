@@ -1,3 +1,4 @@
 include:
   - utopia-exporter.config
   - utopia-exporter.service
+  - utopia-exporter.switch

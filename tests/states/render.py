@@ -74,6 +74,7 @@ class Tree:
         self._become(name, minion["pillar"])
         self.state.functions["pkg.version"] = lambda package: minion.get("installed", {}).get(package, "")
         self.state.functions["user.info"] = lambda user: minion.get("users", {}).get(user, {})
+        self.state.functions["file.file_exists"] = lambda path: path in minion.get("has", ()) or Path(path).is_file()
         answer = {"errors": [], "chunks": [], "files": {}, "extra": {}}
         if minion.get("top", True):
             top = self.highstate.get_top()

@@ -60,3 +60,22 @@ def test_a_mirror_that_has_the_agent_replaces_only_the_vendor(render, minions, t
     answer = render(paths.SALT, {"a": {"pillar": pillar | {"components": ["newrelic-infra"]}}})["a"]
     assert not answer["errors"]
     assert ("apt-cache show newrelic-infra" in str(answer)) == (not agent)
+
+
+def test_a_switch_to_prometheus_removes_the_files_of_our_agent_and_no_other(render, minions, files):
+    ours = {path for path in files({}) if path.startswith("/etc/")}
+    pillar = minions("local")["local/agent-1"]["pillar"]
+    answers = render(
+        paths.SALT,
+        {
+            "ours": {"pillar": pillar, "has": list(ours)},
+            "owner": {"pillar": pillar, "has": ["/etc/newrelic-infra.yml"]},
+        },
+    )
+    done = {
+        name: {(chunk["fun"], chunk["name"]) for chunk in answer["chunks"] if "newrelic" in chunk["name"]}
+        for name, answer in answers.items()
+    }
+    assert [answer["errors"] for answer in answers.values()] == [[], []]
+    assert done["ours"] >= {("dead", "newrelic-infra"), *(("absent", path) for path in ours)}
+    assert not done["owner"]

@@ -55,7 +55,7 @@ def test_every_sls_of_the_tree_was_rendered(rendered):
         for path in paths.SALT.glob("*/*.sls")
         if path.name != "init.sls"
     }
-    assert files - seen == set()
+    assert files - seen == {"utopia-exporter.switch"}  # it has states only after New Relic: test_new_relic.py
 
 
 def test_install_steps_need_next_to_no_pillar(rendered):
