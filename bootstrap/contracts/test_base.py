@@ -36,6 +36,7 @@ SERVICE_USERS = {
     "utopia-scheduler",
     "haproxy-admin",
     "log-shipper",
+    "_fluentd",
     "elasticsearch",
 }
 SERVICE_USERS |= {"prometheus", "utopia-exporter", "elasticsearch-exporter", "utopia-console", "docker-registry"}
