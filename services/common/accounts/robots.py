@@ -90,4 +90,5 @@ class Robots:
             return None
         robot = record(Robot, stored.document)
         # `--only-previews` of 0.4.0 stored this action first, and those of `--also` after it.
-        return replace(robot, scope=robot.scope or (PREVIEWS if robot.actions[:1] == (PREVIEW,) else TEAM))
+        is_limited = robot.actions[:1] == (PREVIEW,) and set(ACTIONS).isdisjoint(robot.actions)
+        return replace(robot, scope=robot.scope or (PREVIEWS if is_limited else TEAM))
