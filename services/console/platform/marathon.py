@@ -1,4 +1,4 @@
-"""Read and change applications with Marathon's documented calls. Only `discard` changes one with `force`."""
+"""Read and change applications with Marathon's documented calls. Only `discard` and `overrule` use `force`."""
 
 from __future__ import annotations
 
@@ -173,6 +173,14 @@ async def discard(marathon: Service, app_id: str) -> bool:
 async def revert(marathon: Service, deployment: str) -> Sent:
     """Stop a deployment and start one that reverts it. Raise RejectedError (404: it is over) and AwayError."""
     return await _change(marathon, "DELETE", f"/v2/deployments/{deployment}")
+
+
+async def overrule(marathon: Service, app_id: str, change: Json) -> Sent:
+    """Replace the deployment in progress by this change. Raise RejectedError and AwayError.
+
+    The original needs it instead of `revert`, whose result always gets the same old version (Group.defaultVersion).
+    """
+    return await _change(marathon, "PUT", _path(app_id), change, force="true")
 
 
 async def abandon(marathon: Service, deployment: str) -> None:

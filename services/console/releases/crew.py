@@ -20,6 +20,7 @@ from services.console.records.progress import DRAIN_SECONDS, Event, Failed
 from services.console.records.spec import Spec, load
 from services.console.releases import draft, waits
 from services.console.releases.recorder import Recorder
+from services.console.runs.scheduler import OURS
 
 log = logging.getLogger(__name__)
 
@@ -120,7 +121,9 @@ class Crew:
             sent = self._record.journal.workers.get(name, {}).get("version")
             is_ours = app is not None and (self._is_new(app) if job.makes_release else app.version == sent)
             try:
-                if is_ours and active:
+                if is_ours and active and base and job.makes_release and self._console.settings.scheduler != OURS:
+                    await marathon.overrule(service, app_id, {"version": base})
+                elif is_ours and active:
                     await marathon.revert(service, active[0])
                 elif is_ours and job.makes_release:
                     await (marathon.restore(service, app_id, base) if base else marathon.remove(service, app_id))

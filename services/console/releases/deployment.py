@@ -28,6 +28,7 @@ from services.console.records.failures import LISTEN
 from services.console.records.progress import Event
 from services.console.records.watches import PLATFORM
 from services.console.releases import ends, release_command, waits, watching
+from services.console.releases._stalled_rolls import StalledRolls
 from services.console.releases.crew import Crew
 from services.console.releases.recorder import BACK, ENDED, REVERTING, SENDING, WATCHING, Recorder
 from services.console.runs import scheduler
@@ -47,6 +48,7 @@ class Deployment:
     def __init__(self, console: Console, recorder: Recorder) -> None:
         self._console, self._record = console, recorder
         self._crew = Crew(console, recorder)
+        self._rolls = StalledRolls(console.marathon)
         self._awaited = ""  # Marathon's id of what the rollback waits for
         self._missed = 0  # checks in a row without an answer
         self._probes = 0  # that no edge has passed
@@ -84,6 +86,10 @@ class Deployment:
             await self._record.unlock()
             return
         await self._step(await marathon.read(self._console.marathon, self.job.app_id))
+        is_rolling = self._record.journal.step in (WATCHING, BACK) and not self.job.kind.scales
+        if is_rolling and self._console.settings.scheduler != scheduler.OURS:
+            for suffix in ("", *(f".{name}" for name in self.job.workers)):
+                await self._rolls.free(self.job.app_id + suffix)
 
     async def _step(self, app: App | None) -> None:
         match self._record.journal.step:
@@ -305,7 +311,7 @@ class Deployment:
         await self._crew.revert()
         try:
             if self._record.journal.deployment in active:
-                back = await marathon.revert(service, self._record.journal.deployment)
+                back = await self._turn_back()
             elif active:  # another console has sent this already
                 back = Sent("", active[0])
             elif app is None or app.version != self._record.journal.version:
@@ -316,6 +322,15 @@ class Deployment:
             log.info("%s: not reverted yet: %s", job.app, error)
             return
         await self._record.save(step=BACK, back=back.deployment, progress={})
+
+    async def _turn_back(self) -> Sent:
+        service, job = self._console.marathon, self.job
+        if self._console.settings.scheduler != scheduler.OURS and job.base:
+            if job.kind.scales:
+                return await marathon.overrule(service, job.app_id, {"instances": job.instances_before})
+            if job.makes_release:
+                return await marathon.overrule(service, job.app_id, {"version": job.base})
+        return await marathon.revert(service, self._record.journal.deployment)
 
     async def _note_outage(self, app: App | None) -> None:
         """Store that the old instances are gone. After the rollback, nothing shows this any more."""

@@ -20,7 +20,7 @@ def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
     cause = "with the original Marathon, applications call each other only through the edges, and all may do so"
     for key, value in (("private", app.private), ("aliases", app.aliases), ("callers", app.callers)):
         if value:
-            instead = " (without HTTP, write a line like `tcp: 15432`)" if key == "private" else ""
+            instead = " (without HTTP, write a line like `tcp: 15432`, which is public)" if key == "private" else ""
             steps = (f"remove `{key}` from utopia.yaml{instead}, or {SWITCH}",)
             refuses = key != "callers" and not proposal.kind.scales
             yield Finding(key, f"`{key}` cannot work on {around.environment}", cause, steps, refuses=refuses)
