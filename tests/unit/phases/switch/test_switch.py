@@ -25,6 +25,7 @@ from bootstrap.phases.switch.schedulers import OURS, THEIRS
 from bootstrap.smoke import marathon
 from bootstrap.state import handover
 from bootstrap.topology import config, plan
+from services.router import state_file
 
 APPS = {
     "/web": {"id": "/web", "taskKillGracePeriodSeconds": 5},
@@ -51,6 +52,7 @@ class World:
         self.frameworks = {OURS: "ours", THEIRS: "theirs"}
         self.held = self.is_down = False
         self.torn_down: list[str] = []
+        self.views: list[str] = []  # for routers that have never run
         self.steps_left = -1
         self.stopped = False  # the agent has reported the end of the old tasks
         self.room = 1  # instances of each application that can start
@@ -90,7 +92,8 @@ class World:
         self.stopped = True
         yield from itertools.repeat({"frameworks": []})
 
-    def run_all(self, command: str, nodes: tuple[str, ...], **_: Any) -> dict[str, Result]:
+    def run_all(self, command: str, nodes: tuple[str, ...], stdin: str = "", **_: Any) -> dict[str, Result]:
+        self.views += [stdin] if stdin else []
         out = "".join(name for name in (self.runs, self.router) if f"echo {name};" in command)
         return {node: Result(node, 0, out, "") for node in nodes}
 
@@ -178,6 +181,21 @@ def test_a_switch_says_first_what_happens(world: Any, old: str, new: str) -> Non
     assert ("marathon: /zoo loses its jobs" in raised.value.lines) == (new == THEIRS)
     assert raised.value.next_step.endswith("--accept-switch marathon")
     assert (made.runs, handover.read("small")) == (old, None)
+
+
+def test_a_new_router_learns_what_marathon_serves(world: Any) -> None:
+    made = world(THEIRS)
+    made.run(OURS, "marathon")
+    [state] = [state_file.decode(each.encode()) for each in made.views]
+    assert (state.documents.keys(), state.read_at) == (APPS.keys(), None)
+
+
+def test_bamboo_cannot_bridge_a_switch_from_marathon(world: Any) -> None:
+    made = world(THEIRS)
+    made.router = "bamboo"
+    with pytest.raises(RefusedError) as raised:
+        made.run(OURS, router="bamboo")
+    assert "REQUESTS FAIL" in raised.value.lines[-1]
 
 
 def test_a_router_that_does_not_answer_is_named(world: Any, monkeypatch: pytest.MonkeyPatch) -> None:
