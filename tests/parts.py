@@ -28,7 +28,7 @@ def _services(*folders: str) -> Part:
     return Part(tuple(f"services/{folder}" for folder in folders))
 
 
-SUPPLIED = "nightly-others-supplied"  # its tests are skipped unless you supply their programs
+SUPPLIED = ("nightly-others-supplied", "nightly-others-originals")  # skipped unless you supply their programs
 # tests/unit/conftest.py changes the whole process, so unit tests share no part with real services or clusters.
 PARTS = {
     "unit-bootstrap": Part(("",)),
@@ -74,12 +74,15 @@ PARTS = {
     "nightly-others-data": _e2e("data_backup", "databases", local=False),
     "nightly-others-loss": _e2e("production_loss", local=False),
     "nightly-others-growth": _e2e("production_growth", local=False),
+    "nightly-others-moves": _e2e("production_moves", local=False),
     "nightly-others-hosts": _e2e("bare_hosts", "installed", local=False),
     "nightly-others-network": _e2e("edge_address", "wireguard", local=False),
     "nightly-others-company": _e2e("certificates", "company_login", "company_services", local=False),
     "nightly-others-upgrade": _e2e("upgrade", local=False),
     "nightly-others-rest": Part(("e2e",), local=False),
-    SUPPLIED: _e2e("log_providers", "marathon", "new_relic"),
+    "nightly-others-supplied": _e2e("log_providers", "marathon", "new_relic"),
+    "nightly-others-originals": _e2e("originals"),
+    "nightly-molecule": _e2e("molecule"),
     "nightly-box": Part(("virtual",)),
 }
 

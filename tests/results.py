@@ -29,7 +29,7 @@ def verdict(part: str, status: int, output: str) -> str:
     if status:
         return FAILED
     if re.search(r"\b\d+ (skipped|xfailed)\b.* in [\d.]+s", re.sub(r"\x1b\[[\d;]*m", "", output)):
-        return UNSUPPLIED if part == SUPPLIED else SKIPPED
+        return UNSUPPLIED if part in SUPPLIED else SKIPPED
     return OK
 
 

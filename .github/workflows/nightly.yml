@@ -39,11 +39,13 @@ jobs:
           - nightly-others-data
           - nightly-others-loss
           - nightly-others-growth
+          - nightly-others-moves
           - nightly-others-hosts
           - nightly-others-network
           - nightly-others-company
           - nightly-others-upgrade
           - nightly-others-rest
+          - nightly-molecule
           - nightly-box
           - nightly-guests
     steps:

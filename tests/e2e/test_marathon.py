@@ -173,6 +173,20 @@ def test_tasks_outlive_the_leader(env: BackupLab) -> None:
     shows("four")
 
 
+def test_zookeeper_and_the_masters_grow_below_it(env: BackupLab) -> None:
+    def grow(document: dict[str, Any]) -> None:
+        for number in (2, 3):
+            roles = ["zookeeper", "mesos-master", "marathon"]
+            document["nodes"][f"control-{number}"].update(roles=roles, zookeeper_id=number)
+
+    tasks = api(env).running(WEB) | api(env).running(DB)
+    env.change(grow)
+    with client() as steady:
+        env.run("cluster").expect()
+    steady.expect_no_failure()
+    assert api(env).running(WEB) | api(env).running(DB) == tasks
+
+
 def test_no_password_or_variable_is_in_a_log(env: BackupLab) -> None:
     log = "\n".join(env.on(node, "journalctl --all -o cat -u marathon") for node in MEMBERS.values())
     values = {

@@ -21,7 +21,7 @@ from harness.waiting import eventually
 from labs.single_machine import SHARED, Machine, booted
 from samples import debian_packages
 from samples.more_topologies import with_originals
-from stand_ins import new_relic_receiver
+from stand_ins import new_relic_receiver, new_relic_repository
 
 from bootstrap.artifacts.package_key import PackageKey
 from bootstrap.base import paths
@@ -36,43 +36,18 @@ pytestmark = [
     pytest.mark.skipif(not PROGRAMS, reason="UTOPIA_E2E_NEW_RELIC names no folder with New Relic's programs"),
 ]
 KEY, PORT, SECONDS = "0123456789abcdef" * 2 + "0123NRAL", 8099, 300
-ADDRESSES = ("collector_url", "identity_url", "metric_url", "command_channel_url", "logging_endpoint")
-CONFIG = {
-    **dict.fromkeys(ADDRESSES, f"http://127.0.0.1:{PORT}"),
-    "disable_cloud_metadata": True,
-    "disable_cloud_instance_id": True,
-}
-PLACES = (  # as in the vendor's package
-    "/usr/bin/newrelic-infra",
-    "/usr/bin/newrelic-infra-service",
-    "/opt/newrelic-infra/newrelic-integrations/bin/nri-docker",
-)
-UNIT = f"[Service]\nExecStart={PLACES[1]}\nRuntimeDirectory=newrelic-infra\n[Install]\nWantedBy=multi-user.target\n"
+CONFIG = new_relic_receiver.agent_config(f"http://127.0.0.1:{PORT}")
 RECEIVE = f"systemd-run --collect --unit receiver python3 {SHARED}/new_relic_receiver.py {PORT} {SHARED}"
-
-
-def publish(root: Path, suite: str, key: PackageKey) -> None:
-    """Sign the packages in `root` as the component main of a suite."""
-    folder, index, listed = root / "dists" / suite, "main/binary-amd64/Packages", (root / "Packages").read_bytes()
-    (folder / index).parent.mkdir(parents=True)
-    (folder / index).write_bytes(listed)
-    text = (
-        f"Codename: {suite}\nDate: Wed, 01 Jan 2025 00:00:00 UTC\nArchitectures: amd64\nComponents: main\n"
-        f"SHA256:\n {hashlib.sha256(listed).hexdigest()} {len(listed)} {index}\n"
-    )
-    (folder / "InRelease").write_bytes(key.clear_sign(text.encode()))
 
 
 def site(folder: Path, suite: str) -> dict[str, Any]:
     """Write the vendor's repository, and an operator's mirror that lacks the agent. Return the pillar of an agent."""
     key = PackageKey("new-relic", print)
     (folder / "key.asc").write_bytes(public := key.public())
-    files = {place: Path(PROGRAMS, Path(place).name) for place in PLACES}
-    unit = {"/etc/systemd/system/newrelic-infra.service": UNIT}
-    debian_packages.build(folder / "vendor", "newrelic-infra", "1", {**files, **unit})
+    new_relic_repository.build(folder / "vendor", Path(PROGRAMS))
     debian_packages.build(folder / "mirror", "another", "1")
     for name in ("vendor", "mirror"):
-        publish(folder / name, suite, key)
+        new_relic_repository.publish(folder / name, suite, key)
     mirror = {"uri": f"file://{SHARED}/mirror", "suites": [suite], "components": ["main"], "key": f"{SHARED}/key.asc"}
     agent = {"repository": f"file://{SHARED}/vendor", "key_fingerprint": key.fingerprint(), "config": CONFIG}
     made = plan.make(config.load(with_originals(folder, {"base": {"apt_sources": [mirror]}, "newrelic-infra": agent})))
@@ -103,8 +78,8 @@ def sample(machine: Machine, kind: str, metric: str) -> dict[str, Any]:
     """Wait for a sample in which the metric is above 0."""
 
     def found() -> dict[str, Any]:
-        samples = map(json.loads, (machine.folder / "samples").read_text().split("\n")[:-1])
-        return next((each for each in samples if each["eventType"] == kind and each.get(metric)), {})
+        samples = new_relic_receiver.samples(machine.folder, kind)
+        return next((each for each in samples if each.get(metric)), {})
 
     return eventually(found, SECONDS, f"no {kind} with {metric}")
 

@@ -7,11 +7,31 @@ Accepted samples are added to FOLDER/samples, one on each line.
 import gzip
 import json
 import sys
+from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+ADDRESSES = ("collector_url", "identity_url", "metric_url", "command_channel_url", "logging_endpoint")
+
+
+def agent_config(url):
+    """Return the settings with which the agent calls only this receiver: no vendor, and no cloud."""
+    return {**dict.fromkeys(ADDRESSES, url), "disable_cloud_metadata": True, "disable_cloud_instance_id": True}
+
+
+def samples(folder, kind):
+    whole_lines = (folder / "samples").read_text().split("\n")[:-1]
+    return [each for each in map(json.loads, whole_lines) if each["eventType"] == kind]
+
 
 class Receiver(BaseHTTPRequestHandler):
+    def __init__(self, *request, directory):
+        self._folder = Path(directory)
+        super().__init__(*request)
+
+    def log_request(self, *_):
+        """Agents send every few seconds, which would bury the output of a failed test."""
+
     def do_HEAD(self) -> None:
         self.send_response(200)
         self.end_headers()
@@ -26,7 +46,7 @@ class Receiver(BaseHTTPRequestHandler):
     do_GET = do_PUT = do_POST  # noqa: N815 - the names that http.server calls
 
     def _answer(self, body: bytes) -> tuple[int, object]:
-        folder = Path(sys.argv[2])
+        folder = self._folder
         if self.headers["X-License-Key"] != (folder / "key").read_text():
             return 401, {"error": "invalid license key"}
         if self.path.endswith("/connect"):
@@ -42,4 +62,4 @@ class Receiver(BaseHTTPRequestHandler):
 
 
 if __name__ == "__main__":
-    ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Receiver).serve_forever()
+    ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), partial(Receiver, directory=sys.argv[2])).serve_forever()

@@ -39,7 +39,7 @@ def suite(checkout: Path, monkeypatch: pytest.MonkeyPatch):
     nightly = ["nightly-a-one", "nightly-a-two"]
     monkeypatch.setattr(run, "STAGES", {"test": [run.Stage((("quick",),), 1)]})
     monkeypatch.setattr(run, "QUICK", ["quick"])
-    monkeypatch.setattr(run, "NIGHTLY", [*nightly, "nightly-skips", "nightly-edits", parts.SUPPLIED])
+    monkeypatch.setattr(run, "NIGHTLY", [*nightly, "nightly-skips", "nightly-edits", parts.SUPPLIED[0]])
     monkeypatch.setattr(run, "SUITES", {"test-nightly": nightly, "test-all": ["quick", "release-one", *nightly]})
 
     def call(*words: str) -> tuple[int, list[str]]:
@@ -113,7 +113,7 @@ def test_no_part_runs_beside_a_cluster_that_stays(suite, checkout: Path) -> None
     ("part", "status", "verdict"),
     [
         ("nightly-skips", 1, results.SKIPPED),
-        (parts.SUPPLIED, 0, results.UNSUPPLIED),
+        (parts.SUPPLIED[0], 0, results.UNSUPPLIED),
         ("nightly-edits", 1, results.OUTDATED),
     ],
 )

@@ -55,7 +55,7 @@ def test_the_matrix_has_every_scenario() -> None:
 
 def test_the_night_has_every_part_of_the_long_tests() -> None:
     job = jobs(OURS / "nightly.yml")["nightly"]
-    assert sorted([*job["strategy"]["matrix"]["part"], parts.SUPPLIED]) == sorted(run.RELEASE + run.NIGHTLY)
+    assert sorted([*job["strategy"]["matrix"]["part"], *parts.SUPPLIED]) == sorted(run.RELEASE + run.NIGHTLY)
     assert job["steps"][0]["with"]["fetch-depth"] == 0
     assert "setup-micromamba" in job["steps"][1]["uses"]
 

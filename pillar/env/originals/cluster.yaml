@@ -28,6 +28,7 @@ settings:
     key_fingerprint: ""  # of the vendor's signing key; write it into your copy of this file
     config: {disable_cloud_metadata: true, disable_cloud_instance_id: true}  # these machines are in no cloud
   marathon:
+    flags: {scale_apps_interval: 20000}  # or instances of a lost agent can be missing for five minutes
     heap: 384m  # of the host's memory, which its machines share
     java_options:  # the defaults, and two that save CPU time and memory
       - --add-opens=java.base/java.lang=ALL-UNNAMED
