@@ -159,7 +159,8 @@ def test_a_token_without_a_stored_scope(kind):
         return await tokens.owner(console.store, token)
 
     person = asyncio.run(owner())
-    assert person.scope == ("previews" if kind.startswith("previews") else "team")
+    # A record with `deploy` may be that of an ordinary token from the API, which must keep working.
+    assert person.scope == ("previews" if kind in ("previews", "previews-exec") else "team")
     if person.scope == "previews":
         rights.check(person, "PUT", "/v2/shop/utopia-previews/cart/manifests/1")
         with pytest.raises(RegistryError):
