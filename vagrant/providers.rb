@@ -34,6 +34,16 @@ module Utopia
     end
   end
 
+  # Like `stop` of bootstrap/drivers/relay.py: the process frees its ports, and then the lock.
+  def self.stop_relay(file)
+    return unless File.exist?(file)
+
+    File.open(file) do |held|
+      FileUtils.rm_f(file)
+      held.flock(File::LOCK_EX)
+    end
+  end
+
   # Vagrant replaces the key of the box by one of its own; root gets the environment's, for `bootstrap`.
   VIRTUAL = lambda do |node, machine, inputs|
     node.vm.box = inputs["box"]
@@ -44,7 +54,7 @@ module Utopia
     node.vm.provision "shell", inline: "systemctl reset-failed 'ifup@*.service'"
     node.trigger.after :halt, :destroy do |trigger|
       trigger.name = "close published ports"
-      trigger.ruby { FileUtils.rm_f(machine["relay"]) } # see bootstrap/drivers/relay.py
+      trigger.ruby { Utopia.stop_relay(machine["relay"]) }
     end
     node.vm.provider inputs["provider"] do |virtual|
       virtual.memory = machine["memory"]
