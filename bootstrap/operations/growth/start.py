@@ -91,7 +91,8 @@ class _Move:
 
     def _begin(self, context: Context, _phase: Phase) -> None:
         start, end, notes = self._route.start, self._route.end, placement.notes(self._env)
-        if placement.route(self._route.target, self._route.unmoved) != self._route:
+        now = placement.route(self._route.target, self._route.unmoved)
+        if now is None or _without_ids(now) != _without_ids(self._route):
             raise _overtaken()
         checks.refuse_dead(context, start, end)
         if not notes:  # otherwise, services may be stopped on purpose
@@ -116,6 +117,11 @@ class _Move:
         result = retiring.retire(context, phase)
         placement.note(self._env, None)
         return result
+
+
+def _without_ids(route: Route) -> Route:
+    """Leave out the ids of ZooKeeper: this run itself records them for the nodes that it makes members."""
+    return replace(route, known={name: replace(node, zookeeper_id=None) for name, node in route.known.items()})
 
 
 def _overtaken() -> BusyError:
