@@ -1,0 +1,1 @@
+"""What replaces the operating system: time, chance, processes and the network."""
