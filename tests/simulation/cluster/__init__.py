@@ -1,0 +1,1 @@
+"""The real daemons, and stand-ins for the programs around them."""

@@ -1,0 +1,96 @@
+"""Answer at port 5052 of an agent, as utopia_mesos/data_server.py and data_moves.py describe it."""
+
+import asyncio
+import hashlib
+import time
+
+from aiohttp import web
+
+from simulation.cluster.disk import RefusedError
+
+COPY_SECONDS = 1.5  # so that faults can hit a copy
+
+
+def packed(rows):
+    return "\n".join([*rows, "end"]).encode()
+
+
+def checksum(rows):
+    return hashlib.sha256(packed(rows)).hexdigest()
+
+
+class AgentService:
+    """`load`: application -> the cores that all its instances use together."""
+
+    def __init__(self, disk, mesos, load):
+        self._disk, self._mesos, self._load, self._used = disk, mesos, load, {}
+        self.routes = [
+            web.get("/v1/cpu", self._cpu),
+            web.get("/v1/data", self._list),
+            web.delete("/v1/data/{name:.+}", self._delete),
+            web.route("*", "/v1/moves/{app:[^/]+/[^/]+}/{rest:.+}", self._move),
+        ]
+
+    async def _cpu(self, request):
+        now, found = time.monotonic(), {}
+        for task in request.query.getall("task"):
+            if container := self._mesos.containers.get(task):
+                last = self._used.get(task, {"seconds": 0, "at": now})
+                cores = self._load.get(container.app, 0) / len(self._mesos.of(container.app))
+                found[task] = self._used[task] = {"seconds": last["seconds"] + cores * (now - last["at"]), "at": now}
+        return web.json_response({"tasks": found})
+
+    async def _list(self, request):
+        found, wanted = {"folders": [], "former": []}, request.query.getall("of", ())
+        for name, folder in self._disk.folders.items():
+            app, _, label = name.partition("@")
+            if not wanted or app in wanted or app.partition("/")[0] in wanted:
+                row = {"app": app, "label": label, "bytes": 4096, "in_use": bool(folder.users), "whole": True}
+                found["former" if label else "folders"].append(row)
+        return web.json_response(found)
+
+    async def _delete(self, request):
+        name = request.match_info["name"]
+        if name not in self._disk.folders or self._disk.is_used(name):
+            return web.json_response({"error": "not deleted"}, status=409 if name in self._disk.folders else 404)
+        self._disk.delete(name)
+        return web.json_response({"finished": True})
+
+    async def _move(self, request):
+        try:
+            answer = await self._step(request, self._disk, request.match_info["app"])
+        except RefusedError as error:
+            answer = {"error": str(error)}
+        return web.Response(body=answer) if isinstance(answer, bytes) else web.json_response(answer or {})
+
+    async def _step(self, request, disk, app):
+        match request.method, *request.match_info["rest"].split("/"):
+            case "GET", "room" | "size":
+                return {"exists": app in disk.folders, "bytes": 4096, "free": 2**40}
+            case "GET", "lost":
+                return {"lost": False}
+            case "PUT", "hold", move:
+                return disk.hold(app, move)
+            case "DELETE", "hold", move:
+                return disk.release(app, move)
+            case "GET", "files", move:
+                return packed(disk.read(app, move).rows)
+            case "GET", "checksum" | "copies" as kind, name:
+                rows = (disk.copy if kind == "copies" else disk.read)(app, name).rows
+                return {"entries": len(rows), "checksum": checksum(rows)}
+            case "PUT", "copies" | "restored" as kind, copy:
+                *rows, last = (await request.text()).split("\n")
+                if last != "end":
+                    raise RefusedError("the stream is incomplete")
+                folder = disk.receive(app, copy, rows, replaces=kind == "restored")
+                await asyncio.sleep(COPY_SECONDS)
+                return {"inode": folder.inode, "sha256": checksum(rows)}
+            case "POST", "copies", copy, inode:
+                return disk.accept(app, copy, int(inode))
+            case "DELETE", "copies":
+                return disk.discard(app)
+            case "POST", "swap", copy, inode, moment:
+                return disk.swap(app, copy, int(inode), moment)
+            case "DELETE", "swap", _, inode, moment:
+                return disk.undo(app, int(inode), moment)
+        raise NotImplementedError(request)

@@ -1,0 +1,1 @@
+"""The checks. Each module reports violations to the story."""
