@@ -38,6 +38,7 @@ PARTS = {
     "unit-scheduler": Part(("unit/services/scheduler",)),
     "states": Part(("states",)),
     "releases": Part(("releases",)),
+    "simulation": Part(("simulation",)),
     "site": Part(("manual_site",)),
     "services-agents": _services("mesos"),
     "services-scheduler": _services("scheduler"),

@@ -57,6 +57,7 @@ BEFORE_LOCAL: tuple[Lane, ...] = (
     ("machines", "guest-disks"),
     ("e2e-others", "programs"),
     *CHECK,
+    ("simulation",),
     ("site",),
 )
 WITH_LOCAL: tuple[Lane, ...] = (
