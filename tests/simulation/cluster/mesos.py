@@ -53,6 +53,7 @@ class Mesos(MesosSimulator):
         super().__init__(agents, behaviour=Mesos._pull, allocation_interval=1, kill_seconds=0.5)
         self.containers, self.observers, self.process = {}, [], Process("mesos")
         self.repeats_until = 0.0
+        self.on_lost_agent = []
         self._story, self._sockets, self._disks = story, sockets, disks
         self._crashed = set()
 
@@ -67,6 +68,11 @@ class Mesos(MesosSimulator):
             if container.folder:
                 container.folder.users.remove(container)
             self._announce(container)
+
+    def lose_agent(self, agent_id):
+        super().lose_agent(agent_id)
+        for observer in self.on_lost_agent:
+            observer()
 
     def _send(self, event):
         super()._send(event)

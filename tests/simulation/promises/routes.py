@@ -12,6 +12,7 @@ class Check:
         world.ledger.on_begin.append(self._began)
         world.ledger.on_end.append(self._ended)
         world.mesos.observers.append(self._container)
+        world.mesos.on_lost_agent.append(self._look)
         world.edge.observers.append(self._look)
 
     def finish(self):
