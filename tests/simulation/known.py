@@ -76,9 +76,9 @@ def _sent_by_former_leader(world, violation):
     )
 
 
-def _unlocked_twice(world, violation):
-    """Return whether a console has repeated its deletion of the lock after a broken connection."""
-    what = f"delete {LOCKS}/{violation.app.replace('/', ':')}"
+def _wrote_lock_twice(world, violation, verb="delete"):
+    """Return whether a console has repeated this write to the lock after a broken connection."""
+    what = f"{verb} {LOCKS}/{violation.app.replace('/', ':')}"
     sent = [each for each in world.messages if f"> zookeeper {what}" in each.text and each.at <= violation.at]
     return any(not one.is_answered and one.client == other.client for one, other in combinations(sent, 2))
 
@@ -87,7 +87,7 @@ def _disowned(world, violation):
     """Return whether a request was refused because of the lock that it had stored itself."""
     refused = {each.tag for each in world.commands if each.status == 409}
     has_run = any(each.why in refused for each in world.ledger.of(violation.app))
-    return has_run and world.faults.past
+    return has_run and _wrote_lock_twice(world, violation, "create")
 
 
 def _journal_replaced(world, violation):
@@ -134,7 +134,7 @@ KNOWN = {
     "follower-gets-end-of-next-change": Known((truth.OTHER_END,), _journal_replaced),
     "new-scheduler-empties-route": Known((routes.EMPTY,), _scheduler_took_over),
     "repeated-unlock-drops-next-change": Known(
-        (truth.DROPPED,), _unlocked_twice, (convergence.NO_RESULT, truth.OTHER_END)
+        (truth.DROPPED,), _wrote_lock_twice, (convergence.NO_RESULT, truth.OTHER_END)
     ),
     "repeated-lock-disowns-release": Known((truth.UNCHANGED, truth.LIVE, *_HALF_A_RELEASE, bounds.ORPHAN), _disowned),
     "slow-scheduler-splits-release": Known(
