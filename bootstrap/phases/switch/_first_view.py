@@ -1,4 +1,4 @@
-"""Tell routers that have never run what Marathon serves, when one run leaves both Marathon and Bamboo.
+"""Give new routers the tasks of Marathon, when one run replaces both Marathon and Bamboo.
 
 They start before our scheduler has the definitions. Meanwhile, a router serves old tasks from its last view.
 """
