@@ -19,7 +19,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import Job, Journal, Json, load
 from services.console.records.progress import Event
 from services.console.records.spec import Spec
-from services.console.releases import ends
+from services.console.releases import _seeding, ends
 from services.console.releases.recorder import NEW, Recorder
 from services.console.runs import excerpt, scheduler
 from services.console.runs.excerpt import MARK, Shown
@@ -95,6 +95,8 @@ async def advance(console: Console, record: Recorder, app: App | None) -> None:
             await record.end(documents.NOT_STARTED, _rejected(error))
             return
     state, events = await _observe(console, job, run, before)
+    if run.state == SUCCEEDED:
+        await _seeding.succeeded(console, job)
     if run.over:
         await _finish(record, run, events, app)
         return
@@ -116,7 +118,7 @@ async def _request(console: Console, job: Job) -> Json:
     if application is None or (wanted := application.release) is None:
         raise LookupError(f"{job.app}: the record of release {job.release} has no release command")
     begin = run_of(application, wanted)
-    first = {"UTOPIA_PREVIEW_NEW": "true"} if application.preview and not job.base else {}
+    first = await _seeding.variables(console, job, application)
     return {
         "kind": RELEASE,
         "by": job.by,
