@@ -17,6 +17,7 @@ from services.common.zookeeper.sessions import Sessions
 from services.console.autoscaling import loop as autoscaling
 from services.console.data import preview_end, restore
 from services.console.errors import AwayError
+from services.console.platform import _fenced
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.records import running
@@ -94,6 +95,7 @@ async def _one_term(console: Console, connection: Connection, own_name: str) -> 
 
 async def _conduct(console: Console, election: Election) -> None:
     await election.elected.wait()
+    console = _fenced.for_leader(console, election.confirm)
     try:
         async with asyncio.TaskGroup() as group:
             group.create_task(preview_end.run(console))

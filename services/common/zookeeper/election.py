@@ -60,6 +60,16 @@ class Election:
         await self._stand()
         self._task = asyncio.create_task(self._watch(), name="election")
 
+    async def confirm(self) -> bool:
+        """Return whether ZooKeeper's majority confirms that we lead. After a pause, `is_leader` can be outdated."""
+        if (node := self.fence) is None:
+            return False
+        try:
+            results = await self._connection.transact([("check", node, b"")])
+        except (*BROKEN, SessionLostError):
+            return False
+        return not isinstance(results[0], Exception)
+
     async def abdicate(self) -> None:
         """Give up the leadership or the candidacy at once. We write nothing after this."""
         self._abdicating = True

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 import aiohttp
 import orjson
 
-from services.common import marathon_status, sse
+from services.common import _tickets, marathon_status, sse
 from services.common.edge_report import CONSOLE_AGENT
 from services.common.streams import next_bytes
 from services.console.errors import AwayError
@@ -52,12 +52,15 @@ class Service:
         query: Mapping[str, str] | Sequence[tuple[str, str]] = (),
         seconds: float = SECONDS,
         at: str = "",
+        headers: Mapping[str, str] | None = None,
+        repeatable: bool | None = None,
     ) -> Answer:
         """Return the answer, whatever its status. Raise AwayError if no endpoint answers in time.
 
         `at`: ask only this endpoint, which has the same login as the others.
 
         A request that may have changed something is sent to the next endpoint only if it was never received.
+        `repeatable`: True if a second copy does no harm; False if not even the same endpoint may get one.
         """
         data = None if body is None else orjson.dumps(body)
         reason = "no endpoint is configured"
@@ -68,7 +71,8 @@ class Service:
                     endpoint + path,
                     params=query,
                     data=data,
-                    headers={"Content-Type": "application/json"} if data else {},
+                    headers={**({"Content-Type": "application/json"} if data else {}), **(headers or {})},
+                    middlewares=(_tickets.send_once,) if repeatable is False else (),
                     timeout=aiohttp.ClientTimeout(total=seconds, sock_connect=CONNECT_SECONDS),
                     ssl=self._tls,
                 ) as response:
@@ -78,7 +82,7 @@ class Service:
                 reason = str(error) or "no connection"
             except (aiohttp.ClientError, TimeoutError) as error:
                 reason = str(error) or f"no answer within {seconds:g} s"
-                if method != "GET":
+                if method != "GET" and not repeatable:
                     break
             else:
                 self._endpoints.sort(key=lambda other: other != endpoint)

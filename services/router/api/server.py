@@ -10,6 +10,7 @@ import orjson
 from aiohttp import web
 from aiohttp.typedefs import Handler
 
+from services.common import _tickets
 from services.common.rights import Denied
 from services.router.api import auth, certificates, documents, metrics
 from services.router.api.context import ROUTER
@@ -46,6 +47,7 @@ def application(router: Router) -> web.Application:
             web.post("/api/marathon/event_callback", callback),
             web.get("/api/problems", problems),
             web.post(auth.CHECKS, checks),
+            web.post(_tickets.ROUTER_PATH, _ticket),
             web.get("/api/routes", routes),
             web.get("/api/requests", _requests),
             web.get("/api/unreached", unreached),
@@ -65,7 +67,12 @@ async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:
         return await handler(request)
     except Denied as error:
         return web.Response(status=403, text=str(error))
-    except (RequestError, RuleError, StoreError, view.AppError) as error:
+    except _tickets.VoidError as error:
+        return web.Response(status=_tickets.VOID, text=str(error))
+    except StoreError as error:  # the write may still happen, which Bamboo's status does not say
+        is_ours = _tickets.HEADER in request.headers or request.path == _tickets.ROUTER_PATH
+        return web.Response(status=503 if is_ours else 400, text=str(error))
+    except (RequestError, RuleError, view.AppError) as error:
         return web.Response(status=400, text=str(error))
     except web.RequestPayloadError as error:
         return web.Response(status=400, text=f"the body cannot be read: {error}")
@@ -82,7 +89,19 @@ async def state(request: web.Request) -> web.Response:
 
 
 async def services(request: web.Request) -> web.Response:
-    return _json(documents.services(request.app[ROUTER].store.rules))
+    store = request.app[ROUTER].store
+    if ticket := request.headers.get(_tickets.HEADER):
+        await store.catch_up(ticket)
+    return _json(documents.services(store.rules))
+
+
+async def _ticket(request: web.Request) -> web.Response:
+    """Return a new ticket. Writes with an earlier one are done by now, or never will be."""
+    _tickets.require_console(auth.login(request))
+    store = request.app[ROUTER].store
+    if not store.enabled:
+        return web.Response(status=404, text="a router without ZooKeeper has no rules, and so no tickets")
+    return _json({"ticket": await store.new_ticket()})
 
 
 async def save(request: web.Request) -> web.Response:
@@ -91,7 +110,7 @@ async def save(request: web.Request) -> web.Response:
     rule = rule_of(_decoded(await request.read()))
     auth.login(request).require([rule.app])
     await router.check_rule(rule.acl, rule.app)
-    await router.store.save(rule)
+    await router.store.save(rule, request.headers.get(_tickets.HEADER))
     return _json(rule.document())
 
 
@@ -101,7 +120,7 @@ async def delete(request: web.Request) -> web.Response:
         raise RequestError(EMPTY_ID)
     app = app_id(identity)
     auth.login(request).require([app])
-    await request.app[ROUTER].store.delete(app)
+    await request.app[ROUTER].store.delete(app, request.headers.get(_tickets.HEADER))
     return _json({})
 
 

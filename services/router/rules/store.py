@@ -22,6 +22,7 @@ from kazoo.retry import KazooRetry
 from kazoo.security import CREATOR_ALL_ACL, OPEN_ACL_UNSAFE
 
 from services.common.zookeeper import client, restore_mark
+from services.router.rules._tickets import Tickets
 from services.router.rules.codec import Rule, app_id, decode, decode_owners, encode, encode_owners, node_name
 from services.router.rules.kept import Kept, Memory, Tree
 
@@ -115,6 +116,8 @@ class RuleStore:
         self._stale: set[str] = set()
         self._reading = asyncio.Lock()
         self._client: Any = connect(hosts, ca_file, login, self._on_state) if hosts else None
+        self._tickets = Tickets(self._client, f"{self._path.rstrip('/')}-ticket", CALL_SECONDS)
+        self._read_after: str | None = None  # the ticket after which all rules were read
 
     @property
     def connected(self) -> bool:
@@ -141,16 +144,30 @@ class RuleStore:
         finally:
             await stop(self._client)
 
-    async def save(self, rule: Rule) -> None:
-        """Create or replace the rule, then read the rules again. Raises StoreError."""
-        await self._write(self._save, rule)
+    async def new_ticket(self) -> str:
+        """Return a ticket, which voids the earlier one at all edges. Raises StoreError."""
+        self._require_writable()
+        return await call(self._client, self._tickets.issue)
+
+    async def catch_up(self, ticket: str) -> None:
+        """Make `rules` show all that any edge wrote before this ticket. Raises StoreError."""
+        if self.enabled and (ticket != self._read_after or self.last_error):
+            await call(self._client, lambda: answer(self._client.sync_async(self._path)))
+            await self._try_refresh(everything=True)  # the watches may not have been called yet
+            if self.last_error:
+                raise StoreError(self.last_error)
+            self._read_after = ticket
+
+    async def save(self, rule: Rule, ticket: str | None = None) -> None:
+        """Create or replace the rule, then read the rules again. Raises StoreError and VoidError."""
+        await self._write(self._save, rule, ticket)
         self._kept.forget(rule.app)
         self._publish(self.owners)
 
-    async def delete(self, app: str) -> None:
-        """Delete the rule of the application. Raises StoreError, also when it has none."""
+    async def delete(self, app: str, ticket: str | None = None) -> None:
+        """Delete the rule of the application. Raises StoreError, also when it has none, and VoidError."""
         app = app_id(app)
-        await self._write(self._discard if app in self.memory.apps else self._delete, app)
+        await self._write(self._discard if app in self.memory.apps else self._delete, app, ticket)
         self._kept.forget(app)
         self._publish(self.owners)
 
@@ -167,17 +184,22 @@ class RuleStore:
             raise StoreError(f"zk: {len(owners)} owners do not fit into one node")
         await self._write(self._save_owners, data)
 
-    async def _write(self, work: Callable[[Any], None], what: object) -> None:
+    def _require_writable(self) -> None:
         if self._client is None:
             raise StoreError("zk: no servers are configured")
         if self._tree.loading:
             raise StoreError("zk: a restore is not complete; try again after it")
-        await call(self._client, lambda: work(what))
+
+    async def _write(self, work: Callable[..., None], *what: object) -> None:
+        self._require_writable()
+        await call(self._client, lambda: work(*what))
         await self._try_refresh()
 
-    async def _try_refresh(self) -> None:
+    async def _try_refresh(self, *, everything: bool = False) -> None:
         try:
             async with self._reading:
+                if everything:
+                    self._stale |= set(self._children)
                 self._tree = await call(self._client, self._read)
                 self._kept.follow(self._tree, {rule.app: rule for rule in self._children.values()})
         except StoreError as error:
@@ -261,26 +283,29 @@ class RuleStore:
             else:
                 answer(self._client.set_async(self._owners_path, data, version=self._owners_version))
 
-    def _save(self, rule: Rule) -> None:
+    def _save(self, rule: Rule, ticket: str | None) -> None:
         node, data = self._join(node_name(rule.app)), encode(rule)
         answer(self._client.ensure_path_async(self._path))
         try:
             # The tree opens while this router still runs, for a switch to Bamboo. That fails on a rule it cannot read.
             is_open = answer(self._client.get_acls_async(self._path))[0] == OPEN_ACL_UNSAFE
-            answer(self._client.create_async(node, data, acl=OPEN_ACL_UNSAFE if is_open else None))
+            with self._tickets.transaction(ticket) as transaction:
+                transaction.create(node, data, acl=OPEN_ACL_UNSAFE if is_open else None)
         except NodeExistsError:
             if answer(self._client.get_async(node))[0] == data:
                 return  # the node's time is the age of this claim
-            answer(self._client.set_async(node, data))
-            answer(self._client.set_async(self._path, b""))  # so that Bamboo's own instances notice
+            with self._tickets.transaction(ticket) as transaction:
+                transaction.set_data(node, data)
+                transaction.set_data(self._path, b"")  # so that Bamboo's own instances notice
         self._stale.add(node_name(rule.app))
 
-    def _delete(self, app: str) -> None:
-        answer(self._client.delete_async(self._join(node_name(app))))
+    def _delete(self, app: str, ticket: str | None) -> None:
+        with self._tickets.transaction(ticket) as transaction:
+            transaction.delete(self._join(node_name(app)))
 
-    def _discard(self, app: str) -> None:
+    def _discard(self, app: str, ticket: str | None) -> None:
         with contextlib.suppress(NoNodeError):  # only the edges have a rule that ZooKeeper has lost
-            self._delete(app)
+            self._delete(app, ticket)
 
     def _join(self, name: str) -> str:
         return f"{self._path.rstrip('/')}/{name}"
@@ -291,6 +316,8 @@ class RuleStore:
         self._notify()
 
     def _on_child(self, event: Any) -> None:
+        if event.path is None:  # kazoo has dropped all watches with the connection
+            return  # `_on_state` has all rules read again
         self._notify(event.path.rsplit("/", 1)[1])
 
     def _on_owners(self, _event: Any) -> None:

@@ -7,6 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
 from services.scheduler import clock
+from services.scheduler.api._tickets import Tickets
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.changes import Changes
 from services.scheduler.api.fragments import Fragments
@@ -31,6 +32,9 @@ class Leadership(Protocol):
     def leader(self) -> str | None:
         """Return what the leader wrote."""
 
+    async def confirm(self) -> bool:
+        """Return whether ZooKeeper confirms that this scheduler leads."""
+
 
 class Context:
     """One per process. `core` exists while we lead. `abdicate` gives up the leadership."""
@@ -51,6 +55,7 @@ class Context:
         self.leadership = leadership
         self.logins = logins
         self.abdicate = abdicate
+        self.tickets = Tickets()
         self.started_at = clock.now()
         self.policy = Policy(
             default_role=settings.mesos_role,

@@ -9,7 +9,7 @@ import aiohttp
 from aiohttp import hdrs, web
 from multidict import CIMultiDict
 
-from services.common import daemon
+from services.common import _tickets, change_log, daemon
 from services.common.streams import next_bytes
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
@@ -86,9 +86,10 @@ class Proxy:
         body = await request.read()
         if request.headers.get(hdrs.CONTENT_ENCODING, "").lower() in _UNPACKED:
             del headers[hdrs.CONTENT_ENCODING]
+        once = (_tickets.send_once,) if _tickets.HEADER in headers and change_log.changes(request) else ()
         try:
             async with self._connect().request(
-                request.method, url, headers=headers, data=body or None, allow_redirects=False
+                request.method, url, headers=headers, data=body or None, allow_redirects=False, middlewares=once
             ) as answer:
                 return await self._pass_on(request, answer, via)
         except aiohttp.ServerTimeoutError as error:

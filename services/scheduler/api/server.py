@@ -9,7 +9,7 @@ from typing import Any
 from aiohttp import hdrs, web
 from aiohttp.web import RequestPayloadError
 
-from services.common import change_log, daemon, edge_report, http_server
+from services.common import _tickets, change_log, daemon, edge_report, http_server
 from services.common.links import PATH as LINKS
 from services.common.links import WAIT_SECONDS
 from services.common.rights import Denied
@@ -132,7 +132,8 @@ class Server:
             request[HEADERS][LEADER] = f"{request.scheme}://{context.settings.own_address}"
             recovery.require_store(context, request.path)
         handler, named = routes.find(request.method, request.path)
-        return await handler(context, request, **named)
+        async with context.tickets.admitted(request):
+            return await handler(context, request, **named)
 
     def _refused(self, request: web.Request, error: Exception) -> web.StreamResponse:
         """Return the answer for an error."""
@@ -147,6 +148,8 @@ class Server:
                 status, body = 409, {**body, "deployments": [{"id": each} for each in error.deployments]}
             case TooManyDeployments() | Denied():
                 status = 403
+            case _tickets.VoidError():
+                status = _tickets.VOID
             case DeploymentRefused():
                 status, body = 404, {**body, "details": []}
             case web.HTTPException():

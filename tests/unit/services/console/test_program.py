@@ -25,6 +25,9 @@ class Election:
         Election.terms += 1
         self.elected.set()
 
+    async def confirm(self) -> bool:
+        return not self.lost.done()
+
     async def abdicate(self) -> None:
         self.lost.set_result("abdicated")
 

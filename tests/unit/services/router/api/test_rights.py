@@ -30,10 +30,10 @@ class Store:
     def __init__(self) -> None:
         self.rules = {"/bank/web": Rule("/bank/web", {"Acl": "hdr(host) -i bank.example"})}
 
-    async def save(self, rule: Rule) -> None:
+    async def save(self, rule: Rule, _ticket: None) -> None:
         self.rules[rule.app] = rule
 
-    async def delete(self, app: str) -> None:
+    async def delete(self, app: str, _ticket: None) -> None:
         self.rules.pop(app, None)
 
 

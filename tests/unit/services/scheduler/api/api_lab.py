@@ -28,6 +28,10 @@ from services.scheduler.settings import Settings
 class Leadership:
     is_leader: bool = True
     leader: str | None = "127.0.0.1:8080"
+    is_replaced: bool = False  # and does not know it yet
+
+    async def confirm(self) -> bool:
+        return self.is_leader and not self.is_replaced
 
 
 @dataclass

@@ -68,7 +68,7 @@ CHANGES: list[tuple[str, str, Any]] = [
     ("DELETE", "/v2/groups/{}", None),
 ]
 OF_THE_SCHEDULER = {("DELETE", "/v2/leader"), ("POST", "/logging"), ("POST", "/v2/edges"), ("POST", "/v2/recovery")}
-WITH_OWN_TESTS = ("/v2/checks", "/v2/secrets", "/v2/runs", "/v2/drains", "/v2/links")  # in api/
+WITH_OWN_TESTS = ("/v2/checks", "/v2/secrets", "/v2/runs", "/v2/drains", "/v2/links", "/v2/tickets")  # in api/
 
 
 def _filled(value: Any, **words: str) -> Any:

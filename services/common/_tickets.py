@@ -1,0 +1,40 @@
+"""What the console, the scheduler and the router share about tickets.
+
+The leading console sends a ticket with its requests. A new ticket voids the earlier one. So a request that is still on
+its way has taken effect before the new ticket is answered, or it never does.
+"""
+
+from __future__ import annotations
+
+import aiohttp
+
+from services.common.rights import ANYONE, Denied, Login
+
+HEADER = "Utopia-Ticket"
+SCHEDULER_PATH = "/v2/tickets"
+ROUTER_PATH = "/api/tickets"
+VOID = 412  # the status for a request with a void ticket
+_LOGIN = "console"
+
+
+class VoidError(Exception):
+    """The ticket of a request is not the newest one."""
+
+    def __init__(self) -> None:
+        super().__init__(f"the ticket in the header {HEADER} is void, so nothing was changed; take a new one")
+
+
+def require_console(login: Login) -> None:
+    """Raise Denied for other logins, whose tickets would interrupt the console."""
+    if login is not ANYONE and login.name != _LOGIN:
+        raise Denied(f"the login {login.name} may not take tickets; only the login {_LOGIN} may")
+
+
+async def send_once(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> aiohttp.ClientResponse:
+    """Keep aiohttp from repeating PUT and DELETE after a broken connection. Both copies would have a valid ticket."""
+    try:
+        return await send(request)
+    except aiohttp.ClientConnectorError:  # nothing was sent
+        raise
+    except (aiohttp.ClientOSError, aiohttp.ServerDisconnectedError) as error:
+        raise aiohttp.ClientConnectionError(str(error)) from error
