@@ -6,6 +6,7 @@ So a story costs no imports and no start, and cannot depend on the stories befor
 import asyncio
 import json
 import os
+import select
 import signal
 import traceback
 
@@ -16,21 +17,46 @@ STORY_SECONDS = 900  # simulated, for its commands
 CPU_SECONDS = 60  # for one story; it only ends an endless loop
 
 
-def outcome(world, name, *, details):
-    """Return the result of a seed or scenario as a JSON document. `error`: the simulation itself has failed."""
+def outcomes(world, names, *, details, processes):
+    """Yield a JSON document for each seed or scenario, when it ends. `error`: the simulation itself has failed."""
+    running = {}  # by pipe: the story's name and process
+    for name in names:
+        reading, child = _fork(world, name, details)
+        running[reading] = name, child
+        if len(running) == processes:
+            yield _next_outcome(running)
+    while running:
+        yield _next_outcome(running)
+
+
+def _fork(world, name, details):
     reading, writing = os.pipe()
     if not (child := os.fork()):
         try:
+            os.close(reading)
             with os.fdopen(writing, "w") as pipe:
                 pipe.write(json.dumps(_play(world, name, details)))
+            os._exit(0)
         except Exception:
             traceback.print_exc()
         finally:
-            os._exit(0)
+            os._exit(1)
     os.close(writing)
+    return reading, child
+
+
+def _next_outcome(running):
+    """Wait until a story ends. If its process dies, only that story fails."""
+    reading = select.select(list(running), [], [])[0][0]
+    name, child = running.pop(reading)
     with os.fdopen(reading) as pipe:
-        result = json.load(pipe)
-    usage = os.wait4(child, 0)[2]
+        text = pipe.read()
+    _, status, usage = os.wait4(child, 0)
+    if status:
+        error = f"its process exited with status {os.waitstatus_to_exitcode(status)}"
+        result = {"name": name, "violations": [], "error": error, "story": "", "digest": 0, "reached": [], "seconds": 0}
+    else:
+        result = json.loads(text)
     return {**result, "cpu": usage.ru_utime + usage.ru_stime}
 
 

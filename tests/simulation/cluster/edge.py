@@ -1,6 +1,7 @@
 """Put the simulated HAProxy behind the real router, with steady requests of users."""
 
 import functools
+import os
 import re
 import time
 from pathlib import Path
@@ -60,10 +61,14 @@ class Edge(HAProxy):
         return answer
 
     def _load_state(self, load, path):
-        """Write the file only when a router starts. All runs share the folder."""
+        """Write the file only when a router starts. Stories that run at the same time share the folder."""
+        own = Path(f"{path}.{os.getpid()}")
         if self._saved:
-            Path(path).write_bytes(self._saved)
-        return load(path)
+            own.write_bytes(self._saved)
+        try:
+            return load(str(own))
+        finally:
+            own.unlink(missing_ok=True)
 
     def _request(self, head):
         found = self.reached(re.search(r"Host: (\S+)", head)[1])
