@@ -33,11 +33,12 @@ class FragileStore(Store):
 
     armed = False
 
-    async def replace(self, path, document, revision):
-        done = await super().replace(path, document, revision)
-        if self.armed and "/events/" in path and document.step != self.__dict__.get("step"):
-            self.step = document.step
-            raise CrashError
+    async def commit(self, writes, **options):
+        done = await super().commit(writes, **options)
+        for kind, path, _, document in writes:
+            if self.armed and kind == "set" and "/events/" in path and document.step != self.__dict__.get("step"):
+                self.step = document.step
+                raise CrashError
         return done
 
 

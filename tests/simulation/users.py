@@ -65,7 +65,7 @@ class User:
         body = {**body, "do": do, "why": self._tag()}
         command = await self._command(app, do, "POST", f"/v1/apps/{app}/deployments", body)
         if command.status == 201 and (self.follows or waits) and not command.answer.get("stops"):
-            command.end = await self._follow(app, command.answer["release"])
+            command.end = await self._follow(app, command.answer["release"], command.answer["id"])
         return command
 
     async def configure(self, app):
@@ -122,11 +122,12 @@ class User:
             world.story.reached.add(f"command {' '.join(do.split()[:2])}")
         return command
 
-    async def _follow(self, app, release):
+    async def _follow(self, app, release, job_id):
         """Return the end, or None if a canary waits or no console answers."""
+        path = f"/v1/apps/{app}/deployments/{release}/events?id={job_id}"
         for _ in range(20):
             try:
-                async with self._session.get(self._url(f"/v1/apps/{app}/deployments/{release}/events")) as response:
+                async with self._session.get(self._url(path)) as response:
                     async for line in response.content:
                         event = json.loads(line)
                         if "end" in event or "pause" in event or response.status == 404:

@@ -176,14 +176,15 @@ class Deployment:
 
     def followed(self, started: Json) -> int:
         """Follow the deployment in an answer of `started`, and return its exit status."""
+        job_id = started.get("id", "")  # a console of 0.4.0 sends none
         if started.get("stops"):
-            return self.follow(int(started["running"]["release"]), stops=True)
+            return self.follow(int(started["running"]["release"]), stops=True, job_id=job_id)
         release = int(started["release"])
         if self.detach:
             self.screen.line(f"The deployment of release {release} has started.")
             self.screen.lines(layout.steps("next: ", ["utopia status -w    watch it"]))
             return Exit.OK
-        return self.follow(release)
+        return self.follow(release, job_id=job_id)
 
     def _begun(self, request: Mapping[str, Any], away: AwayError) -> Json:
         """Return the deployment that has started although no answer came. Raise an error if there is none."""
@@ -195,7 +196,12 @@ class Deployment:
         running = plan["running"]
         is_alike = running and (plan.get("stops") or running["why"] == request.get("why", ""))  # CI shares one name
         if is_alike and running["by"] == self.console.environment.person:
-            return {"release": running["release"], "running": running, "stops": plan.get("stops")}
+            return {
+                "release": running["release"],
+                "id": running.get("id", ""),
+                "running": running,
+                "stops": plan.get("stops"),
+            }
         if plan["base"] == request.get("base"):
             raise away
         raise UtopiaError(
@@ -206,9 +212,11 @@ class Deployment:
             next_steps=["utopia status    shows whether the deployment has started"],
         ) from away
 
-    def follow(self, release: int, *, stops: bool = False, promotes: bool = False, after: int = 0) -> int:
+    def follow(
+        self, release: int, *, stops: bool = False, promotes: bool = False, after: int = 0, job_id: str = ""
+    ) -> int:
         """Show the events of a deployment, and return its exit status. `stops`: the aim is that it is rolled back."""
-        return _Follower(self, release, stops, promotes=promotes, after=after).run()
+        return _Follower(self, release, stops, promotes=promotes, after=after, job_id=job_id).run()
 
     def stop(self, release: int) -> int:
         """Stop the deployment of this release and no other. It is no error if the platform has been faster."""
@@ -219,7 +227,7 @@ class Deployment:
             self.screen.line(f"Nothing to stop: {what} was {found['result']}.")
             return Exit.OK
         self.screen.line(f"Stopping {what}.")
-        follower = _Follower(self, release, stops=True)
+        follower = _Follower(self, release, stops=True, job_id=found.get("id", ""))
         status = follower.run()
         if follower.went_live:
             raise UtopiaError(f"{what} went live before the stop", Exit.INVALID, next_steps=["utopia releases"])
@@ -266,7 +274,7 @@ class Deployment:
         if answer == "q":
             raise busy
         if answer == "f":
-            self.follow(int(plan["running"]["release"]))
+            self.follow(int(plan["running"]["release"]), job_id=plan["running"].get("id", ""))
         else:
             self.wait_for_end(time.monotonic() + 86400)
 
@@ -285,13 +293,21 @@ class _Follower:
     """Shows one deployment. The platform conducts it, so this can stop at any time."""
 
     def __init__(
-        self, deployment: Deployment, release: int, stops: bool, *, promotes: bool = False, after: int = 0
+        self,
+        deployment: Deployment,
+        release: int,
+        stops: bool,
+        *,
+        promotes: bool = False,
+        after: int = 0,
+        job_id: str = "",
     ) -> None:
         self._deployment, self._pauses = deployment, not (stops or promotes)
         self._screen, self._console = deployment.screen, deployment.console
         self._path = app_path(deployment.app, "deployments", release, "events")
         self._release, self._timeout = release, deployment.timeout
         self._stops, self._after = stops, after
+        self._which = {"id": job_id} if job_id else {}  # `scale` and `restart` share the number of their release
         self._clock = self._progress = ""
         self.went_live = False
         self._verdict_path = app_path(deployment.app, "releases", release, "verdict")
@@ -305,7 +321,9 @@ class _Follower:
 
     def _follow(self, deadline: float) -> int:
         try:
-            for document in follow(self._console, self._path, lambda: {"after": self._after}, patient=True):
+            for document in follow(
+                self._console, self._path, lambda: {"after": self._after, **self._which}, patient=True
+            ):
                 if document is LOST:
                     self._screen.gap()
                     self._screen.line(f"Connection lost. The deployment of release {self._release} continues.")
@@ -345,7 +363,7 @@ class _Follower:
         if not self._waits:
             return Exit.OK
         self._screen.line("Waiting for the verdict. `--no-verdict` does not wait.")
-        self._path, self._after, self._progress = self._verdict_path, 0, ""
+        self._path, self._after, self._progress, self._which = self._verdict_path, 0, "", {}
         return self._follow(deadline)
 
     def _event(self, document: Json) -> None:

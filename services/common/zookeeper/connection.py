@@ -19,11 +19,13 @@ from kazoo.retry import KazooRetry
 from kazoo.security import CREATOR_ALL_ACL
 
 from services.common.zookeeper import client
+from services.common.zookeeper._transactions import UnknownResultError, Write
 
 log = logging.getLogger(__name__)
 
 # Errors after a broken connection: the operation may have been done, or not.
 BROKEN = (exceptions.ConnectionLoss, exceptions.OperationTimeoutError, exceptions.SessionMovedError)
+_CONFLICTS = (exceptions.NodeExistsError, exceptions.NoNodeError, exceptions.BadVersionError)
 Operation = tuple[Literal["create", "set", "delete", "check"], str, bytes]
 
 
@@ -289,6 +291,39 @@ class Connection:
         """Delete a node without children, if it exists."""
         with contextlib.suppress(exceptions.NoNodeError):
             await self._repeat(lambda: self._client.delete_async(path))
+
+    async def commit(self, writes: Sequence[Write]) -> bool:
+        """Make all writes or none. Return False if a node is not as expected. Raise UnknownResultError.
+
+        This is repeated after a broken connection, so one of the writes must be unable to succeed twice.
+        """
+        attempts = 0
+
+        def send() -> Any:
+            nonlocal attempts
+            attempts += 1
+            transaction = self._client.transaction()
+            for kind, path, version, data in writes:
+                if kind == "create":
+                    transaction.create(path, data)
+                elif kind == "set":
+                    transaction.set_data(path, data, version)
+                elif kind == "delete":
+                    transaction.delete(path, version)
+                else:
+                    transaction.check(path, version)
+            return transaction.commit_async()
+
+        for result in await self._repeat(send):
+            if isinstance(result, _CONFLICTS):
+                if attempts > 1:
+                    raise UnknownResultError
+                return False
+            if isinstance(result, exceptions.NoAuthError):
+                raise AccessError("the login has no right to the nodes") from result
+            if isinstance(result, Exception) and not isinstance(result, exceptions.RolledBackError):
+                raise result
+        return True
 
     async def transact(self, operations: Sequence[Operation]) -> list[Any]:
         """Run all operations in one transaction or none. Return the result of each, including kazoo's exceptions. Raise

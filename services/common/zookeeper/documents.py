@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Any, Protocol, TypeVar
@@ -11,10 +11,12 @@ from typing import Any, Protocol, TypeVar
 import orjson
 
 from services.common import settings
+from services.common.zookeeper._transactions import UnknownResultError, Write
 from services.common.zookeeper.connection import AccessError, Connection, SessionLostError
 
 SECONDS = 2.5  # for one method, so that callers report an outage within 3 s
 MOST_BYTES = 512 * 1024
+_MOST_TOGETHER = 1000 * 1024  # ZooKeeper breaks the connection at a request of 1 MiB
 T = TypeVar("T")
 
 
@@ -99,6 +101,31 @@ class Documents:
         async with self._bounded(changing=True) as tree:
             await tree.delete(self._full(path))
 
+    async def commit(self, writes: Sequence[Write], *, proof: str = "") -> bool:
+        """Make all writes or none, and create their folders. Return False only if none was made.
+
+        One of them must be unable to succeed twice. `proof`: a document that only this transaction creates.
+        Without it, a lost answer is an error if the written documents have changed again.
+        """
+        packed = [each._replace(path=self._full(each.path), content=_packed(each.content)) for each in writes]
+        if (size := sum(len(each.content) for each in packed)) > _MOST_TOGETHER:
+            raise ValueError(f"documents of {size} bytes in one transaction: at most {_MOST_TOGETHER}")
+        async with self._bounded() as tree:
+            for folder in sorted({each.path.rpartition("/")[0] for each in packed if each.kind == "create"}):
+                if await tree.read(folder) is None:
+                    await tree.ensure(folder)
+        async with self._bounded(changing=True) as tree:
+            try:
+                return await (tree.commit(packed) if isinstance(tree, Connection) else _in_turn(tree, packed))
+            except UnknownResultError:
+                if proof:
+                    return await tree.read(self._full(proof)) is not None
+                stored = [each for each in packed if each.kind in ("create", "set")]
+                found = [await tree.read(each.path) for each in stored]
+                if stored and found == [(each.content, each.revision + 1) for each in stored]:
+                    return True
+                raise
+
     def _full(self, path: str) -> str:
         return f"{self._root}/{path}"
 
@@ -113,6 +140,8 @@ class Documents:
                 yield tree
         except TimeoutError as error:
             raise self.away(f"no answer within {SECONDS:g} s", changing=changing) from error
+        except UnknownResultError as error:
+            raise self.away("the connection broke before the answer", changing=True) from error
         except (SessionLostError, AccessError) as error:
             raise self.away(str(error), changing=changing) from error
 
@@ -121,6 +150,22 @@ def record(kind: type[T], document: dict[str, Any]) -> T:
     """Return the dataclass `kind` for a stored document. Ignore keys that a newer version of the program has added."""
     known = {key: value for key, value in document.items() if key in settings.field_types(kind)}
     return settings.parse(kind, known, f"a stored {kind.__name__}")
+
+
+async def _in_turn(tree: Tree, writes: Sequence[Write]) -> bool:
+    """Check all writes, then make them. Only ZooKeeper has transactions, and no other tree."""
+    for each in writes:
+        found = await tree.read(each.path)
+        if (found[1] if found else -1) != each.revision:
+            return False
+    for kind, path, revision, data in writes:
+        if kind == "delete":
+            await tree.delete(path)
+        elif kind != "check" and not await (
+            tree.create(path, data) if kind == "create" else tree.replace(path, data, revision)
+        ):
+            raise UnknownResultError
+    return True
 
 
 def _packed(document: Any) -> bytes:

@@ -124,7 +124,7 @@ async def events(request: web.Request) -> web.StreamResponse:
     """Send the events of a release's deployment, or of the one in progress."""
     release, after = request.match_info["release"], _number("after", request.query.get("after", "0"))
     number = None if release == "current" else int(release)
-    found = stream.events(request.app[CONSOLE], app_of(request), number, after)
+    found = stream.events(request.app[CONSOLE], app_of(request), number, after, job_id=request.query.get("id", ""))
     return await streams.send(request, private_logs.events(request, found))
 
 

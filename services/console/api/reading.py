@@ -93,7 +93,7 @@ async def releases(request: web.Request) -> web.Response:
             raise _invalid("diff", "two releases, for example 41,42", request.query["diff"])
         changes = await reports.differences(console, name, before, after)
         return web.json_response({"changes": shown(request, changes)})
-    found = await history.latest(console.store, name)
+    found = await history.shown(console.store, name, await history.latest(console.store, name))
     obstacles, current, serving = await asyncio.gather(
         way_back.obstacles(console, name, found),
         reports.current_release(console, name, found),

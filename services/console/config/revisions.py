@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from services.common.zookeeper._transactions import Write, put
 from services.console.errors import ConsoleError, Exit
 from services.console.records.documents import key, load
 from services.console.state.store import Store
@@ -55,11 +56,20 @@ async def add(store: Store, app: str, revision: Revision, through: int) -> None:
     Its number follows the newest one that the caller has read, and ZooKeeper creates a node only once.
     So of two changes that start from the same state, one fails.
     """
-    if not await store.create(f"{_folder(app)}/{revision.revision}", revision):
+    while not await store.commit(await adding(store, app, revision, through)):
+        continue
+
+
+async def adding(store: Store, app: str, revision: Revision, through: int) -> list[Write]:
+    """Return the writes of `add`. Raise ConsoleError if the number is taken."""
+    found = await numbers(store, app)
+    if revision.revision in found:
         raise overtaken(app)
-    for number in (await numbers(store, app))[:-KEPT]:
-        if number <= through:
-            await store.delete(f"{_folder(app)}/{number}")
+    writes = [put(f"{_folder(app)}/{revision.revision}", revision)]
+    for number in [*found, revision.revision][:-KEPT]:
+        if number <= through and (old := await store.get(path := f"{_folder(app)}/{number}")):
+            writes.append(Write("delete", path, old.revision))
+    return writes
 
 
 def overtaken(app: str) -> ConsoleError:

@@ -57,7 +57,10 @@ async def start(request: web.Request) -> web.StreamResponse:
     if found and not (wanted.kind.scales and found.admits_scaling):
         raise requests.in_progress(request.app[CONSOLE], name, found)
     plan, started = await deployments.begin(request, name, wanted)
-    raise web.HTTPSeeOther(f"/apps/{name}" + (f"/deployments/{plan['release']}" if started and plan["release"] else ""))
+    which = f"?id={plan['id']}" if started else ""  # `scale` and `restart` share the number of their release
+    raise web.HTTPSeeOther(
+        f"/apps/{name}" + (f"/deployments/{plan['release']}{which}" if started and plan["release"] else "")
+    )
 
 
 async def stopping(request: web.Request) -> web.Response:

@@ -116,7 +116,8 @@ def visible(request: web.Request, changes: Section) -> Section:
 
 async def _releases(console: Console, name: str, *, every: bool) -> list[Release]:
     """Return the latest releases, or all that are kept."""
-    return await (history.latest(console.store, name) if every else recent.read(console, name))
+    found = await (history.latest(console.store, name) if every else recent.read(console, name))
+    return await history.shown(console.store, name, found)
 
 
 async def _obstacles(console: Console, name: str, *, every: bool) -> dict[int, str]:

@@ -36,10 +36,10 @@ async def deployments(request: web.Request) -> web.Response:
 async def deployment(request: web.Request) -> web.Response:
     """Return the page of a release's deployment."""
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
-    number = int(request.match_info["release"])
+    number, job_id = int(request.match_info["release"]), request.query.get("id", "")
     top, events, record, job, changes = await asyncio.gather(
         standing.read(request),
-        sections.get(("events", name, number), lambda: stream.known(console, name, number)),
+        sections.get(("events", name, number, job_id), lambda: stream.known(console, name, number, job_id=job_id)),
         sections.get(("release", name, number), lambda: history.read(console.store, name, number)),
         sections.get(("job", name), lambda: running.job_of(console.store, name)),
         sections.get(("changes", name, number), lambda: reports.changes_of(console, name, number), every=CHANGES_EVERY),

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
-from services.console.records.documents import LIVE, Release, key, load
+from services.console.records import _receipts
+from services.console.records.documents import LIVE, NOT_STARTED, Release, key, load
 from services.console.state.store import Store
 
 KEPT = 100
@@ -14,6 +16,11 @@ KEPT = 100
 
 def _folder(app: str) -> str:
     return f"apps/{key(app)}/releases"
+
+
+def path(app: str, release: int) -> str:
+    """Return the path of a release's record."""
+    return f"{_folder(app)}/{release}"
 
 
 async def apps(store: Store) -> list[str]:
@@ -28,8 +35,19 @@ async def numbers(store: Store, app: str) -> list[int]:
 
 async def read(store: Store, app: str, release: int, *, newest: bool = False) -> Release | None:
     """Return one release. `newest`: also if another console has just stored it."""
-    found = await store.get(f"{_folder(app)}/{release}", newest=newest)
+    found = await store.get(path(app, release), newest=newest)
     return None if found is None else load(Release, found.document)
+
+
+async def shown(store: Store, app: str, releases: Iterable[Release]) -> list[Release]:
+    """Return the records for people. Up to 0.4.0, a console could store a record and never take the lock."""
+    return [replace(each, result=NOT_STARTED) if await _never_locked(store, app, each) else each for each in releases]
+
+
+async def _never_locked(store: Store, app: str, record: Release) -> bool:
+    if record.result or record.version or record.id in _receipts.holders(await store.get(_receipts.lock_path(app))):
+        return False
+    return await read(store, app, record.release) == record  # it may just have ended
 
 
 async def latest(store: Store, app: str, most: int = KEPT) -> list[Release]:
@@ -41,22 +59,21 @@ async def latest(store: Store, app: str, most: int = KEPT) -> list[Release]:
 async def create(store: Store, app: str, release: Release) -> Release:
     """Store a new release under the next free number, at least its own, and return it with this number."""
     number = release.release
-    while not await store.create(f"{_folder(app)}/{number}", made := replace(release, release=number)):
+    while not await store.create(path(app, number), made := replace(release, release=number)):
         number += 1
     return made
 
 
 async def change(store: Store, app: str, release: int, **fields: Any) -> None:
     """Change fields of a release, if it exists."""
-    path = f"{_folder(app)}/{release}"
-    while found := await store.get(path):
-        if await store.replace(path, {**found.document, **fields}, found.revision):
+    while found := await store.get(path(app, release)):
+        if await store.replace(path(app, release), {**found.document, **fields}, found.revision):
             return
 
 
 async def forget(store: Store, app: str, release: int) -> None:
     """Delete the record of a release that was never started."""
-    await store.delete(f"{_folder(app)}/{release}")
+    await store.delete(path(app, release))
 
 
 async def prune(store: Store, app: str) -> None:
@@ -70,5 +87,5 @@ async def prune(store: Store, app: str) -> None:
             found = [number, *(other for other in found if other != number)]
             break
     for number in found[KEPT:]:
-        await store.delete(f"{_folder(app)}/{number}")
-        await store.delete(f"apps/{key(app)}/events/{number}")
+        await store.delete(f"apps/{key(app)}/events/{number}")  # first: only the record leads the next attempt here
+        await store.delete(path(app, number))

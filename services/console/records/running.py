@@ -7,11 +7,12 @@ import time
 from dataclasses import asdict, dataclass, replace
 from typing import NamedTuple
 
-from services.console.records import canaries, journals
-from services.console.records.documents import Job, Json, key, load
+from services.common.zookeeper._transactions import Write, put
+from services.console.records import _receipts, canaries, journals
+from services.console.records.documents import Job, Json, load
 from services.console.state.store import Store
 
-FOLDER = "deployments"
+FOLDER = _receipts.LOCKS
 _MOST = 50  # deployments that are read at once
 
 
@@ -42,6 +43,7 @@ class Running:
         job = self.job
         seconds = round(time.time() - job.at, 1)
         found = {"release": job.release, "by": job.by, "why": job.why, "seconds": seconds, "text": self.text}
+        found["id"] = job.id
         return {**found, "canary": self.canary} if self.canary else found
 
 
@@ -59,18 +61,18 @@ async def apps(store: Store) -> list[str]:
 
 async def next_change(store: Store, app: str) -> asyncio.Future[None]:
     """Return what is done when a deployment of the application starts, ends, or gets another job."""
-    return await store.next_change(f"{FOLDER}/{key(app)}")
+    return await store.next_change(_receipts.lock_path(app))
 
 
 async def job_of(store: Store, app: str) -> Job | None:
     """Return the job of the deployment in progress, or None."""
-    found = await store.get(f"{FOLDER}/{key(app)}")
+    found = await store.get(_receipts.lock_path(app))
     return None if found is None else load(Job, found.document)
 
 
 async def read(store: Store, app: str) -> Running | None:
     """Return the deployment in progress, or None."""
-    found = await store.get(f"{FOLDER}/{key(app)}")
+    found = await store.get(_receipts.lock_path(app))
     if found is None:
         return None
     job = load(Job, found.document)
@@ -90,15 +92,33 @@ async def deployments(store: Store) -> Deployments:
 
 async def start(store: Store, job: Job) -> bool:
     """Lock the application for this deployment. The leader does the rest. Return False if another one is first."""
-    return await store.create(f"{FOLDER}/{key(job.app)}", job)
+    return await _start(store, job, beside=False)
 
 
 async def start_beside(store: Store, job: Job) -> bool:
     """Add a job that scales to the lock of a canary. Return False if that admits none now."""
+    return await _start(store, job, beside=True)
+
+
+async def _start(store: Store, job: Job, *, beside: bool) -> bool:
+    while writes := await locking(store, job, beside=beside):
+        if await store.commit(writes, proof=_receipts.path(job.app, job.id)):
+            return True
+    return await job_of(store, job.app) == job
+
+
+async def locking(store: Store, job: Job, *, beside: bool) -> list[Write]:
+    """Return the writes that give a job the lock. Return none if another one has it, or if this one has had it."""
+    lock, writes = await _receipts.opening(store, job)
+    if await store.get(_receipts.path(job.app, job.id)):
+        return []
+    path = _receipts.lock_path(job.app)
+    if not beside:
+        return [] if lock else [*writes, put(path, job)]
     found = await read(store, job.app)
     if found is None or not found.admits_scaling:
-        return False
-    return await change(store, found, replace(found.job, beside=asdict(job)))
+        return []
+    return [*writes, put(path, replace(found.job, beside=asdict(job)), found.revision)]
 
 
 async def stop(store: Store, running: Running, by: str) -> bool:
@@ -108,13 +128,18 @@ async def stop(store: Store, running: Running, by: str) -> bool:
 
 async def change(store: Store, running: Running, job: Job) -> bool:
     """Replace the job of a deployment. Return False if it changed meanwhile."""
-    return await store.replace(f"{FOLDER}/{key(job.app)}", job, running.revision)
+    if await _receipts.held(store, running.job) is None:
+        return False
+    return await store.commit([_receipts.guard(running.job), put(_receipts.lock_path(job.app), job, running.revision)])
 
 
 async def finish(store: Store, job: Job) -> None:
-    """Unlock the application. After a job beside a canary, the canary keeps the lock."""
-    while job.kind.scales and (found := await read(store, job.app)) and found.canary:
-        is_beside = found.job.beside is not None and found.job.beside["id"] == job.id
-        if not is_beside or await change(store, found, replace(found.job, beside=None)):
+    """Unlock the application, if this job has the lock. After a job beside a canary, the canary keeps the lock."""
+    path = _receipts.lock_path(job.app)
+    while lock := await _receipts.held(store, job):
+        if lock.document["id"] == job.id:
+            write = Write("delete", path, lock.revision)
+        else:
+            write = put(path, {**lock.document, "beside": None}, lock.revision)
+        if await store.commit([_receipts.closing(job), write]):
             return
-    await store.delete(f"{FOLDER}/{key(job.app)}")

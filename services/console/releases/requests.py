@@ -4,21 +4,23 @@ from __future__ import annotations
 
 import time
 import uuid
-from collections.abc import Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
+from services.console._rollout.first import first_journal
 from services.console.config import revisions
-from services.console.errors import ConsoleError, Exit, unchanged
+from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform.context import Console
-from services.console.records import autoscaled, history, journals, newer_secrets, running, specs
+from services.console.records import _receipts, autoscaled, history, newer_secrets, running, specs
 from services.console.records.addresses import address
 from services.console.records.changes import REVISION, Change
-from services.console.records.documents import LIVE, Job, Journal, Json, Release
+from services.console.records.documents import LIVE, Job, Journal, Json
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import canary_plan, databases, draft, previews, release_command
+from services.console.releases import _acceptance, canary_plan, databases, draft, previews
 from services.console.releases import plan as planning
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
@@ -35,57 +37,86 @@ class Started(NamedTuple):
     started: bool
 
 
-async def start(console: Console, app: str, request: Request, by: str, *, may_stop: bool = True) -> Started:
+async def start(
+    console: Console, app: str, request: Request, by: str, *, may_stop: bool = True, job_id: str = ""
+) -> Started:
     """Plan the request and start its deployment, if it changes anything. Raise ConsoleError and AwayError.
 
-    `may_stop`: a rollback stops a deployment in progress.
+    `may_stop`: a rollback stops a deployment in progress. `job_id`: see `launch`; such a request stops nothing.
     """
+    work = partial(_start, console, app, request, by, job_id, may_stop=may_stop and not job_id)
+    return await _once(console, app, job_id, work)
+
+
+async def _start(console: Console, app: str, request: Request, by: str, job_id: str, *, may_stop: bool) -> Started:
     request = replace(request, expected_secrets=(), left=None)
     plan = await planning.make(console, app, request, automatic=by == PLATFORM)
     async with previews.joined(console, plan.draft.spec):
-        is_database = request.kind.reads_file and databases.generated(plan.draft.spec)
-        if is_database and await databases.give_password(console, app, by):
-            plan = await planning.make(console, app, request)  # it names the new revision
+        if request.kind.reads_file and databases.generated(plan.draft.spec):
+            _check(console, plan)  # a refused database gets no password
+            if await databases.give_password(console, app, by):
+                plan = await planning.make(console, app, request)  # it names the new revision
         if plan.stops and may_stop and plan.facts.running:
             if request.base is not None and not request.base.endswith(plan.mark):
                 raise in_progress(console, app, plan.facts.running)  # it began after the client's plan
-            await stop(console, app, by, plan.facts.running.job.release)
-            return Started(planning.document(console, plan), True)
-        return await launch(console, plan, request, by)
+            stopped = await stop(console, app, by, plan.facts.running.job.release)
+            return Started({**planning.document(console, plan), "id": stopped.job.id}, True)
+        return await _launch(console, plan, request, by, None, job_id=job_id)
 
 
-async def launch(console: Console, plan: Plan, request: Request, by: str, first: Journal | None = None) -> Started:
+async def launch(
+    console: Console, plan: Plan, request: Request, by: str, first: Journal | None = None, *, job_id: str = ""
+) -> Started:
     """Start the deployment of a plan, if it changes anything. Raise ConsoleError and AwayError.
 
     `first`: the journal of a deployment that has steps of its own before the usual ones.
+    `job_id`: calls with the same id start at most one deployment, while it is among the application's last 50.
+    The later ones return `started`, with only `app`, `release` and `id` in the document.
     """
+    return await _once(
+        console, plan.facts.app, job_id, partial(_launch, console, plan, request, by, first, job_id=job_id)
+    )
+
+
+async def _once(console: Console, app: str, job_id: str, work: Callable[[], Awaitable[Started]]) -> Started:
+    """Start a job unless it has a receipt. Another console may start it meanwhile, which outdates the plan."""
+
+    async def earlier() -> Started | None:
+        found = await console.store.get(_receipts.path(app, job_id), newest=True) if job_id else None
+        return Started({"app": app, "release": found.document["release"], "id": job_id}, True) if found else None
+
+    try:
+        result = await earlier() or await work()
+    except ConsoleError as error:
+        if not isinstance(error, AwayError) and (other := await earlier()):
+            return other
+        raise
+    return result if result.started else await earlier() or result
+
+
+async def _launch(
+    console: Console, plan: Plan, request: Request, by: str, first: Journal | None, *, job_id: str
+) -> Started:
     app = plan.facts.app
     _check(console, plan)
-    if plan.revision:  # also if the live release has these values already: it may cancel a change that waits
-        await revisions.add(
-            console.store, app, replace(plan.revision, by=by, later=not plan.draft.changed), plan.config.through
-        )
+    revision = replace(plan.revision, by=by, later=not plan.draft.changed) if plan.revision else None
     if not plan.draft.changed:
+        if revision:  # the live release has these values already, but it may cancel a change that waits
+            await revisions.add(console.store, app, revision, plan.config.through)
         return Started(planning.document(console, plan), False)
-    job = replace(_job(console, plan, request, by), undoable=await _undoable(console, plan, request))
+    job = replace(_job(console, plan, request, by, job_id), undoable=await _undoable(console, plan, request))
     job = _with_workers(job, plan, request)
-    first = canary_plan.JOURNAL if plan.canary else first
+    first = canary_plan.JOURNAL if plan.canary else first or first_journal(job, plan.draft.spec)
     if plan.move:  # the settings stay, so there is nothing to watch or to roll back to
         job = replace(job, source=plan.move["from"], target=plan.move["to"], watch=0, undoable=False)
     if not request.kind.removes:
         job = replace(job, secrets=await newer_secrets.names(console, plan.facts))
     await _preserve(console, plan.facts)
     async with house.reserved(console, plan.ruling, job):
-        if plan.draft.definition is not None:
-            job = await _with_release(console, job, plan, plan.draft.definition)
-            await release_command.prepare(console, job, plan.draft.spec)
-            if first:
-                await journals.begin(console.store, job, replace(first, id=job.id))
-        if not await (running.start_beside if plan.beside else running.start)(console.store, job):
-            if job.makes_release:
-                await history.forget(console.store, app, job.release)
+        accepted = await _acceptance.accept(console.store, plan, job, first, revision)
+        if accepted is None:
             raise in_progress(console, app, await running.read(console.store, app))
-    return Started(planning.document(console, plan, job.release), True)
+    return Started({**planning.document(console, plan, accepted.release), "id": job.id}, True)
 
 
 async def stop(console: Console, app: str, by: str, release: int | None = None) -> Running:
@@ -146,7 +177,7 @@ def _check(console: Console, plan: Plan) -> None:
         )
 
 
-def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
+def _job(console: Console, plan: Plan, request: Request, by: str, job_id: str) -> Job:
     facts, drafted = plan.facts, plan.draft
     routes_before = facts.record.routes if facts.record else []
     rule = rule_routes(drafted.spec.application, drafted.routes) if drafted.spec else drafted.routes
@@ -154,7 +185,7 @@ def _job(console: Console, plan: Plan, request: Request, by: str) -> Job:
     differ = (drafted.routes, rule) != (routes_before, rule_before)
     changes_routes = request.kind.removes or (drafted.definition is not None and differ)
     return Job(
-        id=uuid.uuid4().hex,
+        id=job_id or uuid.uuid4().hex,
         app=facts.app,
         do=request.do,
         release=draft.next_release(facts) if drafted.definition else facts.release or 0,
@@ -226,22 +257,3 @@ async def _preserve(console: Console, facts: Facts) -> None:
     await specs.migrate(console, facts.app, facts.releases)
     if facts.record and facts.record.host != facts.data_host:
         await history.change(console.store, facts.app, facts.record.release, host=facts.data_host)
-
-
-async def _with_release(console: Console, job: Job, plan: Plan, definition: Json) -> Job:
-    """Store the record of the new release, and return the job with its final number."""
-    drafted = plan.draft
-    record = Release(
-        release=job.release,
-        id=job.id,
-        by=job.by,
-        why=job.why,
-        at=job.at,
-        do=job.do,
-        routes=drafted.routes,
-        patience=drafted.patience,
-        creates=not job.base,
-        **drafted.release,
-    )
-    number = (await history.create(console.store, job.app, record)).release
-    return job.as_release(number, draft.released(definition, number, job))

@@ -48,7 +48,12 @@ class FragileStore(Store):
 
     async def replace(self, path: str, document: Any, revision: int) -> bool:
         done = await super().replace(path, document, revision)
-        self.fuse.changed(stored="/events/" in path)
+        self.fuse.changed()
+        return done
+
+    async def commit(self, writes, **options):
+        done = await super().commit(writes, **options)
+        self.fuse.changed(stored=any("/events/" in each.path for each in writes))
         return done
 
     async def delete(self, path: str) -> None:

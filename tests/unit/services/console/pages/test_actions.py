@@ -87,7 +87,9 @@ async def with_canary(verdict: str) -> Console:
     made = Planning()
     await made.deploy()
     await made.deploy("", image="example/cart:2")
-    job: Job = replace(made.job, canary={"share": 10, "promote": "manual", "compare": 60, "url": "http://testers"})
+    job: Job = replace(
+        made.job, id="canary", canary={"share": 10, "promote": "manual", "compare": 60, "url": "http://testers"}
+    )
     numbers = {"old": {"requests": 1800, "failed": 0, "median_ms": 4.2}, "new": {"requests": 200, "failed": 1}}
     await running.start(made.console.store, job)
     state = {"stage": "waiting", "verdict": verdict, **numbers}
