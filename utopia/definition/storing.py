@@ -28,6 +28,8 @@ def record(kind: type[_T], document: Mapping[str, Any]) -> _T:
 
 def plain(value: Any) -> Any:
     """Return a value as JSON types. Fields that do not count for equality, such as line numbers, are left out."""
+    if value is None or type(value) in (str, int, float, bool):
+        return value
     if is_dataclass(value):
         return {item.name: plain(getattr(value, item.name)) for item in fields(value) if item.compare}
     if isinstance(value, Mapping):
@@ -37,6 +39,8 @@ def plain(value: Any) -> Any:
 
 def typed(hint: Any, value: Any) -> Any:
     """Return the result of `plain` in the type `hint` again."""
+    if not isinstance(value, (dict, list)):  # most values; inspecting their hints would take most of the time
+        return value
     is_union = typing.get_origin(hint) in (types.UnionType, typing.Union)
     for kind in typing.get_args(hint) if is_union else (hint,):
         origin, parts = typing.get_origin(kind), typing.get_args(kind)
