@@ -28,6 +28,7 @@ class Targets:
         self._admitted: set[Server] = set(admitted)
         self._before = {(server.task, server.port): server.address for server in self._admitted}
         self._seen: set[Server] = set()
+        self._withdrawn: set[str] = set()  # tasks that are listed, but not served
         self._work: dict[object, asyncio.Task[None]] = {}
         self._places = asyncio.Semaphore(TRIES_AT_ONCE)
 
@@ -37,6 +38,7 @@ class Targets:
         Without any, return those that are cut off from the control nodes. This edge may still reach them, and HAProxy's
         checks find out. They are only the last resort, because after a reload a dead one gets requests again.
         """
+        self._withdrawn.update(task.id for task in app.tasks if not task.served)
         served = self._servers(app, index, (task for task in app.tasks if task.served))
         return served or self._servers(app, index, (task for task in app.tasks if task.cut_off))
 
@@ -56,11 +58,13 @@ class Targets:
     def begin(self) -> None:
         """Call before a round of `servers`."""
         self._seen = set()
+        self._withdrawn = set()
         self.problems = {}
 
     def end(self) -> None:
         """Call after it. Forget addresses that no one requested in this round."""
-        self._admitted &= self._seen
+        # A new scheduler takes back a kill that was not stored. That task may be the only one, so it serves at once.
+        self._admitted = {each for each in self._admitted if each in self._seen or each.task in self._withdrawn}
 
     async def close(self) -> None:
         """Cancel the work that is under way."""

@@ -151,6 +151,7 @@ class Engine:
             bus,
             app_of,
             drain_seconds=settings.kill_drain_seconds,
+            stored=self.registry.flush,
             takeover=takeover,
             edges=self.edges,
             callers=self.feeds.using,

@@ -6,7 +6,7 @@ import asyncio
 import heapq
 import logging
 import math
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Awaitable, Callable, Collection, Iterable
 from dataclasses import dataclass
 
 from services.scheduler import clock
@@ -45,6 +45,7 @@ class Killer:
     """`run()` works until it is cancelled. It continues the kills of the former leader.
 
     `takeover`: routers listened to a former leader. `callers`: like `Edges.using`, for agents.
+    `stored` returns when all changes of instances are stored. No signal is sent before that.
     """
 
     def __init__(
@@ -60,6 +61,7 @@ class Killer:
         retry_seconds: float = 10.0,
         now: Callable[[], float] = clock.monotonic,
         callers: Callable[[Instance, float], list[str]] = lambda *_: [],
+        stored: Callable[[], Awaitable[None]] | None = None,
     ) -> None:
         self.killed = 0  # number of killed instances
         self._mesos = mesos
@@ -69,6 +71,7 @@ class Killer:
         self._drain_seconds = drain_seconds
         self._edges = edges or Edges()
         self._callers = callers
+        self._stored = stored
         self._retry = retry_seconds
         self._now = now
         self._kills: dict[str, _Kill] = {}
@@ -141,7 +144,7 @@ class Killer:
             await asyncio.gather(*futures)
 
     async def run(self) -> None:
-        """Send due kills until cancelled."""
+        """Send due kills until cancelled. Raise the store's errors."""
         while True:
             self._work.clear()
             await self._send_due()
@@ -150,9 +153,14 @@ class Killer:
 
     async def _send_due(self) -> None:
         while self._due and self._due[0][0] <= self._now():
-            some: list[tuple[Instance, _Kill]] = []
+            reached = []
             while self._due and self._due[0][0] <= self._now():
-                due, instance_id = heapq.heappop(self._due)
+                reached.append(heapq.heappop(self._due))
+            # The next leader gives the edges what is stored. That must not be this instance without its replacement.
+            if self._stored:
+                await self._stored()
+            some: list[tuple[Instance, _Kill]] = []
+            for due, instance_id in reached:
                 kill = self._kills.get(instance_id)
                 instance = self._registry.get(instance_id)
                 if (

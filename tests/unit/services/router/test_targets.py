@@ -9,10 +9,10 @@ from services.router.haproxy.model import Server
 from services.router.marathon import view
 
 
-def app(host, port, checks=True):
+def app(host, port, checks=True, state="TASK_RUNNING"):
     document = {
         "id": "/a",
-        "tasks": [{"id": "t", "host": host, "ports": [port], "healthCheckResults": [{"alive": True}]}],
+        "tasks": [{"id": "t", "host": host, "state": state, "ports": [port], "healthCheckResults": [{"alive": True}]}],
     }
     return view.app(view.trimmed({**document, "healthChecks": [{}] if checks else []}))
 
@@ -69,6 +69,16 @@ def test_a_task_without_health_checks_serves_when_it_accepts_connections():
         assert round_of(known, one) == ()
 
     play(scenario)
+
+
+def test_a_task_whose_kill_is_taken_back_serves_at_once():
+    server = Server("t", "127.0.0.1", 1)
+
+    async def scenario(known, changed):
+        assert round_of(known, app("127.0.0.1", 1, checks=False, state="TASK_KILLING")) == ()
+        assert round_of(known, app("127.0.0.1", 1, checks=False)) == (server,)
+
+    play(scenario, [server])
 
 
 def test_what_served_before_the_restart_serves_on():
