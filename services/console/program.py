@@ -96,6 +96,7 @@ async def _one_term(console: Console, connection: Connection, own_name: str) -> 
 async def _conduct(console: Console, election: Election) -> None:
     await election.elected.wait()
     console = _fenced.for_leader(console, election.confirm)
+    _fenced.TERM.set(election.confirm)
     try:
         async with asyncio.TaskGroup() as group:
             group.create_task(preview_end.run(console))

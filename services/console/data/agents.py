@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import socket
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
@@ -10,6 +11,7 @@ from dataclasses import dataclass
 
 import aiohttp
 
+from services.console.data import _tickets
 from services.console.platform import data_service
 from services.console.platform.service import Answer
 from services.console.settings import Settings
@@ -39,10 +41,9 @@ class Agents:
 
     async def request(self, method: str, host: str, path: str = "", query: Sequence[tuple[str, str]] = ()) -> Answer:
         """Return the answer: 200, or for one folder also 404 or 409. Raise AgentError."""
+        sending = _tickets.request(self.session, method, self.urls[host], f"/v1/data{path}", path[1:], params=query)
         try:
-            async with self.session.request(
-                method, f"{self.urls[host]}/v1/data{path}", params=query, allow_redirects=False
-            ) as response:
+            async with asyncio.timeout(self.session.timeout.total), sending as response:
                 answer = Answer(response.status, await response.json())
         except (aiohttp.ClientError, TimeoutError, ValueError) as error:
             raise AgentError(reason(error)) from error

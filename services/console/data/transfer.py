@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 import aiohttp
 import orjson
 
-from services.console.data import agents
+from services.console.data import _tickets, agents
 from services.console.data.agents import AgentError
 from services.console.errors import ConsoleError
 from services.console.records.documents import Json
@@ -43,7 +43,10 @@ class Hosts:
     app: str
 
     async def ask(self, method: str, host: str, path: str, seconds: float | None = None) -> Json:
-        """Return the answer of a host. Without `seconds`, it has time as long as it works."""
+        """Return the answer of a host. Without `seconds`, it has time as long as it works.
+
+        A change raises AwayError, and is not sent, if ZooKeeper does not confirm the term of the leader that asks.
+        """
         async with self._request(method, host, path, seconds=seconds) as response:
             return await _document(response)
 
@@ -86,13 +89,13 @@ class Hosts:
             raise AgentError(f"{host}: this console has no access to it: {error.cause}") from error
         if host not in urls:
             raise AgentError(f"{host}: it is no agent of this platform")
-        url = f"{urls[host]}/v1/moves/{self.app}/{path}"
+        path = f"/v1/moves/{self.app}/{path}"
         limits = aiohttp.ClientTimeout(sock_connect=CONNECT_SECONDS, sock_read=SILENT_SECONDS)
         try:
             async with (
                 asyncio.timeout(seconds),
                 aiohttp.ClientSession(timeout=limits) as session,
-                session.request(method, url, data=body, ssl=tls, allow_redirects=False) as response,
+                _tickets.request(session, method, urls[host], path, self.app, data=body, ssl=tls) as response,
             ):
                 await _check(response)
                 yield response

@@ -12,6 +12,7 @@ import logging
 import math
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
+from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
@@ -26,6 +27,7 @@ log = logging.getLogger(__name__)
 ASK_AGAIN_SECONDS = 60.0  # a service without tickets may be upgraded
 
 Confirm = Callable[[], Awaitable[bool]]
+TERM: ContextVar[Confirm | None] = ContextVar("term", default=None)  # in the leader's tasks, for requests to agents
 
 
 def for_leader(console: Console, confirm: Confirm) -> Console:
@@ -35,6 +37,16 @@ def for_leader(console: Console, confirm: Confirm) -> Console:
         marathon=Fenced(console.marathon, _tickets.SCHEDULER_PATH, confirm),
         router=Fenced(console.router, _tickets.ROUTER_PATH, confirm),
     )
+
+
+async def require_lead(confirm: Confirm) -> None:
+    """Raise AwayError unless the term still lasts."""
+    try:
+        leads = await asyncio.wait_for(confirm(), SECONDS)
+    except TimeoutError:
+        leads = False
+    if not leads:
+        raise AwayError("ZooKeeper", "it does not confirm that this console leads")
 
 
 class Fenced(Service):
@@ -77,12 +89,7 @@ class Fenced(Service):
     async def _renew(self) -> None:
         """Take the ticket first. If we still lead after that, the ticket of each later leader voids ours."""
         ticket = await self._take()
-        try:
-            leads = await asyncio.wait_for(self._confirm(), SECONDS)
-        except TimeoutError:
-            leads = False
-        if not leads:
-            raise AwayError("ZooKeeper", "it does not confirm that this console leads")
+        await require_lead(self._confirm)
         self._ticket, self._renew_at = ticket, math.inf if ticket else time.monotonic() + ASK_AGAIN_SECONDS
 
     async def _take(self) -> str:

@@ -3,9 +3,11 @@
 import asyncio
 import hashlib
 import time
+import uuid
 
 from aiohttp import web
 
+from services.common._tickets import HEADER, VOID
 from simulation.cluster.disk import RefusedError
 
 COPY_SECONDS = 1.5  # so that faults can hit a copy
@@ -24,6 +26,7 @@ class AgentService:
 
     def __init__(self, disk, mesos, load):
         self._disk, self._mesos, self._load, self._used = disk, mesos, load, {}
+        self._tickets = {}
         self.routes = [
             web.get("/v1/cpu", self._cpu),
             web.get("/v1/data", self._list),
@@ -49,14 +52,27 @@ class AgentService:
                 found["former" if label else "folders"].append(row)
         return web.json_response(found)
 
+    def _is_void(self, request, name):
+        """Spend the ticket of a request, if it is valid."""
+        app = name.partition("@")[0]
+        if HEADER in request.headers:
+            if request.headers[HEADER] != self._tickets.get(app):
+                return True
+            del self._tickets[app]
+        return False
+
     async def _delete(self, request):
         name = request.match_info["name"]
+        if self._is_void(request, name):
+            return web.json_response({"error": "void"}, status=VOID)
         if name not in self._disk.folders or self._disk.is_used(name):
             return web.json_response({"error": "not deleted"}, status=409 if name in self._disk.folders else 404)
         self._disk.delete(name)
         return web.json_response({"finished": True})
 
     async def _move(self, request):
+        if self._is_void(request, request.match_info["app"]):
+            return web.json_response({"error": "void"}, status=VOID)
         try:
             answer = await self._step(request, self._disk, request.match_info["app"])
         except RefusedError as error:
@@ -67,6 +83,9 @@ class AgentService:
         match request.method, *request.match_info["rest"].split("/"):
             case "GET", "room" | "size":
                 return {"exists": app in disk.folders, "bytes": 4096, "free": 2**40}
+            case "POST", "ticket":
+                self._tickets[app] = uuid.uuid4().hex
+                return {"ticket": self._tickets[app]}
             case "GET", "lost":
                 return {"lost": False}
             case "PUT", "hold", move:

@@ -12,6 +12,7 @@
     DELETE /copies           deletes all copies that did not
     PUT    /restored/COPY    as PUT /copies, also beside a folder. Returns {"inode", "sha256"}, the latter of the stream
     POST   /swap/COPY/INODE/TIME  {"kept"}: the copy replaces the held folder (data_swap.py). DELETE undoes this
+    POST   /ticket           {"ticket"} for the next change (_data_tickets.py). With a void one, the status is 412
 
 A former folder, TEAM/NAME@LABEL, can only be read. That needs no hold.
 The status is sent first, and then a space every few seconds. So slow work that fails ends with 200 and {"error"}.
@@ -33,6 +34,7 @@ from pathlib import Path
 from typing import Any
 
 from . import data_copies, data_folders, data_hold, data_loss, data_stream, data_swap, data_tree
+from ._data_tickets import Tickets
 from .data_folders import Folder
 from .values import Json
 
@@ -47,17 +49,30 @@ _SWAP = re.compile(PATH + r"/([^/@]+/[^/@]+)/swap/([0-9a-f]{32})/([0-9]{1,20})/(
 class Moves:
     """`used`: returns whether a container has the folder. `seconds`: for a quick answer."""
 
-    def __init__(self, http: BaseHTTPRequestHandler, root: Path, used: Callable[[Folder], bool], seconds: float):
+    def __init__(
+        self,
+        http: BaseHTTPRequestHandler,
+        root: Path,
+        used: Callable[[Folder], bool],
+        seconds: float,
+        tickets: Tickets | None = None,
+    ):
         self._http, self._root, self._used, self._seconds = http, root, used, seconds
+        self._tickets = tickets
 
     def answer(self) -> bool:
-        """Answer the request. Return False if it is none of the above. Raise OSError."""
+        """Answer the request. Return False if it is none of the above. Raise OSError and VoidError."""
         found = _REQUEST.fullmatch(self._http.path) or _SWAP.fullmatch(self._http.path)
         folder = data_folders.named(self._root, found[1]) if found else None
         if found is None or folder is None or (folder.label and self._http.command != "GET"):
             return False
         self._http.connection.settimeout(SILENT_SECONDS)
-        return self._swap(folder, found) if found.re is _SWAP else self._copy(folder, found)
+        tickets = self._tickets
+        if tickets and self._http.command == "POST" and self._http.path.endswith("/ticket"):
+            self._work(lambda: {"ticket": tickets.issue(folder)})
+            return True
+        with tickets.spent(folder) if tickets else contextlib.nullcontext():
+            return self._swap(folder, found) if found.re is _SWAP else self._copy(folder, found)
 
     def _copy(self, folder: Folder, found: re.Match[str]) -> bool:
         name, inode = found[3] or "", found[4] or ""

@@ -31,6 +31,7 @@ from typing import Any
 from urllib.parse import parse_qs
 
 from . import data_backups, data_folders, data_loss, data_moves, docker_cpu, exec_docker, exec_request, forward_session
+from ._data_tickets import HEADER, VOID, Tickets, VoidError
 from .data_folders import Folder
 from .docker_client import Daemon
 from .exec_request import RefusedError
@@ -115,6 +116,8 @@ class _Handler(BaseHTTPRequestHandler):
             return
         try:
             (self._backup if is_backup else self._move if self.path.startswith(f"{data_moves.PATH}/") else work)()
+        except VoidError as error:
+            self._answer(VOID, {"error": str(error)})
         except OSError as error:
             if not self._answered:
                 self._answer(500, {"error": str(error)})
@@ -149,28 +152,35 @@ class _Handler(BaseHTTPRequestHandler):
         folder = data_folders.named(Path(self._settings.root), self.path.removeprefix(f"{PATH}/"))
         if folder is None:
             self._answer(400, {"error": f"expected {PATH}/TEAM/NAME"})
-        elif not folder.parts():
+            return
+        with self._tickets().spent(folder):
+            exists = bool(folder.parts())
+            if exists and _used(folder, _mounted(self._settings.docker_socket)):
+                self._answer(409, {"error": "a container uses the folder"})
+                return
             data_loss.forget(folder)
-            self._answer(404, {"error": "there is no such folder"})
-        elif _used(folder, _mounted(self._settings.docker_socket)):
-            self._answer(409, {"error": "a container uses the folder"})
-        else:
-            data_loss.forget(folder)
-            with ThreadPoolExecutor(1) as pool:
-                erasing = pool.submit(folder.erase, folder.withdraw())
-                try:
-                    erasing.result(WORK_SECONDS)
-                except TimeoutError:
-                    self._answer(200, {"finished": False})
-                    erasing.result()
-                else:
-                    self._answer(200, {"finished": True})
+            if not exists:
+                self._answer(404, {"error": "there is no such folder"})
+                return
+            withdrawn = folder.withdraw()
+        with ThreadPoolExecutor(1) as pool:
+            erasing = pool.submit(folder.erase, withdrawn)
+            try:
+                erasing.result(WORK_SECONDS)
+            except TimeoutError:
+                self._answer(200, {"finished": False})
+                erasing.result()
+            else:
+                self._answer(200, {"finished": True})
+
+    def _tickets(self) -> Tickets:
+        return Tickets(Path(self._settings.locks), self.headers.get(HEADER))
 
     def _move(self) -> None:
         def used(folder: Folder) -> bool:
             return _used(folder, _mounted(self._settings.docker_socket))
 
-        if not data_moves.Moves(self, Path(self._settings.root), used, WORK_SECONDS).answer():
+        if not data_moves.Moves(self, Path(self._settings.root), used, WORK_SECONDS, self._tickets()).answer():
             self._answer(400, {"error": f"expected a request below {data_moves.PATH}/TEAM/NAME"})
 
     def _backup(self) -> None:
