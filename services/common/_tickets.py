@@ -8,13 +8,10 @@ from __future__ import annotations
 
 import aiohttp
 
-from services.common.rights import ANYONE, Denied, Login
-
 HEADER = "Utopia-Ticket"
 SCHEDULER_PATH = "/v2/tickets"
 ROUTER_PATH = "/api/tickets"
 VOID = 412  # the status for a request with a void ticket
-_LOGIN = "console"
 
 
 class VoidError(Exception):
@@ -22,12 +19,6 @@ class VoidError(Exception):
 
     def __init__(self) -> None:
         super().__init__(f"the ticket in the header {HEADER} is void, so nothing was changed; take a new one")
-
-
-def require_console(login: Login) -> None:
-    """Raise Denied for other logins, whose tickets would interrupt the console."""
-    if login is not ANYONE and login.name != _LOGIN:
-        raise Denied(f"the login {login.name} may not take tickets; only the login {_LOGIN} may")
 
 
 async def send_once(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> aiohttp.ClientResponse:

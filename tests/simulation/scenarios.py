@@ -166,3 +166,6 @@ async def refused_release_leaves_journal(world):
 @scenario
 async def router_watch_without_path(world):
     world.faults.elect_zookeeper(1)
+
+
+import simulation.late_requests  # noqa: E402, F401 - it adds its scenarios

@@ -97,7 +97,7 @@ async def services(request: web.Request) -> web.Response:
 
 async def _ticket(request: web.Request) -> web.Response:
     """Return a new ticket. Writes with an earlier one are done by now, or never will be."""
-    _tickets.require_console(auth.login(request))
+    auth.login(request).require(["/"])
     store = request.app[ROUTER].store
     if not store.enabled:
         return web.Response(status=404, text="a router without ZooKeeper has no rules, and so no tickets")

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from aiohttp import web
 
 from services.common import change_log
-from services.common._tickets import HEADER, SCHEDULER_PATH, VoidError, require_console
-from services.scheduler.api import answers, auth
+from services.common._tickets import HEADER, SCHEDULER_PATH, VoidError
+from services.scheduler.api import answers
 from services.scheduler.api.answers import Refusal
 
 if TYPE_CHECKING:
@@ -50,9 +50,8 @@ class Tickets:
             ended.set()
 
 
-async def post(context: Context, request: web.Request) -> web.StreamResponse:
-    """Return a new ticket."""
-    require_console(request[auth.LOGIN])
+async def post(context: Context, _request: web.Request) -> web.StreamResponse:
+    """Return a new ticket. The server has checked that the login may change all applications."""
     ticket = await context.tickets.issue()
     if not await context.leadership.confirm():  # a former leader cannot void the ticket of its successor
         raise Refusal(503, "Could not determine the current leader")

@@ -82,6 +82,19 @@ def run(body: Callable[[], Awaitable[None]]) -> None:
     asyncio.run(asyncio.wait_for(body(), 300))  # type: ignore[arg-type]
 
 
+def test_only_the_present_leader_is_confirmed(own_zookeeper: Any, tree: Callable[[], str]) -> None:
+    async def body() -> None:
+        async with member(own_zookeeper, tree()) as one, member(own_zookeeper, tree(), "b:1") as two:
+            assert (await one.election.confirm(), await two.election.confirm()) == (True, False)
+            one.election._task.cancel()  # as in a frozen process
+            await two.connection.delete(one.election.node)
+            await two.election.elected.wait()
+            assert one.election.is_leader
+            assert (await one.election.confirm(), await two.election.confirm()) == (False, True)
+
+    run(body)
+
+
 def test_everything_comes_back(own_zookeeper: Any, tree: Callable[[], str]) -> None:
     async def body() -> None:
         running, gone = instance(), instance("/other")

@@ -61,7 +61,7 @@ class Daemon:
 def start(story):
     """Write the settings into the working folder, and return the daemons by host."""
     http_server._Door = _Door
-    Path("login").write_text(f"console:{PASSWORD}\nrouter:{PASSWORD}")
+    Path("login").write_text(f"router:{PASSWORD}")
     Path("password").write_text(PASSWORD)
     Path("secrets-key").write_text(SECRETS_KEY.hex())
     _file("agents", {host: f"http://{host}:5052" for host in AGENTS})

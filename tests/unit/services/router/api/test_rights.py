@@ -27,11 +27,16 @@ LOGINS = {
 class Store:
     """The rules, in memory."""
 
+    enabled = True
+
     def __init__(self) -> None:
         self.rules = {"/bank/web": Rule("/bank/web", {"Acl": "hdr(host) -i bank.example"})}
 
     async def save(self, rule: Rule, _ticket: None) -> None:
         self.rules[rule.app] = rule
+
+    async def new_ticket(self) -> str:
+        return "1"
 
     async def delete(self, app: str, _ticket: None) -> None:
         self.rules.pop(app, None)
@@ -106,6 +111,11 @@ def test_rules_belong_to_groups(
 def test_variables_are_for_their_own_group(user: str, seen: dict[str, str], tmp_path: Path) -> None:
     _, text, _ = ask(tmp_path, user, "GET", "/api/state")
     assert {app["Id"]: app["Env"]["KEY"] for app in server.orjson.loads(text)["Apps"]} == seen
+
+
+@pytest.mark.parametrize(("user", "status"), [("operator", 200), ("shop", 403), ("reader", 403), ("nobody", 401)])
+def test_a_ticket_needs_the_right_to_all_rules(user: str, status: int, tmp_path: Path) -> None:
+    assert ask(tmp_path, user, "POST", "/api/tickets")[0] == status
 
 
 def test_wrong_rights_are_named() -> None:

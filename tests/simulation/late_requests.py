@@ -1,0 +1,50 @@
+"""Scenarios in which a request or a write arrives when its sender has gone on, or no longer leads."""
+
+import asyncio
+from functools import partial
+
+from simulation.scenarios import scenario, succeeds
+from simulation.workload import FILES
+from simulation.world import CART, WORKER
+
+
+async def _late_route(world, pattern):
+    world.faults.at(pattern, partial(world.faults.delay, seconds=30))
+    await succeeds(world.ana.deploy(CART, "good-2", routes=["old.example.com"]))
+    await succeeds(world.ana.deploy(CART, "good-3", routes=["new.example.com"]))
+    await world.faults.heal()
+    await asyncio.sleep(2)
+    assert world.faults.past
+    assert world.edge.reached("new.example.com")
+    assert not world.edge.reached("old.example.com")
+
+
+@scenario
+async def late_request_changes_route(world):
+    await _late_route(world, r"console-. > edge POST /api/services")
+
+
+@scenario
+async def late_write_changes_route(world):
+    await _late_route(world, r"edge > zookeeper .*/state/.*cart")
+
+
+@scenario
+async def lost_answer_repeats_change(world):
+    world.faults.at(r"console-. < \S+ PUT /v2/apps/shop/cart", world.faults.lose)
+    await succeeds(world.ana.deploy(CART, "good-2", **WORKER))
+    assert world.faults.past
+
+
+@scenario
+async def late_swap_follows_its_undo(world):
+    """The swap arrives while the failed restore still has its hold and its copy."""
+    await succeeds(world.ana.deploy(FILES, "good", data="/data"))
+    await world.ana.back_up(FILES)
+    (disk,) = (each for each in world.disks.values() if FILES in each.folders)
+    before = disk.folders[FILES]
+    world.faults.at(r"console-. > \S+ POST \S+/swap/", partial(world.faults.delay, seconds=130))
+    world.faults.at(r"console-. > \S+ DELETE \S+/hold/", partial(world.faults.delay, seconds=20))
+    command = await world.ana.change(FILES, "restore")
+    await world.faults.heal()
+    assert (disk.folders[FILES] is before) == (command.end["status"] != 0)
