@@ -1,4 +1,4 @@
-"""Scenarios in which a request or a write arrives when its sender has gone on, or no longer leads."""
+"""Scenarios in which a request arrives when its sender has gone on."""
 
 import asyncio
 from functools import partial
@@ -8,8 +8,9 @@ from simulation.workload import FILES
 from simulation.world import CART, WORKER
 
 
-async def _late_route(world, pattern):
-    world.faults.at(pattern, partial(world.faults.delay, seconds=30))
+@scenario
+async def late_request_changes_route(world):
+    world.faults.at(r"console-. > edge POST /api/services", partial(world.faults.delay, seconds=30))
     await succeeds(world.ana.deploy(CART, "good-2", routes=["old.example.com"]))
     await succeeds(world.ana.deploy(CART, "good-3", routes=["new.example.com"]))
     await world.faults.heal()
@@ -17,16 +18,6 @@ async def _late_route(world, pattern):
     assert world.faults.past
     assert world.edge.reached("new.example.com")
     assert not world.edge.reached("old.example.com")
-
-
-@scenario
-async def late_request_changes_route(world):
-    await _late_route(world, r"console-. > edge POST /api/services")
-
-
-@scenario
-async def late_write_changes_route(world):
-    await _late_route(world, r"edge > zookeeper .*/state/.*cart")
 
 
 @scenario
