@@ -205,21 +205,50 @@ class Connection:
             return None
         return bytes(data), int(stat.version)
 
-    async def create(self, path: str, data: bytes) -> bool:
-        """Create a node. Return False if another client created it. Its data must be unique for that."""
+    async def _answered(self, path: str, ask: Callable[[], Any]) -> bool:
+        """Send a write once. Return False if the connection broke: then the next read shows its effect, if any."""
+        await self._wait_connected()
         try:
-            await self._repeat(lambda: self._client.create_async(path, data))
-        except exceptions.NodeExistsError:  # perhaps by our own request, before the connection broke
+            await self._result(ask())
+        except BROKEN:
+            self._connected.clear()
+            await self._settle()
+            await self.sync(path)
+            return False
+        return True
+
+    async def _creation(self, path: str) -> int | None:
+        """Return the transaction that created a node. Its version cannot identify it: each new node has version 0."""
+        stat = await self._repeat(lambda: self._client.exists_async(path))
+        return None if stat is None else int(stat.czxid)
+
+    async def create(self, path: str, data: bytes) -> bool:
+        """Create a node. Return False if another client created it. Its data must be unique for that.
+
+        Raise UnknownResultError.
+        """
+        try:
+            while not await self._answered(path, lambda: self._client.create_async(path, data)):
+                if (found := await self.get(path)) == data:
+                    break
+                if found is not None:
+                    raise UnknownResultError
+        except exceptions.NodeExistsError:  # perhaps by an earlier call that got no answer
             return await self.get(path) == data
         return True
 
     async def replace(self, path: str, data: bytes, version: int) -> bool:
-        """Replace the data of a node. Return False if the node is gone or has another version."""
+        """Replace the data of a node. Return False if it is gone or has another version. Raise UnknownResultError."""
+        creation = await self._creation(path)
         try:
-            await self._repeat(lambda: self._client.set_async(path, data, version))
+            while not await self._answered(path, lambda: self._client.set_async(path, data, version)):
+                if (found := await self.read(path)) == (data, version + 1):
+                    break
+                if found is None or found[1] != version or await self._creation(path) != creation:
+                    raise UnknownResultError
         except exceptions.NoNodeError:
             return False
-        except exceptions.BadVersionError:  # perhaps by our own request, before the connection broke
+        except exceptions.BadVersionError:  # perhaps by an earlier call that got no answer
             return await self.read(path) == (data, version + 1)
         return True
 
@@ -288,9 +317,13 @@ class Connection:
         return str(await self._result(made))
 
     async def delete(self, path: str) -> None:
-        """Delete a node without children, if it exists."""
+        """Delete a node without children, if it exists. After a lost answer, a newer node of that name stays."""
+        await self.sync(path)
+        creation = await self._creation(path)
         with contextlib.suppress(exceptions.NoNodeError):
-            await self._repeat(lambda: self._client.delete_async(path))
+            while not await self._answered(path, lambda: self._client.delete_async(path)):
+                if await self._creation(path) != creation:
+                    return
 
     async def commit(self, writes: Sequence[Write]) -> bool:
         """Make all writes or none. Return False if a node is not as expected. Raise UnknownResultError.
