@@ -32,4 +32,4 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     screen.json({"promoted": found})
     screen.line(f"Promoting release {found['release']} of {app} on {console.environment.name}.")
     deployment = Deployment(screen=screen, console=console, app=app, timeout=args.timeout, verdict=args.verdict)
-    return deployment.follow(found["release"], after=found["after"], promotes=True)
+    return deployment.follow(found["release"], after=found["after"], promotes=True, job_id=found.get("id", ""))

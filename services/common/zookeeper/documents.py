@@ -113,6 +113,9 @@ class Documents:
         async with self._bounded() as tree:
             for folder in sorted({each.path.rpartition("/")[0] for each in packed if each.kind == "create"}):
                 if await tree.read(folder) is None:
+                    await tree.sync(folder)
+                    if not await _are_current(tree, packed):  # a late write must not bring deleted folders back
+                        return False
                     await tree.ensure(folder)
         async with self._bounded(changing=True) as tree:
             try:
@@ -152,12 +155,15 @@ def record(kind: type[T], document: dict[str, Any]) -> T:
     return settings.parse(kind, known, f"a stored {kind.__name__}")
 
 
+async def _are_current(tree: Tree, writes: Sequence[Write]) -> bool:
+    found = [await tree.read(each.path) for each in writes]
+    return [each[1] if each else -1 for each in found] == [each.revision for each in writes]
+
+
 async def _in_turn(tree: Tree, writes: Sequence[Write]) -> bool:
     """Check all writes, then make them. Only ZooKeeper has transactions, and no other tree."""
-    for each in writes:
-        found = await tree.read(each.path)
-        if (found[1] if found else -1) != each.revision:
-            return False
+    if not await _are_current(tree, writes):
+        return False
     for kind, path, revision, data in writes:
         if kind == "delete":
             await tree.delete(path)

@@ -43,19 +43,20 @@ LATE = {
 
 
 @pytest.mark.parametrize("start", [running.start, older_start])
-@pytest.mark.parametrize("is_renewed", [False, True], ids=["next change", "next preview"])
+@pytest.mark.parametrize("then", ["next change", "next preview", "deleted preview"])
 @pytest.mark.parametrize("frozen", ["before its reads", "before its write"])
 @pytest.mark.parametrize("call", LATE)
-def test_a_former_leader_changes_nothing(call, frozen, is_renewed, start):
+def test_a_former_leader_changes_nothing(call, frozen, then, start):
     tree, expected = Tree(), {}
     store, former = small_console(tree).store, small_console(tree).store
 
     async def go_on():
         await end(store, "a")
-        if is_renewed:
-            tree.nodes.clear()
-        await running.start(store, job("b"))
-        await begin(store, "b")
+        if then != "next change":
+            tree.nodes = {path: node for path, node in tree.nodes.items() if "shop:cart" not in path}
+        if then != "deleted preview":
+            await running.start(store, job("b"))
+            await begin(store, "b")
         expected.update(tree.nodes)
 
     async def commit(writes):
