@@ -116,9 +116,10 @@ async def former_leader_changes_application(world):
 @scenario
 async def repeated_unlock_drops_next_change(world):
     _consoles(world, ana=1, ben=1)
-    world.faults.at(f"< zookeeper .*delete {_LOCK}", world.faults.lose)
+    world.faults.at(rf"< zookeeper multi \S+/receipts/\S+ {_LOCK}", world.faults.lose)
     await succeeds(world.ana.change(CART, "scale", instances=3))
-    await world.ben.deploy(CART, "good-2")
+    assert world.faults.past
+    await succeeds(world.ben.deploy(CART, "good-2"))
 
 
 @scenario

@@ -7,7 +7,7 @@ from simulation.cluster.daemons import AGENTS, CONSOLES, EDGE, SCHEDULERS
 # Messages, and how many of them may pass first.
 _MOMENTS = (
     (r"console-. . zookeeper \w+ /utopia/(apps|deployments|watches|config|previews)", 24),
-    (r"console-. . zookeeper \w+ /utopia/(deployments|watches)", 4),
+    (r"console-. . zookeeper \w+ .*/utopia/(deployments|watches)", 4),
     (r"console-. . scheduler-. \w+ /v2/(?!checks)", 5),
     (r"console-. . (edge \w+ /api/services|agent-|scheduler-. \w+ /v2/(?!checks))", 12),
     (r"scheduler-. . zookeeper", 24),

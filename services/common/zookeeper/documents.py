@@ -11,12 +11,11 @@ from typing import Any, Protocol, TypeVar
 import orjson
 
 from services.common import settings
-from services.common.zookeeper._transactions import UnknownResultError, Write
+from services.common.zookeeper._transactions import UnknownResultError, Write, fit
 from services.common.zookeeper.connection import AccessError, Connection, SessionLostError
 
 SECONDS = 2.5  # for one method, so that callers report an outage within 3 s
 MOST_BYTES = 512 * 1024
-_MOST_TOGETHER = 1000 * 1024  # ZooKeeper breaks the connection at a request of 1 MiB
 T = TypeVar("T")
 
 
@@ -108,8 +107,8 @@ class Documents:
         Without it, a lost answer is an error if the written documents have changed again.
         """
         packed = [each._replace(path=self._full(each.path), content=_packed(each.content)) for each in writes]
-        if (size := sum(len(each.content) for each in packed)) > _MOST_TOGETHER:
-            raise ValueError(f"documents of {size} bytes in one transaction: at most {_MOST_TOGETHER}")
+        if not fit(writes):
+            raise ValueError("these documents are too large for one transaction")
         async with self._bounded() as tree:
             for folder in sorted({each.path.rpartition("/")[0] for each in packed if each.kind == "create"}):
                 if await tree.read(folder) is None:

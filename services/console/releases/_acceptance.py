@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from services.common.zookeeper._transactions import Write, put
+from services.common.zookeeper._transactions import Write, fit, put
 from services.console.config import revisions
 from services.console.config.revisions import Revision
 from services.console.records import _receipts, history, journals, running
@@ -26,6 +26,9 @@ async def accept(store: Store, plan: Plan, job: Job, first: Journal | None, revi
         if not writes:
             return None
         release = await _release(store, plan, job, first) if job.makes_release else []
+        if revision and not fit([*config, *release, *writes]):  # without its release, this revision has no effect
+            await revisions.add(store, app, revision, plan.config.through)
+            revision, config = None, []
         if await store.commit([*config, *release, *writes], proof=_receipts.path(app, job.id)):
             return job
 

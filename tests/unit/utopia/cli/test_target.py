@@ -122,5 +122,5 @@ def test_advice_does_not_lead_to_the_live_secret(option, capsys):
 @pytest.mark.parametrize(("ended", "status"), [(21, 0), (22, 22), (0, 3)])
 def test_a_stop_succeeds_only_if_the_release_is_gone(ended, status, console):
     path, end = "/v1/apps/shop/cart/deployments/3", {"n": 1, "at": 0, "end": {"status": ended, "text": ""}}
-    console.script = [{f"DELETE {path}": {"release": 3}}, {f"GET {path}/events": [end]}]
+    console.script = [{f"DELETE {path}": {"release": 3, "id": "a"}}, {f"GET {path}/events?id=a": [end]}]
     assert cli.main(["rollback", "--stop", "3"]) == status

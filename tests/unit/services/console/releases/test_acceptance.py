@@ -62,3 +62,11 @@ def test_the_first_journal_replaces_one_that_an_older_console_has_left():
     run(requests.start(console, APP, REQUESTS[0], "dev1", job_id="a"))
     journal = run(journals.of_release(console.store, APP, 2))
     assert (journal.id, journal.step) == ("a", "release command")
+
+
+def test_a_config_near_the_size_limit_starts():
+    console = (platform := Planning()).console
+    run(platform.do("deploy", file=f"name: cart\nteam: shop\nimage: a:1\nconfig: {{A: {'😀' * 90_000}}}"))
+    config = {f"TEXT_{number}": "x" * 20_000 for number in range(6)}
+    assert run(requests.start(console, APP, Request(do="config", config=config), "dev1")).started
+    assert run(console.store.get("config/shop:cart/1")).document["new"] == config
