@@ -1,4 +1,4 @@
-"""Keep the module paths, functions and classes of 0.2.0. Nothing of them is loaded until it is asked for."""
+"""Keep the module paths, functions and classes of releases. Nothing of them is loaded until it is asked for."""
 
 from __future__ import annotations
 
@@ -9,10 +9,16 @@ _RECORDS = (
     *("changes", "compare", "documents", "facts", "failures"),
     *("history", "journals", "progress", "recent", "running"),
 )
+_CONDUCTING = "older._conducting"
+_CONDUCTORS = (
+    *(f"releases.{name}" for name in ("canary", "conductor", "crew", "deployment", "interrupted", "recorder", "waits")),
+    *(f"data.{name}" for name in ("move", "move_end", "restore", "restore_end")),
+)
 MOVED = {
     f"{__package__}.{old}": f"{__package__}.{new}"
     for old, new in (
         *((f"releases.{name}", f"records.{name}") for name in _RECORDS),
+        *((name, _CONDUCTING) for name in _CONDUCTORS),
         ("api.errors", "failed_requests"),
         ("api.login", "login"),
         ("api.pages", "older.plain_pages"),
@@ -28,6 +34,7 @@ NAMES = {
         ("api.about", "install", "pages.start:install"),
         ("api.welcome", "form", "pages.start:invitation"),
         ("api.welcome", "submitted", "pages.start:accepted"),
+        ("releases.release_command", "advance", f"{_CONDUCTING}:advance"),
         ("explain.reports", "day", f"{_DAY}:day"),
         *(("explain.trends", name, f"{_DAY}:{name}") for name in ("STEP", "Trend", "of_day")),
         *(("pages.charts", name, f"{_DAY}:{name}") for name in ("HEIGHT", "WIDTH", "BARS", "Bar", "bars", "limit")),

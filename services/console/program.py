@@ -14,14 +14,14 @@ from services.common.settings import address, secret
 from services.common.zookeeper.connection import Connection
 from services.common.zookeeper.election import Election
 from services.common.zookeeper.sessions import Sessions
+from services.console._rollout import conductor
 from services.console.autoscaling import loop as autoscaling
-from services.console.data import preview_end, restore
+from services.console.data import preview_end
 from services.console.errors import AwayError
 from services.console.platform import _fenced
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.records import running
-from services.console.releases import conductor
 from services.console.server import application
 from services.console.settings import Settings
 from services.console.state.store import Store
@@ -102,7 +102,7 @@ async def _conduct(console: Console, election: Election) -> None:
             group.create_task(preview_end.run(console))
             group.create_task(courier.run(console))
             group.create_task(autoscaling.run(console))
-            await conductor.run(console, restore.begin)
+            await conductor.run(console)
     except Exception:
         log.exception("the conductor failed; another console leads")
 

@@ -12,11 +12,12 @@ from utopia_mesos.data_folders import Folder
 
 from labs.console_lab import HOST, utopia_yaml
 from services.common.zookeeper.connection import Connection
-from services.console.data import move_plan, restore, restore_plan
+from services.console._rollout import conductor
+from services.console.data import move_plan, restore_plan
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.records import data_hosts
-from services.console.releases import conductor, requests, stream
+from services.console.releases import requests, stream
 from services.console.releases.request import Request
 from services.console.state.store import Store
 
@@ -65,7 +66,7 @@ class Case:
         urls = (f"{HOST}:{lab.scheduler.port}", f"{HOST}:{lab.router.port}", lab.mesos.address)
         services = [Service(url, [f"http://{url}"], login=login) for url in urls]
         console = Console(replace(SETTINGS, **self.settings), store, *services)
-        work = asyncio.create_task(conductor.run(console, restore.begin))
+        work = asyncio.create_task(conductor.run(console))
         try:
             start = {"move": move_plan.start, "restore": restore_plan.start}.get(request.do, requests.start)
             started = await start(console, self.app, request, "dev1")

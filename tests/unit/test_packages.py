@@ -54,6 +54,7 @@ CONSOLE_LAYERS = (
         "api",
         "company",
         "exec",
+        "_rollout",
         "data",
         "autoscaling",
         "releases",

@@ -1,1 +1,1 @@
-"""The state machine that conducts every change."""
+"""Conduct every change of an application with one state machine: observe, decide, apply."""

@@ -1,22 +1,14 @@
-"""Define the steps of a move, and what its journal keeps between them.
-
-PREPARING  check the room, hold the folder, wait for the runs. The instance still serves
-STOPPING   scale to 0, until no container has the folder
-COPYING    copy and verify. The next leader starts this step again
-SWITCHING  the copy becomes the folder. The steps of a deployment follow, on the stopped application
-SETTLING   for each result: end the hold, and record the new host, or start on the old one again
-"""
+"""Define what the journal of a move or restore keeps between its steps."""
 
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
+from services.console.records._steps import COPYING, HOLDING, PREPARING, SETTLING, STOPPING, SWITCHING
 from services.console.records.documents import Journal, Json, load
 
-PREPARING, STOPPING, COPYING = "move: preparing", "move: stopping", "move: copying"
-SWITCHING, SETTLING = "move: switching", "move: settling"
-HOLDING = "move: holding"  # only in a restore, whose order restore.py describes
+__all__ = ["COPYING", "FIRST", "HOLDING", "PREPARING", "SETTLING", "STOPPING", "SWITCHING", "State"]
 # An older console takes an unknown step for the end of a rollback. It then reports this, and moves nothing.
 FIRST = Journal(
     id="",

@@ -9,7 +9,6 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
-from services.console._rollout.first import first_journal
 from services.console.config import revisions
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform.context import Console
@@ -22,6 +21,7 @@ from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
 from services.console.releases import _acceptance, canary_plan, databases, draft, previews
 from services.console.releases import plan as planning
+from services.console.releases._first_journal import first_journal
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import checks, house, way_back

@@ -135,12 +135,10 @@ async def _replaced_instances(console: Console, watch: Watch, app: App) -> bool:
 
 async def _roll_back(console: Console, watch: Watch, record: Release, app: App | None, now: float) -> Json | None:
     """Start the rollback, or return the verdict if it is over or impossible."""
-    why = f"release {watch.release} failed after it was live"
-    for each in await history.latest(console.store, watch.app):
-        if (each.by, each.why) == (PLATFORM, why) and each.result:  # without a result, it never got the lock
-            if each.result == LIVE:
-                return verdicts.rolled_back(watch, each.release, data=await _data(console, watch.app, record, each))
-            return verdicts.not_rolled_back(watch, f"the return to release {watch.previous} has failed")
+    if copy := await _rollback_of(console, watch):
+        if copy.result == LIVE:
+            return verdicts.rolled_back(watch, copy.release, data=await _data(console, watch.app, record, copy))
+        return verdicts.not_rolled_back(watch, f"the return to release {watch.previous} has failed")
     if app is None or not _runs(app, watch):
         return verdicts.not_rolled_back(watch, "it was replaced, stopped or removed in the meantime")
     # The watch of the previous release may have ended after this one began.
@@ -148,11 +146,20 @@ async def _roll_back(console: Console, watch: Watch, record: Release, app: App |
         return verdicts.not_rolled_back(watch, stays)
     if now > watch.until + LATE:
         return verdicts.not_rolled_back(watch, "the rollback could not start in time")
-    return await _start_rollback(console, watch, app, why)
+    return await _start_rollback(console, watch, app)
 
 
-async def _start_rollback(console: Console, watch: Watch, app: App, why: str) -> Json | None:
+async def _rollback_of(console: Console, watch: Watch) -> Release | None:
+    """Return the platform's later copy of the previous release, if its deployment has ended."""
+    releases = await history.latest(console.store, watch.app)
+    origin = next((each.copy_of or each.release for each in releases if each.release == watch.previous), None)
+    later = (each for each in reversed(releases) if each.release > watch.release and each.result)
+    return next((each for each in later if (each.by, each.copy_of) == (PLATFORM, origin)), None)
+
+
+async def _start_rollback(console: Console, watch: Watch, app: App) -> Json | None:
     """Return the verdict if the rollback is refused."""
+    why = f"release {watch.release} failed after it was live"
     request = Request(do="rollback", release=watch.previous, why=why, base=app.version)
     try:
         started = await requests.start(console, watch.app, request, PLATFORM, may_stop=False)

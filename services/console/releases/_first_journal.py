@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from services.console.records import _steps
 from services.console.records.documents import Job, Journal
 from services.console.records.spec import Spec
 
@@ -15,4 +16,4 @@ _OLDER = {
 def first_journal(job: Job, spec: Spec | None) -> Journal | None:
     """Return the journal of a change that starts with its release command, or None."""
     is_due = job.makes_release and job.kind.new_settings and spec is not None and spec.application.release is not None
-    return Journal(id=job.id, step="release command", failure=_OLDER) if is_due else None
+    return Journal(id=job.id, step=_steps.COMMAND, failure=_OLDER) if is_due else None

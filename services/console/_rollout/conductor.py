@@ -8,17 +8,15 @@ import logging
 import time
 from collections.abc import Awaitable, Callable
 
+from services.console._rollout.machine import Machine
 from services.console.errors import AwayError
 from services.console.platform import recovery
 from services.console.platform.context import Console
 from services.console.platform.endings import Endings
-from services.console.records import running, watches
+from services.console.records import _steps, running, watches
 from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
-from services.console.releases import handover, interrupted, watching
-from services.console.releases.canary import Canary
-from services.console.releases.deployment import Deployment
-from services.console.releases.recorder import Recorder
+from services.console.releases import handover, watching
 from services.console.runs import scheduler
 
 log = logging.getLogger(__name__)
@@ -28,16 +26,10 @@ LOOK_SECONDS = 1.0  # between checks of one deployment or watch, unless ZooKeepe
 _LEAST_SECONDS = 0.05  # from one check to the next, however many changes they report
 _LOG_SECONDS = 1.5  # for the last lines of a crashed instance to reach the log index, which has no events
 
-Begin = Callable[[Console, Job], Awaitable[tuple[Recorder, Deployment]]]
+Begin = Callable[[Console, Job], Awaitable[Machine]]
 
 
-async def begin_deployment(console: Console, job: Job) -> tuple[Recorder, Deployment]:
-    """Return the record of a job, and what conducts it. Raise AwayError and ReplacedError."""
-    recorder = await Recorder.begin(console, job)
-    return recorder, (Canary if job.canary else Deployment)(console, recorder)
-
-
-async def run(console: Console, begin: Begin = begin_deployment) -> None:
+async def run(console: Console, begin: Begin = Machine.begin) -> None:
     """Find new deployments and those of the former leader, until cancelled."""
     tasks: dict[str, asyncio.Task[None]] = {}
     endings = Endings()
@@ -72,43 +64,43 @@ async def run(console: Console, begin: Begin = begin_deployment) -> None:
 
 async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -> None:
     """Advance one deployment to its end. An error ends this attempt; the next one continues from the stored state."""
-    recorder: Recorder | None = None
-    deployment: Deployment | None = None
-    while recorder is None or not recorder.over:
-        try:
-            began = time.monotonic()
-            changes = [endings.next(app), await running.next_change(console.store, app)]
-            found = await running.read(console.store, app)
-            if found is None:
+    machine: Machine | None = None
+    async with contextlib.AsyncExitStack() as closing:
+        while machine is None or not machine.over:
+            try:
+                began = time.monotonic()
+                changes = [endings.next(app), await running.next_change(console.store, app)]
+                found = await running.read(console.store, app)
+                if found is None or (machine and machine.job.id != found.job.id):
+                    return
+                mark = await recovery.restored(console)
+                restored = mark.backup if mark and found.job.at < mark.at else ""
+                if not restored and await handover.take(console, found):
+                    continue
+                if machine is None:
+                    machine = await begin(console, found.job)
+                    closing.push_async_callback(machine.close)
+                machine.job, machine.restored = found.job, restored  # a person may have stopped it
+                step = _steps.of(machine.journal)
+                await machine.advance()
+                # The original Marathon keeps its moment to show what it has accepted.
+                goes_on = _steps.of(machine.journal) != step and console.settings.scheduler == scheduler.OURS
+                if not (machine.over or goes_on):
+                    await _pause([*changes, *machine.work], began, LOOK_SECONDS)
+            except AwayError as error:
+                log.warning("%s: the deployment waits: %s: %s", app, error, "; ".join(error.lines))
+                if machine:
+                    with contextlib.suppress(AwayError, ReplacedError):  # the next check finds them again
+                        await machine.wait(error)
+                await asyncio.sleep(LOOK_SECONDS)
+            except ReplacedError:
+                log.warning("%s: another console conducts this deployment", app)
+                await asyncio.sleep(LOOK_SECONDS)
                 return
-            if (mark := await recovery.restored(console)) and found.job.at < mark.at:
-                await interrupted.end(console, found.job, mark)
+            except Exception:
+                log.exception("%s: the deployment cannot go on", app)
+                await asyncio.sleep(10 * LOOK_SECONDS)
                 return
-            if await handover.take(console, found):
-                continue
-            if recorder is None or deployment is None or recorder.job.id != found.job.id:
-                recorder, deployment = await begin(console, found.job)
-            recorder.job = found.job  # a person may have stopped it
-            step = recorder.journal.step
-            await deployment.advance()
-            # The original Marathon keeps its moment to show what it has accepted.
-            goes_on = recorder.journal.step != step and console.settings.scheduler == scheduler.OURS
-            if not (recorder.over or goes_on):
-                await _pause(changes, began, LOOK_SECONDS)
-        except AwayError as error:
-            log.warning("%s: the deployment waits: %s: %s", app, error, "; ".join(error.lines))
-            if deployment:
-                with contextlib.suppress(AwayError, ReplacedError):  # the next check finds them again
-                    await deployment.wait(error)
-            await asyncio.sleep(LOOK_SECONDS)
-        except ReplacedError:
-            log.warning("%s: another console conducts this deployment", app)
-            await asyncio.sleep(LOOK_SECONDS)
-            return
-        except Exception:
-            log.exception("%s: the deployment cannot go on", app)
-            await asyncio.sleep(10 * LOOK_SECONDS)
-            return
 
 
 async def _pause(changes: list[asyncio.Future[None]], began: float, seconds: float) -> None:

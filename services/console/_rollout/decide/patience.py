@@ -1,0 +1,39 @@
+"""Wait for a rollback or a removal in the scheduler, but not forever."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import replace
+
+from services.console._rollout import questions
+from services.console._rollout.decide import ending, parts
+from services.console._rollout.decide.turn import Turn
+from services.console._rollout.snapshot import Part
+from services.console.phrases import exact_duration
+from services.console.records import documents, progress
+from services.console.releases import ends
+
+BACK_SECONDS = 120.0  # that a rollback may take at least without progress
+
+
+def wait(turn: Turn, part: Part, what: str) -> None:
+    """Give up if the deployment of a part makes no progress."""
+    journal, app, patience = turn.journal, part.app, max(turn.job.patience, BACK_SECONDS)
+    before = progress.start(journal.progress if turn.count(f"waits for {part.id}") > 1 else {})
+    seconds, before = progress.elapsed(before, turn.now), replace(before, at=turn.now)
+    if app is None:  # its last instances stop
+        now = replace(before, waited=before.waited + seconds)
+    else:
+        now = progress.look(
+            app, before, version=app.version, seconds=seconds, patience=math.inf, replaces=True
+        ).progress
+    turn.remember(progress=progress.document(now))
+    if now.waited < patience:
+        return
+    allowed = patience + turn.get(questions.StopSeconds())
+    if progress.overdue(app, now, allowed, parts.settings(turn, app) if app else None):
+        failure = journal.failure or {"cause": "", "advice": ""}
+        reason = f"{what} makes no progress for {exact_duration(patience)} (`update.patience`)"
+        left = next(iter(parts.deployments(turn, part)), journal.back or journal.deployment)
+        end = ends.not_rolled_back(turn.job, failure["cause"], failure["advice"], reason)
+        ending.end(turn, documents.FAILED, end, left)
