@@ -1,4 +1,4 @@
-"""Play seeds and scenarios. The exit status is 1 if one has a violation that no known fault explains."""
+"""Play seeds and scenarios. The exit status is 1 if one has a violation."""
 
 import argparse
 import contextlib
@@ -29,7 +29,7 @@ def main():
     summary = _Summary(len(names))
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         for each in _outcomes(names, options):
-            each["failed"] = bool(each["error"]) or not all(one["known"] for one in each["violations"])
+            each["failed"] = bool(each["error"] or each["violations"])
             summary.add(each)
             if options.json:
                 print(json.dumps(each), flush=True)
@@ -68,7 +68,7 @@ def _outcomes(names, options):
 
 def _reason(outcome):
     """Return the first cause of a failure in one line."""
-    found = [f"{one['kind']}: {one['app']} {one['detail']}" for one in outcome["violations"] if not one["known"]]
+    found = [f"{one['kind']}: {one['app']} {one['detail']}" for one in outcome["violations"]]
     return " ".join((found[0] if found else outcome["error"].splitlines()[-1]).split())
 
 
@@ -85,7 +85,7 @@ class _Summary:
         self._seconds += each["seconds"]
         self._cpu += each["cpu"]
         self._reached.update(each["reached"])
-        kinds = {f"known: {one['known']}" if one["known"] else f"NEW: {one['kind']}" for one in each["violations"]}
+        kinds = {one["kind"] for one in each["violations"]}
         for kind in kinds | ({"ERROR"} if each["error"] else set()):
             self._found.setdefault(kind, []).append(each["name"])
         if self._played % PROGRESS_STORIES == 0 and self._played < self._total:

@@ -1,9 +1,11 @@
 """Disturb the world, now or at a certain message. Every fault heals by itself."""
 
 import asyncio
+import contextvars
 import re
 from typing import NamedTuple
 
+from services.scheduler.policy import refusals
 from simulation.cluster.mesos import EXITED
 
 
@@ -25,7 +27,19 @@ class Faults:
         """Call `action` with the next message whose text matches, after `skip` such messages."""
         self._traps.append([re.compile(pattern), action, skip])
 
+    def at_step(self, step, action):
+        """Call `action` with the next change that has stored this step, before its console knows that."""
+        context, observers = contextvars.copy_context(), self._world.ledger.on_step
+
+        def entered(change):
+            if change.step == step:
+                observers.remove(entered)
+                self._world.loop.call_soon(action, change, context=context)
+
+        observers.append(entered)
+
     async def heal(self):
+        self._world.ledger.on_step.clear()
         self._traps.clear()
         await asyncio.sleep(max((each.until for each in self.past), default=0) - self._world.loop.now)
 
@@ -36,6 +50,12 @@ class Faults:
     def lose(self, message):
         self._note("lost message", message.text)
         message.lose()
+
+    def refuse_definitions(self, seconds):
+        """Let the schedulers' policy forbid each new definition, as if an operator had changed it since the plan."""
+        self._note("refusal", "schedulers", seconds)
+        self._world.loop.call_later(seconds, setattr, refusals, "_check", refusals._check)
+        refusals._check = lambda _app, _may, _user, problems: problems.add("/container", "the policy forbids it")
 
     def repeat_statuses(self, seconds):
         self._note("repeated statuses", "mesos", seconds)

@@ -1,10 +1,9 @@
 """Follow each change through the stored data, from the moment that it has the lock until it returns the lock."""
 
 import re
-from collections import defaultdict
 from dataclasses import dataclass, field
 
-from simulation.stored import CONSOLE, DEFINITIONS, LOCKS, RULES, owner
+from simulation.stored import CONSOLE, DEFINITIONS, LOCKS, owner
 
 _JOURNAL = re.compile(rf"{CONSOLE}/apps/[^/]+/events/\d+")
 
@@ -30,7 +29,7 @@ class Change:
 
     @property
     def step(self):
-        stage = self.journal.get("canary", {}).get("stage") if self.journal.get("step") == "canary" else ""
+        stage = self.journal.get("canary", {}).get("stage", "starting") if self.journal.get("step") == "canary" else ""
         return f"canary {stage}" if stage else self.journal.get("step", "accepted")
 
     def __str__(self):
@@ -38,14 +37,10 @@ class Change:
 
 
 class Ledger:
-    """`changes`: by id. The functions in `on_begin` and `on_end` get a Change.
-
-    By application, `steps` has the times of all steps, and `writes` those of new definitions and rules.
-    """
+    """`changes`: by id. The functions in `on_begin`, `on_step` and `on_end` get a Change."""
 
     def __init__(self, loop, story, stored):
-        self.changes, self.on_begin, self.on_end = {}, [], []
-        self.steps, self.writes = defaultdict(list), defaultdict(list)
+        self.changes, self.on_begin, self.on_step, self.on_end = {}, [], [], []
         self._loop, self._story, self._stored = loop, story, stored
         self._early = {}  # journals that were stored before their lock
         stored.tree.observers.append(self._written)
@@ -60,8 +55,6 @@ class Ledger:
     def _written(self, event, path):
         if event == "CHILD":
             return
-        if path.rpartition("/")[0] in (DEFINITIONS, RULES):
-            self.writes[owner(path)].append(self._loop.now)
         if path.startswith(f"{LOCKS}/"):
             self._locked(owner(path), self._stored.document(path))
         elif _JOURNAL.fullmatch(path) and (journal := self._stored.document(path)):
@@ -97,9 +90,10 @@ class Ledger:
         for event in journal["events"][seen:]:
             self._story.note(change.app, f"  {event['text']!r}")
         if change.step != step:
-            self.steps[change.app].append(self._loop.now)
             self._story.note(change.app, f"{change}: {change.step}")
             self._story.reached |= {f"step {change.step}", f"transition {step} > {change.step}"}
+            for observer in list(self.on_step):
+                observer(change)
 
     def _end(self, change):
         change.ended, end = self._loop.now, change.end or {}

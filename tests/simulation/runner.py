@@ -10,10 +10,10 @@ import select
 import signal
 import traceback
 
-from simulation import known, workload
+from simulation import upgrade, workload
 from simulation.scenarios import SCENARIOS
 
-STORY_SECONDS = 900  # simulated, for its commands
+STORY_SECONDS = 1800  # simulated, for its commands
 CPU_SECONDS = 60  # for one story; it only ends an endless loop
 
 
@@ -60,19 +60,24 @@ def _next_outcome(running):
     return {**result, "cpu": usage.ru_utime + usage.ru_stime}
 
 
+def _commands(world, name):
+    if name.startswith("upgrade:"):
+        return upgrade.play(world, name.partition(":")[2])
+    return workload.play(world, int(name)) if name.isdecimal() else SCENARIOS[name](world)
+
+
 def _play(world, name, details):
     signal.signal(signal.SIGVTALRM, signal.default_int_handler)
     signal.setitimer(signal.ITIMER_VIRTUAL, CPU_SECONDS)
     story, began, error = world.story, world.loop.now, ""
     try:
-        commands = workload.play(world, int(name)) if name.isdecimal() else SCENARIOS[name](world)
-        world.loop.run(asyncio.wait_for(commands, STORY_SECONDS))
+        world.loop.run(asyncio.wait_for(_commands(world, name), STORY_SECONDS))
         world.loop.run(world.finish())
     except (Exception, KeyboardInterrupt):
         error = traceback.format_exc()
     return {
         "name": name,
-        "violations": [{**each._asdict(), "known": known.cause(world, each)} for each in story.violations],
+        "violations": [each._asdict() for each in story.violations],
         "error": error,
         "story": story.text(details=details),
         "digest": story.digest,

@@ -82,7 +82,7 @@ async def long_history(world):
     world.story.expect(sizes[-1] <= sizes[-9], bounds.TOO_LARGE, CART, sizes[-9:])
 
 
-# The faults of known.py
+# Faults that seeds have found
 
 
 @scenario

@@ -33,7 +33,7 @@ class Story(logging.Handler):
         self.digest = zlib.crc32(f"{self._loop.now} {who} {text}".encode(), self.digest)
 
     def expect(self, condition, kind, app, detail=""):
-        """Record a violation unless the condition holds. The run continues, so a known fault hides no other one."""
+        """Record a violation unless the condition holds. The run continues, so one fault hides no other one."""
         if not condition and all(each[:3] != (kind, app, str(detail)) for each in self.violations):
             self.violations.append(Violation(kind, app, str(detail), self._loop.now))
             self.note("VIOLATION", f"{kind}: {app} {detail}")

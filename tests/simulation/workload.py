@@ -4,7 +4,7 @@ import asyncio
 import random
 from functools import partial
 
-from simulation import seeded_faults
+from simulation import aimed, seeded_faults
 from simulation.cluster.daemons import AGENTS
 from simulation.world import CART, OTHER_CART, WORKER
 
@@ -22,6 +22,8 @@ async def play(world, seed):
     share = mishaps.choice((0, 0.4, 0.7, 0.7, 1, 1))
     world.story.note("story", f"seed {seed}: {type(theme).__name__}, with a fault for {share:.0%} of the commands")
     await theme.prepare(world.ana)
+    rounds, rest = divmod(seed, len(THEMES))
+    aimed.plan(world, theme, rounds * THEMES.count(type(theme)) + THEMES[:rest].count(type(theme)))
     world.ben.follows, sent = False, []
     for number in range(COMMANDS):
         if mishaps.random() < share:
@@ -102,7 +104,8 @@ class Canaries(Rolls):
         compared = {"canary": "20%", "compare": "10s", "promote": self.pick(("auto", "manual"))}
         update, routes = self.pick(({"canary": "0%"}, compared)), ["cart-shop.example.com"]
         deploy = self.deploy(user, (*_MANNERS, "erring", "erring"), update, routes=routes)
-        return [deploy, partial(user.promote, CART)]
+        kept = self.deploy(user, ("crash",), update, routes=routes, release=None, options={"rollback": False})
+        return [self.pick((*[deploy] * 7, kept)), partial(user.promote, CART)]
 
 
 class Secrets(Rolls):

@@ -45,7 +45,6 @@ class World:
         self.stored = Stored(self.zookeeper.tree)
         self.ledger = Ledger(loop, self.story, self.stored)
         self.commands, self.messages, self.load = [], [], {}
-        self.leaders = {}  # for each message of a console: the console that led at that time
         self.first_command = 0  # of the story itself
         self.network.taps.append(self._sent)
         self.faults = Faults(self)
@@ -89,8 +88,6 @@ class World:
 
     def _sent(self, message):
         self.messages.append(message)
-        if message.client in CONSOLES:
-            self.leaders[message] = next(iter(self.stored.candidates("console")), "")
         self.story.note("network", message.text, is_detail=True)
 
     async def _users(self, **teams):

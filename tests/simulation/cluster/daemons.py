@@ -29,7 +29,7 @@ class Daemon:
     """`process` is its present run."""
 
     def __init__(self, story, host, serve, settings):
-        self.host, self._story, self._serve, self._settings = host, story, serve, settings
+        self.host, self._story, self.serve, self._settings = host, story, serve, settings
         self._systemd = Process(host)
         self._start()
 
@@ -52,7 +52,7 @@ class Daemon:
 
     async def _run(self):
         try:
-            self._story.note(self.host, f"exits: {await self._serve(self._settings) or 'asked to end'}")
+            self._story.note(self.host, f"exits: {await self.serve(self._settings) or 'asked to end'}")
         except Exception:
             logging.getLogger(__name__).exception("exits unexpectedly")
         self.crash()

@@ -189,7 +189,9 @@ def revert(turn: Turn, part: Part) -> bool:
         return bool(known and deployments(turn, part))
     try:
         accepted = turn.get(change)
-    except RejectedError:  # usually its deployment has just ended. The next turns try again, within their patience
+    except RejectedError as error:  # usually its deployment has just ended. The next turns try again, for a time
+        if turn.count(f"refusals of {part.id}") == 2:
+            turn.say("; ".join([f"Marathon rejects the rollback of {part.name}: {error.message}", *error.details]))
         return True
     if part.role is Role.MAIN:
         turn.store(back=accepted.deployment)

@@ -4,13 +4,13 @@ import asyncio
 import time
 from dataclasses import replace
 
+from services.console.releases.recorder import Recorder
 from stand_ins import shop_console
 from stand_ins.shop_console import CART, MARATHON, Answers, task
 
 from services.console.explain import reports
 from services.console.records import history
 from services.console.records.documents import Job
-from services.console.releases.recorder import Recorder
 from utopia.names import data_folder
 from utopia.screen import reports as screen
 

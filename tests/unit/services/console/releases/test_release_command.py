@@ -9,6 +9,7 @@ from typing import Any
 import orjson
 import pytest
 from samples.release_documents import FILE, released, spec_of
+from services.console.releases.recorder import Recorder
 from stand_ins.simulated_runs import Platform
 
 from services.console.platform import marathon
@@ -16,7 +17,6 @@ from services.console.platform.service import Answer
 from services.console.records import history
 from services.console.records.documents import Job, Journal
 from services.console.releases import release_command
-from services.console.releases.recorder import Recorder
 
 WITH_COMMAND = f"{FILE}release: {{command: ./migrate --all, timeout: 5m, memory: 512}}\n"
 RUN = "release-2-0123abcd"

@@ -5,17 +5,18 @@ from dataclasses import replace
 
 import pytest
 from samples.release_documents import FILE, V1, V2, released, sent
+from services.console.releases.recorder import Recorder
 from stand_ins.shop_console import Answers, task
 from stand_ins.simulated_log_index import SimulatedLogIndex
 from stand_ins.small_console import small_console
 
+from services.console._rollout.decide.forward import PROBES
 from services.console.explain import reports
 from services.console.platform import edge, marathon, registries
 from services.console.platform.shared import Shared
 from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
 from services.console.releases import deployment, ends, plan, requests, stream, watching
-from services.console.releases.recorder import Recorder
 from services.console.releases.request import Request
 
 APP, PATH = "shop/cart", "/v2/apps/shop/cart"
@@ -224,7 +225,7 @@ def test_a_release_that_no_edge_reaches_is_not_live(statuses, step, monkeypatch)
         recorder = await Recorder.begin(console, platform.job)
         await recorder.save(step="watching", version=V2)
         conducted = deployment.Deployment(console, recorder)
-        for _ in range(deployment.PROBES):
+        for _ in range(PROBES):
             await conducted.advance()
         return recorder.journal
 
@@ -325,13 +326,14 @@ def test_a_plan_names_the_release_that_failed_with_its_image(result, failed_as, 
 def test_a_rollback_names_the_outage(versions, text, failure):
     platform = Platform(instances_before=1, at=0.0)
     platform.app.update(tasks=[task("0001", version=each) for each in versions])
-    platform.console.marathon.documents["/v2/deployments"] = active = [{"id": "back", "affectedApps": [f"/{APP}"]}]
+    platform.app.update(deployments=[{"id": "roll"}])
+    platform.console.marathon.documents["/v2/deployments/roll"] = {"version": V1, "deploymentId": "back"}
 
     async def conduct():
         recorder = await Recorder.begin(platform.console, platform.job)
         await recorder.save(step="reverting", version=V2, failure=failure)
         await deployment.Deployment(platform.console, recorder).advance()
-        active.clear()
+        platform.app.update(deployments=[], labels={"UTOPIA_RELEASE": "1"})
         recorder = await Recorder.begin(platform.console, platform.job)
         await deployment.Deployment(platform.console, recorder).advance()
         return recorder.journal.end

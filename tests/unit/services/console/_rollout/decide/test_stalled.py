@@ -1,12 +1,15 @@
 """With the original Marathon, the console stops one old instance of a roll that cannot begin otherwise."""
 
-import asyncio
-from types import SimpleNamespace
+
+from dataclasses import replace
 
 import pytest
+from unit.services.console._rollout.decide.snapshots import APP, snapshot
 
+from services.console._rollout.decide import stalled
+from services.console._rollout.decide.rules import decide
+from services.console._rollout.effects import Kill
 from services.console.platform.marathon import parse
-from services.console.releases import _stalled_rolls
 
 
 def task(name, version="1", state="TASK_RUNNING", alive=True):
@@ -35,20 +38,14 @@ CASES = {
 
 @pytest.mark.parametrize(("app", "stopped"), CASES.values(), ids=CASES)
 def test_which_task_blocks(app, stopped):
-    assert _stalled_rolls.blocker(parse(app)) == stopped
+    assert stalled.blocker(parse(app)) == stopped
 
 
-def test_marathon_has_time_for_its_own_move(monkeypatch):
-    stops, now = [], 0
-
-    async def request(method, path, **_):
-        if method == "DELETE":
-            stops.append((now, path))
-        return SimpleNamespace(status=200, document={"app": rolling(task("a" if now < 3 else "b"))})
-
-    monkeypatch.setattr(_stalled_rolls, "time", SimpleNamespace(monotonic=lambda: now))
-    rolls = _stalled_rolls.StalledRolls(SimpleNamespace(request=request))
-    while now < 10:
-        asyncio.run(rolls.free("/shop/db"))
-        now += 1
-    assert stops == [(8, "/v2/apps/shop/db/tasks/b")]
+@pytest.mark.parametrize(("is_original", "expected"), [(True, [(8, Kill(APP, "b"))]), (False, [])])
+def test_marathon_has_time_for_its_own_move(is_original, expected):
+    stops, marks = [], {}
+    for now in range(9):
+        given = snapshot("watching", parse(rolling(task("a" if now < 3 else "b"))), is_original=is_original)
+        decision = decide(replace(given, clock=now, marks=marks), stalled.free)
+        stops, marks = [*stops, *((now, each) for each in decision.requests)], decision.marks
+    assert stops == expected
