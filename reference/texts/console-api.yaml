@@ -16,6 +16,7 @@ heading calls: Calls between applications
 heading robots: Logins and people
 heading rules: House rules
 heading runs: Runs and shells
+heading _sets: Deployments
 heading previews: Deployments
 heading secrets: Config and secrets
 heading waivers: House rules
@@ -31,6 +32,7 @@ path preview: The name of a preview, with at most 30 of a-z, 0-9 and single hyph
 path release: The number of a release. For events, `current` is the one in progress.
 path rule: The name of a house rule.
 path run: The id of a run.
+path set: 16 random hexadecimal digits, chosen by the client. A repeated request starts nothing again.
 path ticket: 16 random hexadecimal digits, chosen by the client.
 path team: The name of a team.
 path version: The rest of the wheel's name, which may be empty.
@@ -96,8 +98,16 @@ body runs.job: A job of `utopia.yaml`, instead of `command`.
 body runs.timeout: "Seconds for `command`. Default: one hour"
 body deployments.expected_apps: "For `deploy` and `remove`: the other applications that you deploy or remove."
 body deployments.preview: "For `deploy`: the preview that the file joins. The path then has `NAME-preview--PREVIEW`."
+body _sets.members: The applications in their order; at most 500 with their databases, and 16 MiB.
+body _sets.members[].app: "`TEAM/NAME`."
+body _sets.members[].request: Its `deploy` or `remove`.
+body _sets.members[].ticket: A place in `turns`, which the console keeps until this member starts.
+body _sets.images: The image for each database whose entry in a plan's `databases` has `build`.
+body _sets.wait: Seconds for which each member waits for other deployments.
+body _sets.verdict: Start the next member only after the watch of the one before.
 body previews.seconds: From now until the platform deletes the preview; at most 30 days.
-body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one."
+body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one. It has the
+  free resources of hosts, and the quota that each TEAM/NAME takes."
 body deployments.expected_secrets: "For the plan of `deploy`: secrets that you will set before the start."
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
 body runs.entrypoint: "The words before `command`, instead of the image's `ENTRYPOINT`. Default: `entrypoint` of utopia.yaml"
@@ -167,6 +177,14 @@ GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
 GET /v1/apps/{team}/{name}/logs: A stream of log lines, marks and notes.
 GET /v1/calls: >-
   The environment's `mode`, the `silent` hosts, the `calls` in `uses`, and the `refused` ones, each with `text` and `next`.
+PUT /v1/sets/{set}: >-
+  The last line is the accepted set, as with `GET`, or `{"error"}`. Without either, repeat the request.
+GET /v1/sets/{set}: >-
+  Lines of `{"id", "by", "at", "waiting", "stopped_by", "end": {"status", "error"}, "members": [{"app", "do", "user",
+  "result", "started", "release", "id"}]}`. A database has its application as `user`. The result is `not started`,
+  `running`, `watched`, `deployed`, `removed`, `unchanged`, `failed`, `continues` for a waiting canary, or `unknown`.
+  A started member has ordinary events. The last 200 reports are kept.
+DELETE /v1/sets/{set}: The set before the stop.
 GET /v1/previews: >-
   `{"previews": [{"team", "name", "by", "at", "until", "state", "problem", "apps": [{"app", "url", "state"}]}]}`.
 PUT /v1/previews/{team}/{preview}: "`{}`. Status 409 if the team is at its limit, or the preview is being deleted."

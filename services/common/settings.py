@@ -121,6 +121,10 @@ def _value(hint: Any, value: Any, path: str, rules: Rules, problems: list[str]) 
         if isinstance(value, dict):
             return {key: _value(parts[1], item, f"{path}.{key}", rules, problems) for key, item in value.items()}
         problem: str | None = f"expected an object, found {_shown(value)}"
+    elif origin is tuple and is_dataclass(parts[0]):
+        if isinstance(value, list):
+            return tuple(_value(parts[0], item, f"{path}[{at}]", rules, problems) for at, item in enumerate(value))
+        problem = f"expected a list, found {_shown(value)}"
     elif origin is tuple:
         if isinstance(value, list) and all(_is(parts[0], item) for item in value):
             value, problem = tuple(value), rules.value(path, value)

@@ -9,7 +9,19 @@ from aiohttp import web
 from services.common.accounts.accounts import Accounts
 from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
-from services.console.api import about, data, deployments, limits, paths, people, reading, robots, streams, welcome
+from services.console.api import (
+    _sets,
+    about,
+    data,
+    deployments,
+    limits,
+    paths,
+    people,
+    reading,
+    robots,
+    streams,
+    welcome,
+)
 from services.console.api import backups as backups_api
 from services.console.api import calls as calls_api
 from services.console.api import certificates as certificates_api
@@ -91,7 +103,7 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
-    for module in (*MODULES, calls_api, certificates_api, databases_api, previews_api, webhooks_api, *PAGES):
+    for module in (*MODULES, _sets, calls_api, certificates_api, databases_api, previews_api, webhooks_api, *PAGES):
         app.add_routes(module.ROUTES)
     return app
 

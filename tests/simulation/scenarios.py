@@ -169,4 +169,5 @@ async def router_watch_without_path(world):
     world.faults.elect_zookeeper(1)
 
 
-import simulation.late_requests  # noqa: E402, F401 - it adds its scenarios
+import simulation.late_requests  # noqa: E402 - it adds its scenarios
+import simulation.set_scenarios  # noqa: E402, F401

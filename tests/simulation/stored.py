@@ -8,6 +8,7 @@ from services.scheduler.storage.documents import unpack
 
 CONSOLE, SCHEDULER = "/utopia", "/marathon/utopia"
 LOCKS, DEFINITIONS, RULES = f"{CONSOLE}/deployments", f"{SCHEDULER}/apps", "/marathon-haproxy/state"
+SETS = f"{CONSOLE}/sets"
 _OWNER = re.compile(r"/(shop|pay)[:_/]([a-z0-9-]+)")
 
 
@@ -86,7 +87,7 @@ class Stored:
 
     def unfinished(self):
         """Return the work in progress, each as its application and a text."""
-        folders = LOCKS, f"{CONSOLE}/watches", f"{SCHEDULER}/runs"
+        folders = LOCKS, f"{CONSOLE}/watches", f"{SCHEDULER}/runs", f"{SETS}/open", f"{SETS}/requests"
         found = [(owner(f"/{name}"), folder) for folder in folders for name in self.names(folder)]
         for name in self.names(folder := f"{SCHEDULER}/deployments"):
             found.append((owner(str(self.document(f"{folder}/{name}")["steps"])), folder))

@@ -32,6 +32,7 @@ class Command:
     status: int = 0
     answer: dict = field(default_factory=dict)
     end: dict | None = None
+    set: str = ""  # the id, if it is a member of one
 
 
 def utopia_yaml(app, tag, **settings):
@@ -40,6 +41,19 @@ def utopia_yaml(app, tag, **settings):
     update = {"watch": 0, "patience": "20s", **settings.pop("update", {})}
     routes = [f"{name}-{team}.example.com"]
     return json.dumps({"name": name, "team": team, **usual, "routes": routes, "update": update, **settings})
+
+
+def deployment(app, tag, *, options=None, **settings):
+    """Return the target and the request for a file."""
+    body = {"do": "deploy", "file": utopia_yaml(app, tag, **settings), **(options or {})}
+    return member(app, body["preview"]) if "preview" in body else app, body
+
+
+def _databases(app, body):
+    for each in json.loads(body.get("file", "{}")).get("databases", {}).values():
+        team, own = app.split("/")[0], json.loads(body["file"])["name"]
+        name = f"{team}/{own}-{each}" if isinstance(each, str) else f"{team}/{each['name']}"
+        yield member(name, body["preview"]) if "preview" in body else name
 
 
 class User:
@@ -51,20 +65,49 @@ class User:
         self._session = aiohttp.ClientSession(headers={"Authorization": f"Bearer {token}"}, timeout=_TIMEOUT)
 
     async def deploy(self, app, tag, *, options=None, **settings):
-        """Deploy a file, after the databases that the console wants first."""
-        body = {"file": utopia_yaml(app, tag, **settings), **(options or {})}
-        app = member(app, body["preview"]) if "preview" in body else app
-        if "databases" in settings:
-            _, plan = await self.request("POST", f"/v1/apps/{app}/plan", {"do": "deploy", **body})
-            for due in plan.get("databases") or ():
-                await self.change(due["app"], waits=True, **due["request"])
-        return await self.change(app, "deploy", **body)
+        """Deploy a file. As with `utopia`, databases or a preview make it a set."""
+        app, body = deployment(app, tag, options=options, **settings)
+        is_set = "databases" in settings or "preview" in body
+        return await (self.together([(app, body)]) if is_set else self.change(app, **body))
 
-    async def change(self, app, do, *, waits=False, **body):
+    async def together(self, entries, **options):
+        """Send applications and their requests as one set. Return the last one's Command."""
+        world, members, images = self._world, [], {}
+        first = len(world.commands)
+        name = f"{first:016x}"
+        for app, body in entries:
+            for database in _databases(app, body):
+                images[database] = "example/redis:7"
+                world.commands.append(Command(self._tag(), self.team, database, "deploy", {}, world.loop.now, set=name))
+            request = {**body, "why": self._tag()}
+            world.commands.append(Command(self._tag(), self.team, app, body["do"], request, world.loop.now, set=name))
+            members.append({"app": app, "request": request, "ticket": name if options.get("wait") else ""})
+        commands, wanted = world.commands[first:], {"members": members, "images": images, **options}
+        world.story.note(self.name, f"set {name} {wanted}")
+        status, answer = await self.request("PUT", path := f"/v1/sets/{name}", wanted)
+        if not status and "members" in (again := await self.request("PUT", path, wanted))[1]:
+            status, answer = again
+        world.story.note(self.name, f"set {name} HTTP {status} {words(answer)}")
+        for command in commands:
+            command.status, command.answer = status, answer
+        if "members" in answer:
+            world.story.reached.add("command set" if self.follows else "command set, and its client vanishes")
+            if self.follows and (report := (await self.request("GET", path))[1]).get("end"):
+                last = report["members"][-1]
+                if last["started"]:
+                    commands[-1].end = await self._follow(last["app"], last["release"], last["id"])
+        return commands[-1]
+
+    async def stop_set(self):
+        """Stop the newest set."""
+        name = max(each.set for each in self._world.commands)
+        return await self._command("", "stop set", "DELETE", f"/v1/sets/{name}")
+
+    async def change(self, app, do, **body):
         """Start a deployment of any kind, and return its Command."""
         body = {**body, "do": do, "why": self._tag()}
         command = await self._command(app, do, "POST", f"/v1/apps/{app}/deployments", body)
-        if command.status == 201 and (self.follows or waits) and not command.answer.get("stops"):
+        if command.status == 201 and self.follows and not command.answer.get("stops"):
             command.end = await self._follow(app, command.answer["release"], command.answer["id"])
         return command
 

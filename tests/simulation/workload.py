@@ -6,9 +6,10 @@ from functools import partial
 
 from simulation import aimed, seeded_faults
 from simulation.cluster.daemons import AGENTS
+from simulation.users import deployment
 from simulation.world import CART, OTHER_CART, WORKER
 
-FILES, DATABASE = "shop/files", "shop/db"
+FILES, DATABASE, API = "shop/files", "shop/db", "shop/api"
 COMMANDS = 5
 _MANNERS = (*["good"] * 9, "crash", "crash", "missing", "sick", "late", "late")
 _SECRET = {"secrets": ["KEY"]}
@@ -108,6 +109,18 @@ class Canaries(Rolls):
         return [self.pick((*[deploy] * 7, kept)), partial(user.promote, CART)]
 
 
+class Sets(Rolls):
+    def own(self, user):
+        options = {"wait": self.pick((0, 0, 20)), "verdict": self.pick((False, True))}
+        entries = [
+            deployment(API, self.tag(), instances=1, update={"watch": self.pick((0, 0, "5s"))}),
+            deployment(CART, self.tag(), instances=1, uses=["api"], update=self.pick(({}, {}, {}, {"canary": "0%"}))),
+        ]
+        deploy = partial(user.together, entries, **options)
+        removal = partial(user.together, [(app, {"do": "remove"}) for app in (CART, API)], **options)
+        return [deploy, deploy, removal, user.stop_set]
+
+
 class Secrets(Rolls):
     async def prepare(self, user):
         await user.set_secret(CART)
@@ -188,4 +201,4 @@ def _database(memory):
     return {"databases": {"CACHE_URL": {"engine": "redis", "name": "db", "memory": memory}}}
 
 
-THEMES = (Rolls, Canaries, Data, Previews, Secrets, Rolls, Canaries, Data, Autoscaling, Databases)
+THEMES = (Rolls, Canaries, Data, Previews, Secrets, Sets, Canaries, Data, Autoscaling, Databases)

@@ -16,7 +16,7 @@ from simulation.cluster.edge import Edge
 from simulation.cluster.mesos import Mesos
 from simulation.faults import Faults
 from simulation.ledger import Ledger
-from simulation.promises import bounds, convergence, data, routes, secrets, targets, truth
+from simulation.promises import bounds, convergence, data, routes, secrets, sets, targets, truth
 from simulation.runtime.loop import Process
 from simulation.runtime.network import Network
 from simulation.runtime.sockets import Sockets
@@ -48,7 +48,7 @@ class World:
         self.first_command = 0  # of the story itself
         self.network.taps.append(self._sent)
         self.faults = Faults(self)
-        self._checks = [each.Check(self) for each in (convergence, truth, data, routes, targets, secrets, bounds)]
+        self._checks = [each.Check(self) for each in (convergence, truth, data, routes, targets, secrets, bounds, sets)]
 
     async def start(self):
         """Start everything, and deploy one application for each team."""

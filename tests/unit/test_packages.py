@@ -57,6 +57,7 @@ CONSOLE_LAYERS = (
         "_rollout",
         "data",
         "autoscaling",
+        "_sets",
         "releases",
         "config",
         "explain",

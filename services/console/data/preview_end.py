@@ -16,6 +16,7 @@ from services.console.data import agents, listing, removal
 from services.console.errors import AwayError, ConsoleError
 from services.console.platform import certificates, marathon, recovery, router, secrets
 from services.console.platform.context import Console
+from services.console.records import _sets as sets
 from services.console.records import previews, running, watches, workers
 from services.console.records.documents import key
 from services.console.records.facts import Facts, gather
@@ -68,7 +69,9 @@ async def _attempt(console: Console, team: str, name: str) -> bool:
     preview = await previews.change(store, team, name, _expire)
     if preview is None or not preview.ended_by:  # it was renewed just in time
         return True
-    if any(time.time() < end for end in preview.starting.values()):
+    if await _stop_sets(store, team, name, preview.ended_by) or any(
+        time.time() < end for end in preview.starting.values()
+    ):
         return False
     parts = [facts for app in preview.apps if _is_preview(facts := await gather(console, app))]
     if problem := await _cleared(console, parts):
@@ -80,6 +83,15 @@ async def _attempt(console: Console, team: str, name: str) -> bool:
     await previews.change(store, team, name, lambda old, _: None if old and old.ended_by else old)
     audit.record(preview.ended_by, "end preview", "deleted", team=team, preview=name)
     return True
+
+
+async def _stop_sets(store: Store, team: str, name: str, by: str) -> bool:
+    """Stop the sets of a preview, and return whether it has any. They would fill a later preview of this name."""
+    found = await sets.unfinished(store)
+    own = [each for each in found if any((member.team, member.preview) == (team, name) for member in each.pending)]
+    for each in own:
+        await sets.stop(store, each.id, by)
+    return any(member.result != sets.WATCHED for each in own for member in each.pending)
 
 
 def _expire(old: Preview | None, _: object) -> Preview | None:

@@ -9,7 +9,7 @@ from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.service import Answer
-from services.console.records import data_hosts, history, running, watches
+from services.console.records import _database_users, data_hosts, history, running, watches
 
 
 async def remove(console: Console, app: str, host: str) -> bool:
@@ -22,6 +22,8 @@ async def remove(console: Console, app: str, host: str) -> bool:
         raise _in_use(app, host, "", f"utopia scale 0 -a {app}", f"or: utopia remove -a {app}")
     if job or (watched and live and state == claims.LEFT):  # its rollback could return to this folder
         raise _in_progress(app)
+    if live is None or state == claims.STOPPED:
+        await _database_users.refuse_removal(console.store, app)
     answer = await _delete(console, app, host)
     if answer.status == 409:
         raise _in_use(app, host, "a container with this folder still runs", "try again when it has stopped")

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from services.console.platform import marathon_lists
 from services.console.platform.context import Console
-from services.console.records import history, migration
+from services.console.records import _database_users, history, migration
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import load
@@ -43,7 +43,11 @@ async def _row(console: Console, app: str, apps: Sequence[Json]) -> Json | None:
     if not (settings := last_settings(facts)) or not (found := server.of(settings)):
         return None
     row = {"app": app, "title": found.title, "state": state(facts), "host": facts.data_host, "image": settings.image}
-    return {**storing.plain(found), **row, "users": _users(app, apps)}
+    return {
+        **storing.plain(found),
+        **row,
+        "users": await _database_users.coming(console.store, app) | _users(app, apps),
+    }
 
 
 def state(facts: Facts) -> str:

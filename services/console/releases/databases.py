@@ -1,4 +1,4 @@
-"""Plan the databases of utopia.yaml. The client deploys those that are due, because it may have to build the image."""
+"""Plan the databases of utopia.yaml. A set deploys those that are due, before their application."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import FAILED, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
+from services.console.releases import _database_limits, _earlier
 from services.console.rules import house
 from services.console.rules.finding import Finding
 from services.console.settings import Settings
@@ -39,12 +40,13 @@ class Planned:
     due: list[Json] = field(default_factory=list)
     lines: list[Change] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
+    left: _earlier.Left = field(default_factory=dict)  # after those that are due
 
 
-async def plan(console: Console, app: Application, before: Spec | None) -> Planned:
+async def plan(console: Console, app: Application, before: Spec | None, left: _earlier.Left | None = None) -> Planned:
     """Return what the deployment of a file means for its databases. Raise AwayError."""
     wanted, settings = {each.name: each for each in app.databases.values()}, console.settings
-    found = Planned([f"{app.team}/{name}" for name in wanted], lines=staying(before, wanted))
+    found = Planned([f"{app.team}/{name}" for name in wanted], lines=staying(before, wanted), left=dict(left or {}))
     if wanted and not (settings.registry and secrets.are_supported(console)):
         what = f"`databases` cannot work on {settings.environment}"
         found.findings.append(Finding(_KEY, what, "they need utopia-scheduler and a registry", ("ask an operator",)))
@@ -107,8 +109,11 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     build = {"engine": new.engine, "tag": new.version} if is_missing else None
     found.due.append({"app": new.id, "request": request, "build": build, "running": bool(facts.running)})
     found.lines.append(Change("database", f"{new.name} ({new.title}, {new.memory} MiB) {reason}"))
-    if not facts.running:
-        found.findings.extend(await _obstacles(console, facts, new, image, app.preview))
+    found.findings.extend(await _database_limits.shrinking(console, old, new))
+    # An earlier application of the set may share it. Then it counts once, unless this file raises a limit.
+    counted = _earlier.uses(found.left, app.team).get(new.id)
+    if not facts.running and (not counted or (wanted.memory or 0) > counted.memory or (wanted.cpu or 0) > counted.cpu):
+        found.findings.extend(await _obstacles(console, facts, new, image, app.preview, left=found.left))
 
 
 def _mismatch(app: str, wanted: Database, old: Server | None) -> Finding | None:
@@ -146,11 +151,13 @@ async def _image(settings: Settings, new: Server, folder: str) -> tuple[str, boo
     return next(((image, False) for image in images if known[image].digest), (images[-1], True))
 
 
-async def _obstacles(console: Console, facts: Facts, new: Server, image: str, preview: Preview | None) -> list[Finding]:
-    """Return why the database's own plan would be refused, so that no one builds its image in vain."""
+async def _obstacles(
+    console: Console, facts: Facts, new: Server, image: str, preview: Preview | None, *, left: _earlier.Left
+) -> list[Finding]:
+    """Return why the database's own plan would be refused, so that no one builds its image in vain. Update `left`."""
     app = replace(definition.read(new.file(), new.id, ""), preview=preview and Preview(preview.name))
     spec = facts.placed(Spec(application=app).with_image(image))
-    ruling = await house.rule_on(console, facts, "deploy", spec, changed=True)
+    ruling = await house.rule_on(console, facts, "deploy", spec, changed=True, earlier=_earlier.uses(left, app.team))
     found = [
         Finding(
             _KEY,
@@ -161,7 +168,13 @@ async def _obstacles(console: Console, facts: Facts, new: Server, image: str, pr
         for each in ruling.verdict.violations
         if each.level == ERROR
     ]
-    if not (room := await capacity(console, spec.definition(), facts.live))["fits"]:
+    needed, live = spec.definition(), facts.live
+    if counted := _earlier.uses(left, app.team).get(app.id):
+        needed = {**needed, "mem": max(1, app.memory - counted.memory), "cpus": max(0.01, app.cpu - counted.cpu)}
+        live = None
+    room = await capacity(console, needed, live, left=left)
+    left.update(_earlier.with_use(room.get("left", {}), app))
+    if not room["fits"]:
         steps = ("give it less `memory` or `cpu` in `databases`, or ask an operator",)
         found.append(Finding(_KEY, f"the database {new.id} does not fit", room.get("cause", ""), steps, http=409))
     return found

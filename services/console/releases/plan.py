@@ -16,12 +16,14 @@ from services.console.platform import drains, image_programs, recovery, secrets
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
-from services.console.records import command_lines, specs, watches, workers
+from services.console.records import _database_users, command_lines, specs, watches, workers
 from services.console.records.changes import Change
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
+    _database_limits,
+    _earlier,
     _testers,
     canary_plan,
     databases,
@@ -86,29 +88,24 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     if request.base not in (None, facts.base + mark, facts.lasting_base + mark):
         raise stale(app)
     if request.kind.removes:
-        removal = draft.remove(facts)
-        kept = [*notes.staying(config), *await secret_checks.staying(console, app), *databases.staying(facts.spec)]
-        removal = replace(removal, changes=[*removal.changes, *kept])
-        callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]
-        warnings = list(neighbours.still_used(app, callers))
-        return Plan(facts=facts, draft=removal, capacity=UNKNOWN, warnings=warnings)
+        return await _removal(console, request, facts, config)
     # Before the slow steps, during which the watch may end with a rollback.
     watch = await watches.read(console.store, app, facts.release) if request.kind.reads_file and facts.release else None
     images: dict[str, Lookup] = {}
+    first = databases.Planned()
     if request.kind.sets_config:
         drafted, revision = from_config.change(request, facts, config, console.settings.environment)
     else:
-        (drafted, images), revision = await _draft(console, request, facts, config), None
+        (drafted, images, first), revision = await _draft(console, request, facts, config), None
+    request = replace(request, left=first.left or request.left)
     drafted = from_secrets.completed(drafted, request, facts, await _secrets(console, drafted))
     drafted = from_config.completed(drafted, request, facts, config, revision)
     spec = drafted.spec or draft.live_spec(facts)
     around, room = await asyncio.gather(
         surroundings.gather(console, facts.spec, [spec], images), _room(console, request, facts, drafted)
     )
-    first = (
-        await databases.plan(console, spec.application, facts.spec) if request.kind.reads_file else databases.Planned()
-    )
-    drafted = replace(drafted, changes=[*drafted.changes, *first.lines])
+    lines = _database_limits.explained(drafted.changes, from_file=request.kind.reads_file)
+    drafted = replace(drafted, changes=[*lines, *first.lines])
     around = replace(around, absent=set(around.absent) - {*request.expected_apps, *first.apps})
     proposal = Proposal(spec=spec, before=facts.spec, do=request.do, data_host=facts.data_host, around=around)
     if request.kind.reads_file and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
@@ -131,6 +128,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
             changed=drafted.changed,
             copy_of=copy_of,
             in_file=_in_file(request, drafted),
+            earlier=_earlier.uses(request.left, spec.application.team),
         )
         findings += ruling.warnings()
     house.refuse(findings, ruling)
@@ -138,10 +136,25 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
     plan = await _with_canary(console, plan, request, spec)
+    if request.left is not None and plan.capacity["fits"]:
+        left = _earlier.with_use(plan.capacity.get("left", request.left), spec.application)
+        plan = replace(plan, capacity={**plan.capacity, "left": left})
     commands = command_lines.of(spec, proposal.program) if request.kind.reads_file else []
     return replace(
         plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands, databases=first.due
     )
+
+
+async def _removal(console: Console, request: Request, facts: Facts, config: config_state.State) -> Plan:
+    app = facts.app
+    removal = draft.remove(facts)
+    if databases.generated(facts.spec):
+        await _database_users.refuse_removal(console.store, app)
+    kept = [*notes.staying(config), *await secret_checks.staying(console, app), *databases.staying(facts.spec)]
+    removal = replace(removal, changes=[*removal.changes, *kept])
+    callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]
+    warnings = list(neighbours.still_used(app, callers))
+    return Plan(facts=facts, draft=removal, capacity=UNKNOWN, warnings=warnings)
 
 
 async def _with_canary(console: Console, plan: Plan, request: Request, spec: Spec) -> Plan:
@@ -172,24 +185,26 @@ def stale(app: str) -> ConsoleError:
         status=Exit.INVALID,
         http=409,
         next_steps=("make the plan again",),
+        more={"stale": True},
     )
 
 
 async def _draft(
     console: Console, request: Request, facts: Facts, config: config_state.State
-) -> tuple[Draft, dict[str, Lookup]]:
-    """Return the draft with the new value, and what the registry knows about its image."""
-    settings = console.settings
+) -> tuple[Draft, dict[str, Lookup], databases.Planned]:
+    """Return the draft with the new value, what the registry knows about its image, and its databases."""
+    settings, first = console.settings, databases.Planned()
     if request.worker:
-        return from_autoscale.scale(request, facts, from_processes.one(request, facts)), {}
+        return from_autoscale.scale(request, facts, from_processes.one(request, facts)), {}, first
     if request.kind.scales:
-        return from_autoscale.scale(request, facts, draft.scale(request, facts)), {}
+        return from_autoscale.scale(request, facts, draft.scale(request, facts)), {}, first
     if request.kind.restarts:
-        return draft.restart(facts), {}
+        return draft.restart(facts), {}, first
     lines: list[Change] = []
     if request.kind.reads_file:
         spec, lines = await previews.wanted(console, request, facts)
         spec = from_config.for_file(request, spec, config)
+        first = await databases.plan(console, spec.application, facts.spec, request.left)
         drafting = partial(from_file.drafted, request, facts)
     else:
         release = from_release.target(request, facts)
@@ -199,10 +214,10 @@ async def _draft(
         drafting = partial(from_release.drafted, request, facts, release)
     (image, lookup), host = await asyncio.gather(
         digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
-        _first_host(console, facts, spec, request.left),
+        _first_host(console, facts, spec, first.left or request.left),
     )
     drafted = drafting(spec.with_image(image), host)
-    return replace(drafted, changes=[*drafted.changes, *lines]), {image: lookup}
+    return replace(drafted, changes=[*drafted.changes, *lines]), {image: lookup}, first
 
 
 async def _secrets(console: Console, drafted: Draft) -> list[secrets.Secret]:

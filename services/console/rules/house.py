@@ -120,8 +120,12 @@ async def rule_on(
     changed: bool,
     copy_of: int | None = None,
     in_file: Mapping[str, int] | None = None,
+    earlier: Mapping[str, quota.Use] | None = None,
 ) -> Ruling:
-    """Return the verdict on the value that a request would run. `copy_of`: of a rollback. Raise AwayError."""
+    """Return the verdict on the value that a request would run. `copy_of`: of a rollback. Raise AwayError.
+
+    `earlier`: what other applications of the team will use by then.
+    """
     action = Action(
         do=do, spec=spec, before=facts.spec, changed=changed, undoes=undoes(facts, copy_of), in_file=in_file or {}
     )
@@ -131,6 +135,8 @@ async def rule_on(
     if parent := previews.parent(app):  # an exception from the quota has no amount
         own = [*own, *(each for each in await waivers.of_app(console.store, parent) if each.rule != QUOTA)]
     account = await claims.account(console, app.team) if rules.book.limits(app.team) else None
+    if account and earlier:
+        account = replace(account, uses={**account.uses, **{key: use for key, use in earlier.items() if key != app.id}})
     failed = any(each.release == copy_of and each.result in (FAILED, ROLLED_BACK) for each in facts.releases)
     verdict = verdict_on(settings, rules.book, own, action, account)
     ruling = Ruling(action, rules, own, verdict, failed=copy_of if failed else None)

@@ -11,7 +11,7 @@ from stand_ins.small_console import serving, small_console, token_of
 from services.common.accounts import tokens
 from services.common.accounts.people import ACTIONS, ON_REQUEST
 from services.console import login
-from services.console.records import history, previews, running
+from services.console.records import _sets, history, previews, running
 from services.console.records.actions import KINDS
 from services.console.records.documents import Release
 from services.registry import rights
@@ -32,6 +32,12 @@ TOKENS = {
 PEOPLE = {"member": {}, "stranger": {"teams": ("pay",)}, "chief": {"teams": (), "operator": True}}
 APP, PAGE = "/v1/apps/{team}/{name}", "/apps/{team}/{name}"
 WAIVER = {"until": "2999-01-01", "why": "because"}
+SET, PREVIEW_SET = "/v1/sets/{set}", f"/v1/sets/{'1' * 16}"
+
+
+def _entry(do, name=LIVE, **more):
+    return {"app": f"shop/{name}", "request": {"do": do, "file": file(name=name), **more}}
+
 
 # Methods, path, right, body. A route that is not here must only read, and everyone may do that.
 # The rights `team`, `member` and `operator` are no actions: any login of the team, its people, and operators.
@@ -57,6 +63,14 @@ ROUTES = [
     *(("DELETE", APP + end, "member", None) for end in ("/data/{host}", "/data/{host}/{former}")),
     ("POST", APP + "/exceptions/{rule}/request", "member", WAIVER),
     ("POST DELETE", APP + "/exceptions/{rule}", "operator", {"why": "because"}),
+    ("PUT", SET, "deploy", {"members": [_entry("deploy")]}),
+    ("PUT", SET, "preview", {"members": [_entry("deploy", PREVIEW, preview="pr-1")]}),
+    ("PUT", SET, "deploy", {"members": [_entry("deploy", PREVIEW, preview="pr-1"), _entry("deploy")]}),
+    ("PUT", SET, "remove", {"members": [_entry("deploy", ALIKE), _entry("remove")]}),
+    ("PUT", SET, "operator", {"members": [_entry("deploy"), _entry("deploy") | {"app": "ads/cart"}]}),
+    ("GET", SET, "team", None),
+    ("DELETE", SET, "rollback", None),
+    ("DELETE", PREVIEW_SET, "rollback", None),
     ("PUT DELETE", "/v1/previews/{team}/{preview}", "preview", {}),
     ("POST", "/v1/certificates/{team}", "certificate", {"pem": "?"}),
     ("DELETE", "/v1/certificates/{team}/{host}", "certificate", None),
@@ -80,6 +94,7 @@ ROUTES = [
     ("GET", "/audit", "operator", None),
 ]
 PARTS = {"team": "shop", "ticket": "0" * 16, "run": "manual-0123abcd", "preview": "pr-2", "do": "restart"}
+PARTS["set"] = "0" * 16
 
 
 def is_allowed(kind, right, path, name):
@@ -89,7 +104,7 @@ def is_allowed(kind, right, path, name):
         return False
     if right in ("team", "preview") or kind == "member" or (right == "deploy" and "turns" in path and name == PREVIEW):
         return True
-    affects_previews = (PAGE in path and name == PREVIEW) or path.endswith("/secrets/previews")
+    affects_previews = (PAGE in path and name == PREVIEW) or path.endswith(("/secrets/previews", PREVIEW_SET))
     actions = (*TOKENS[kind].get("actions", ACTIONS), *TOKENS[kind].get("also", ()))
     return right in actions and (affects_previews or not kind.startswith("previews"))
 
@@ -109,6 +124,10 @@ async def with_preview(console):
     made = previews.Preview(by="dev1", at=0, until=1e12, apps=[f"shop/{PREVIEW}"])
     await previews.change(console.store, "shop", "pr-1", lambda *_: made)
     await history.create(console.store, f"shop/{ALIKE}", Release(release=1, id="", by="dev1"))
+    members = [_sets.Member(app=f"shop/{PREVIEW}", do="deploy", id="a", preview="pr-1")]
+    for digit, more in (("1", []), ("0", [_sets.Member(app=f"shop/{LIVE}", do="deploy", id="b")])):
+        ended = _sets.Set(id=digit * 16, by="dev1", at=0, members=members + more, end={"status": 0})
+        await _sets.close(console.store, ended)
     return console
 
 
@@ -174,6 +193,10 @@ def test_neither_the_body_nor_the_advice_leads_out_of_previews():
             for name in (LIVE, ALIKE):
                 wanted = {"do": "deploy", "file": file(name=name), "preview": "pr-1"}
                 assert not (await client.post(f"/v1/apps/shop/{name}/deployments", json=wanted, headers=headers)).ok
+                members = [{"app": f"shop/{name}", "request": wanted}]
+                answer = await client.put(f"/v1/sets/{'2' * 16}", json={"members": members}, headers=headers)
+                assert '"error"' in await answer.text()
+            assert await _sets.unfinished(console.store) == []
             assert await running.apps(console.store) == []
             answer = await client.post(f"/v1/apps/shop/{PREVIEW}/backups", headers=headers)
             assert "--team shop --only-previews --also backup" in await answer.text()

@@ -1,0 +1,1 @@
+"""Conduct sets: stored, ordered lists of ordinary releases."""

@@ -1,0 +1,156 @@
+"""Keep sets in ZooKeeper. All functions raise AwayError.
+
+A set is accepted when its document is in OPEN. Its requests are stored before, each alone, because files can be large.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, replace
+
+from services.console.records.actions import HasKind
+from services.console.records.documents import Json, load
+from services.console.state.store import Store
+
+OPEN, _ENDED, _REQUESTS = "sets/open", "sets/ended", "sets/requests"
+KEPT = 200  # ended sets, at least; and at most twice as many
+ORPHAN_SECONDS = 120  # after which requests without a set are deleted
+
+NOT_STARTED, RUNNING, WATCHED = "not started", "running", "watched"
+DEPLOYED, REMOVED, UNCHANGED = GOOD = ("deployed", "removed", "unchanged")
+FAILED, CONTINUES, UNKNOWN = "failed", "continues", "unknown"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Member(HasKind):
+    """One release of a set. `id` is that of its job, and is chosen in advance, so it starts at most once."""
+
+    app: str
+    do: str
+    id: str
+    user: str = ""  # of a database: the later member that needs it
+    preview: str = ""
+    ticket: str = ""  # its place among those who wait
+    result: str = NOT_STARTED
+    started: bool = False
+    release: int = 0
+
+    @property
+    def team(self) -> str:
+        """Return its team."""
+        return self.app.partition("/")[0]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Set:
+    """Times are Unix seconds. `end` has the exit `status`, and an `error` unless a member's own end explains it."""
+
+    id: str
+    by: str
+    at: float
+    members: list[Member]
+    source: str = ""  # the client's address, for the audit
+    digest: str = ""  # of the request, to recognise its repetition
+    wait: float = 0.0  # seconds for which each member waits for other deployments
+    verdict: bool = False  # each member must pass its watch before the next one starts
+    since: float = 0.0  # the present member has its turn
+    waiting: str = ""  # why that does not start
+    stopped_by: str = ""
+    end: Json | None = None
+
+    @property
+    def pending(self) -> list[Member]:
+        """Return the present member and those after it."""
+        return [] if self.end else [each for each in self.members if each.result not in GOOD]
+
+    def document(self) -> Json:
+        """Return it for the API."""
+        shown = ("app", "do", "id", "user", "result", "started", "release")
+        members = [{name: getattr(each, name) for name in shown} for each in self.members]
+        own = {name: getattr(self, name) for name in ("id", "by", "at", "waiting", "stopped_by", "end")}
+        return {**own, "members": members}
+
+
+def _loaded(document: Json) -> Set:
+    return load(Set, {**document, "members": [load(Member, each) for each in document["members"]]})
+
+
+def _request_name(found: Set, member: Member) -> str:
+    return f"{int(found.at)}:{found.id}:{member.id}"
+
+
+async def read_open(store: Store, name: str) -> tuple[Set, int] | None:
+    """Return a set that the leader has not closed, and its revision."""
+    found = await store.get(f"{OPEN}/{name}", newest=True)
+    return (_loaded(found.document), found.revision) if found else None
+
+
+async def read_ended(store: Store, name: str) -> Set | None:
+    """Return a closed set."""
+    found = await store.get(f"{_ENDED}/{name}")
+    return _loaded(found.document) if found else None
+
+
+async def read(store: Store, name: str) -> Set | None:
+    """Return a set. The closed one counts, because a late repetition of its request can open it again."""
+    found = await read_open(store, name)
+    return await read_ended(store, name) or (found[0] if found else None)
+
+
+async def unfinished(store: Store) -> list[Set]:
+    """Return the sets that have not ended."""
+    found = await asyncio.gather(*(read_open(store, name) for name in await store.names(OPEN)))
+    return [each[0] for each in found if each and not each[0].end]
+
+
+async def next_change(store: Store, name: str) -> asyncio.Future[None]:
+    """Return what is done when an open set changes."""
+    return await store.next_change(f"{OPEN}/{name}")
+
+
+async def create(store: Store, new: Set, requests: Mapping[str, Json]) -> bool:
+    """Store a set with the request for each member's id. Return False if the set's id is taken."""
+    for member in new.members:
+        await store.create(f"{_REQUESTS}/{_request_name(new, member)}", requests[member.id])
+    return await store.create(f"{OPEN}/{new.id}", new)
+
+
+async def request(store: Store, found: Set, member: Member) -> Json | None:
+    """Return what `create` has stored for a member."""
+    stored = await store.get(f"{_REQUESTS}/{_request_name(found, member)}")
+    return stored.document if stored else None
+
+
+async def save(store: Store, changed: Set, revision: int) -> bool:
+    """Replace an open set. Return False if it has changed meanwhile."""
+    return await store.replace(f"{OPEN}/{changed.id}", changed, revision)
+
+
+async def stop(store: Store, name: str, by: str) -> None:
+    """Ask the leader to stop the present member, and to start no other."""
+    while found := await read_open(store, name):
+        if found[0].end or found[0].stopped_by or await save(store, replace(found[0], stopped_by=by), found[1]):
+            return
+
+
+async def close(store: Store, ended: Set) -> None:
+    """Keep only the report of a set, and delete the oldest reports."""
+    await store.create(f"{_ENDED}/{ended.id}", {**asdict(ended), "closed": time.time()})
+    for member in ended.members:
+        await store.delete(f"{_REQUESTS}/{_request_name(ended, member)}")
+    if len(names := await store.names(_ENDED)) > 2 * KEPT:
+        ages = [(each.document["closed"], name) for name in names if (each := await store.get(f"{_ENDED}/{name}"))]
+        for _, name in sorted(ages)[:-KEPT]:
+            await store.delete(f"{_ENDED}/{name}")
+    await store.delete(f"{OPEN}/{ended.id}")
+
+
+async def sweep(store: Store) -> None:
+    """Delete the requests of sets whose acceptance was interrupted."""
+    names, active = await store.names(_REQUESTS), await store.names(OPEN)
+    for name in names:
+        at, owner, _ = name.split(":")
+        if owner not in active and time.time() > int(at) + ORPHAN_SECONDS:
+            await store.delete(f"{_REQUESTS}/{name}")

@@ -1,0 +1,72 @@
+"""A set starts each member once and in order, and its report is true. `convergence` checks that it ends."""
+
+import json
+
+from simulation.ledger import words
+from simulation.promises.truth import NOTHING
+from simulation.stored import SETS
+
+ORDER = "a set starts a member out of turn"
+REPORT = "the report of a set is false"
+LOST = "an accepted set has no report"
+GOOD = ("deployed", "removed", "unchanged")
+
+
+class Check:
+    def __init__(self, world):
+        self._world, self._expect, self._sets = world, world.story.expect, {}
+        world.stored.tree.observers.append(self._written)
+        world.ledger.on_begin.append(self._began)
+
+    def finish(self):
+        world = self._world
+        for command in (each for each in world.commands if each.set):
+            report, told = world.stored.document(f"{SETS}/ended/{command.set}"), words(command.answer)
+            self._expect(report or "members" not in command.answer, LOST, command.app, command.tag)
+            self._expect(not (report and NOTHING in told), REPORT, command.app, told)
+            if report:
+                self._expect(any(each["app"] == command.app for each in report["members"]), LOST, command.app, report)
+                starts = [each for each in world.ledger.of(command.app) if each.why == command.tag]
+                self._expect(len(starts) <= 1, ORDER, command.app, command.tag)
+        for name in world.stored.names(f"{SETS}/ended"):
+            report = world.stored.document(f"{SETS}/ended/{name}")
+            is_whole = all(each["result"] in GOOD for each in report["members"])
+            self._expect(is_whole == (report["end"]["status"] == 0), REPORT, "", report)
+            for member in report["members"]:
+                self._expect(self._is_true(report, member), REPORT, member["app"], f"{member} {report['end']}")
+                world.story.reached.add(f"member of a set {member['result']}")
+
+    def _is_true(self, report, member):
+        change, result = self._world.ledger.changes.get(member["id"]), member["result"]
+        if not member["started"]:
+            return change is None and result in ("not started", "unchanged", "failed")
+        if not (change and change.end and change.release == member["release"]):
+            return False
+        if result == "continues":
+            return any("pause" in each for each in change.journal["events"])
+        status = change.end["status"]
+        if not status and report["verdict"] and change.end.get("watch"):
+            record = self._world.stored.release(change.app, change.release)
+            if record is None or report["stopped_by"]:  # its preview has ended, or the set did not wait
+                return result in ("deployed", "failed")
+            status = record["verdict"]["status"]
+        if status:
+            return (result, report["end"]["status"]) == ("failed", status)
+        return result == {"deploy": "deployed", "remove": "removed"}[change.do]
+
+    def _written(self, event, path):
+        if event != "CHILD" and path.startswith(f"{SETS}/open/") and (found := self._world.stored.document(path)):
+            self._sets[found["id"]] = found
+            results = {each["app"]: each["result"] for each in found["members"]}
+            self._world.story.note(
+                "set", f"{found['id']} {json.dumps(results)} {found['waiting']} {found['end'] or ''}"
+            )
+
+    def _began(self, change):
+        changes = self._world.ledger.changes
+        for found in self._sets.values():
+            own = [changes.get(each["id"]) for each in found["members"]]
+            for index in (index for index, each in enumerate(own) if each is change):
+                is_next = all(each["result"] in GOOD for each in found["members"][:index]) and not found["end"]
+                is_alone = all(each.ended is not None for each in own[:index] if each)
+                self._expect(is_next and is_alone, ORDER, change.app, change)

@@ -1,0 +1,97 @@
+"""Fixed stories of sets. Their clients vanish after the acceptance."""
+
+import asyncio
+from functools import partial
+
+from simulation.scenarios import scenario, succeeds, until
+from simulation.stored import SETS
+from simulation.users import deployment
+from simulation.workload import API, DATABASE
+from simulation.world import CART
+
+_DB = {"databases": {"CACHE_URL": {"engine": "redis", "name": "db"}}}
+
+
+async def _send(world, *entries, **options):
+    world.ben.follows = False
+    command = await world.ben.together(entries, **options)
+    assert "members" in command.answer, command
+    return command
+
+
+async def _ends(world, command, status, *results):
+    await until(report := partial(world.stored.document, f"{SETS}/ended/{command.set}"))
+    assert (report()["end"]["status"], *(each["result"] for each in report()["members"])) == (status, *results)
+
+
+@scenario
+async def set_outlives_its_client_and_each_leader(world):
+    for app in ("db", "api", "cart"):  # each crash hides that the member has started
+        world.faults.at(rf"< zookeeper .*shop:{app}/receipts/", lambda message: world.faults.crash(message.client, 2))
+    sent = await _send(world, deployment(API, "good", **_DB), deployment(CART, "good-2", uses=["api"], **_DB))
+    await _ends(world, sent, 0, "deployed", "deployed", "unchanged", "deployed")
+    assert len(world.faults.past) == 3
+    await _ends(world, await _send(world, (CART, {"do": "remove"}), (API, {"do": "remove"})), 0, "removed", "removed")
+
+
+@scenario
+async def set_ends_at_a_verdict_a_stop_or_a_canary(world):
+    later = deployment(API, "good")
+    sent = await _send(world, deployment(CART, "late-2", update={"watch": "30s"}), later, verdict=True)
+    await _ends(world, sent, 21, "failed", "not started")
+    for by_id in (False, True):
+        sent = await _send(world, deployment(CART, "sick-3"), later)
+        await until(lambda: world.ledger.active(CART))
+        await (world.ana.stop_set() if by_id else world.ana.stop(CART))
+        await _ends(world, sent, 21, "failed", "not started")
+        assert world.ledger.of(CART)[-1].end["stopped"] == "ana"
+    sent = await _send(world, deployment(CART, "good-4", update={"canary": "0%"}), later)
+    await _ends(world, sent, 23, "continues", "not started")
+    await _ends(world, await _send(world, later, deployment(CART, "good-5"), wait=5), 15, "deployed", "failed")
+
+
+@scenario
+async def set_never_overwrites_a_newer_change(world):
+    sent = await _send(
+        world, deployment(API, "good", update={"watch": "20s"}), deployment(CART, "good-2"), verdict=True
+    )
+    await succeeds(world.ana.deploy(CART, "good-3"))
+    await _ends(world, sent, 3, "deployed", "failed")
+    slow = deployment(API, "good-4", update={"watch": "45s"})  # longer than a place lasts
+    first = await _send(world, slow, deployment(CART, "good-4"), verdict=True, wait=600)
+    await asyncio.sleep(1)
+    await _ends(world, await _send(world, deployment(CART, "good-5"), wait=600), 0, "deployed")
+    await _ends(world, first, 0, "deployed", "deployed")
+    assert "good-5" in world.stored.definitions(CART)[CART].image
+
+
+@scenario
+async def set_ends_with_its_preview(world):
+    world.ben.follows = False
+    sent = await world.ben.preview(CART, "pr-1", "good", **_DB)
+    await world.ana.end_preview("pr-1")
+    await until(lambda: not world.stored.previews())
+    assert world.stored.document(f"{SETS}/ended/{sent.set}")["members"][-1]["result"] != "deployed"
+
+
+@scenario
+async def database_stays_for_accepted_deployments(world):
+    async def is_kept():
+        [row] = (await world.ana.request("GET", "/v1/databases"))[1]["databases"]
+        assert list(row["users"]) == [CART]
+        runs = row["state"] != "removed"
+        refused = world.ana.change(DATABASE, "remove") if runs else world.ana.remove_data(DATABASE, row["host"])
+        assert "needs the database" in (await refused).answer["error"]["what"]
+
+    await succeeds(world.ana.deploy(CART, "good-2", **_DB))
+    await succeeds(world.ana.change(CART, "remove"))
+    world.ben.follows = False
+    await world.ben.change(CART, **deployment(CART, "good-3", release="migrate", **_DB)[1])
+    await is_kept()
+    assert not world.stored.definitions(CART)
+    await until(lambda: not world.ledger.active(CART))
+    for app in (CART, DATABASE):
+        await succeeds(world.ana.change(app, "remove"))
+    sent = await _send(world, deployment(API, "good"), deployment(CART, "good-4", **_DB))
+    await is_kept()
+    await _ends(world, sent, 0, "deployed", "deployed", "deployed")
