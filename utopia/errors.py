@@ -33,6 +33,8 @@ class UtopiaError(Exception):
     `more` has further facts for the command, such as the deployment in progress.
     """
 
+    http = 0  # the status of the console's answer, if it is one
+
     def __init__(
         self,
         what: str,

@@ -23,7 +23,7 @@ _WORDS = rf"utopia (?:{_NAMES})\b(?: (?!< |-- )(?:'[^']*'|[^ `,;\n])+)*"
 _IN_STEP = re.compile(rf"(^ *|[:|] +|`)({_WORDS})")
 _IN_SENTENCE = re.compile(rf"([:|] +|`)({_WORDS})")
 _HAS_SUBJECT = re.compile(
-    r" (-a|--file|--team)\b|(?<!job list) --all\b|(?<!logs) -f |^utopia (deploy --plan|database build)"
+    r" (-a|--file|--team|--stop-set)\b|(?<!job list) --all\b|(?<!logs) -f |^utopia (deploy --plan|database build)"
     r"|^utopia (data move|database \w+|forward) [\w-]+/"
 )
 

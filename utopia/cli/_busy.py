@@ -1,4 +1,4 @@
-"""Recognise and report that another client has come first."""
+"""Report that another client has come first."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import Any
 from utopia.errors import Exit, UtopiaError
 
 ASK_SECONDS = 1.0  # between requests while others are ahead
-OUTDATED = "was changed since this plan was made"  # the words of all consoles
 
 
 def waited(cause: str, running: dict[str, Any] | None = None) -> UtopiaError:

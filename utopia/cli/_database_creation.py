@@ -1,12 +1,13 @@
-"""Deploy the databases that a plan needs first."""
+"""Build the images of the databases that a plan needs. With a console of 0.4.0, also deploy them."""
 
 from __future__ import annotations
 
 import time
 from typing import Any, Protocol
 
-from utopia.cli._busy import ASK_SECONDS, OUTDATED, waited
-from utopia.console.client import Console
+from utopia.cli._busy import ASK_SECONDS, waited
+from utopia.console import _answers
+from utopia.console.client import Console, app_path
 from utopia.errors import Exit, UtopiaError
 from utopia.names import PREVIEW_IMAGES
 from utopia.screen.output import Screen
@@ -25,10 +26,28 @@ class _Deployment(Protocol):
     def wait_for_end(self, deadline: float) -> None: ...
 
 
-def provide(own: _Deployment, due: Json, user: str, wait: float) -> int:
-    """Deploy a database that the plan of `user` needs, or wait for the client that does. Return the exit status."""
+def build(screen: Screen, console: Console, databases: list[Json]) -> dict[str, str]:
+    """Push each missing image once, and put it into the request of its database. Return the images by database."""
     from utopia.cli import _database_image
 
+    images, pushed = {}, {}
+    for due in databases:
+        if due["build"] and not due["running"]:
+            folder = due["app"].split("/")[0] + (f"/{PREVIEW_IMAGES}" if "preview" in due["request"] else "")
+            if (key := (folder, due["build"]["engine"], due["build"]["tag"])) not in pushed:
+                pushed[key] = _database_image.pushed(screen, console, *key)
+            images[due["app"]] = due["request"]["image"] = pushed[key]
+            due["build"] = None
+    return images
+
+
+def _has_changed(console: Console, due: Json) -> bool:
+    plan = console.post(app_path(due["app"], "plan"), {**due["request"], "base": None})
+    return bool(plan["base"] != due["request"]["base"])
+
+
+def provide(own: _Deployment, due: Json, user: str, wait: float) -> int:
+    """Deploy a database that the plan of `user` needs, or wait for the client that does. Return the exit status."""
     app, request = due["app"], due["request"]
     own.screen.gap()
     if due["running"]:
@@ -38,16 +57,13 @@ def provide(own: _Deployment, due: Json, user: str, wait: float) -> int:
             raise waited(f"the database {app} is not ready")
         time.sleep(ASK_SECONDS)  # its lock outlasts its last event
         return Exit.OK
-    if build := due["build"]:
-        folder = app.split("/")[0] + (f"/{PREVIEW_IMAGES}" if "preview" in request else "")
-        image = _database_image.pushed(own.screen, own.console, folder, build["engine"], build["tag"])
-        request = {**request, "image": image}
+    build(own.screen, own.console, [due])
     own.screen.line(f"Deploying the database {app}.")
     try:
         started = own.started(request)
     except UtopiaError as error:
-        if error.more.get("running") or OUTDATED in error.what:  # the next plan waits for the other client
-            return Exit.OK
+        if error.more.get("running") or (_answers.is_late(error) and _has_changed(own.console, due)):
+            return Exit.OK  # the next plan waits for the other client
         own.screen.file = f"the settings of {app}"
         raise
     with own.screen.about(own.screen.file, app):

@@ -9,9 +9,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from utopia._target import releases
-from utopia.cli import _database_creation
-from utopia.cli._busy import ASK_SECONDS, OUTDATED, waited
-from utopia.console import _without_dns, saved_rules
+from utopia.cli import _database_creation, _set_watch
+from utopia.cli._busy import ASK_SECONDS, waited
+from utopia.console import _answers, _without_dns, saved_rules
 from utopia.console.client import AwayError, Console, app_path
 from utopia.console.following import BACK, LOST, follow
 from utopia.console.turn import Turn
@@ -37,32 +37,42 @@ class Deployment:
     detach: bool = False
     verdict: bool | None = False
     paused: int = field(default=0, init=False)  # the release whose canary waits
-    _turn: Turn | None = field(default=None, init=False)
+    sends_sets: bool = field(default=True, init=False)  # until the console proves too old
+    turn: Turn | None = field(default=None, init=False)
     _deadline: float = field(default=0.0, init=False)  # of `wait`
     _shown: list[str] = field(default_factory=list, init=False)
+
+    @property
+    def wants_verdict(self) -> bool:
+        """Return whether the command waits for the end of the watch."""
+        return (not self.screen.asks if self.verdict is None else self.verdict) and not self.detach
+
+    def of_database(self, app: str) -> Deployment:
+        """Return the deployment of one of its databases."""
+        return Deployment(screen=self.screen, console=self.console, app=app, timeout=self.timeout)
 
     @contextmanager
     def queued(self, do: str) -> Iterator[None]:
         """With `wait`, hold a place until the deployment starts. Enter this before slow steps, such as a build."""
-        if self._turn or not self.wait:
+        if self.turn or not self.wait:
             yield
             return
-        self._turn = turn = Turn(self.console, self.app, do)
+        self.turn = turn = Turn(self.console, self.app, do)
         if not turn.is_held:
             self.screen.warn("this console is too old to keep waiting deployments in their order")
         try:
             yield
         finally:
             turn.leave()
-            self._turn, self._deadline = None, 0.0
+            self.turn, self._deadline = None, 0.0
 
     def wait_for_turn(self) -> None:
         """Return when all who came earlier have started their deployments, or have left."""
         behind = 0
-        while self._turn:
+        while self.turn:
             asked = time.monotonic()
             try:
-                if not (ahead := self._turn.ahead(behind, self._deadline - asked)):
+                if not (ahead := self.turn.ahead(behind, self._deadline - asked)):
                     return
             except UtopiaError as error:
                 if error.status != Exit.UNREACHABLE or not self._may_wait():
@@ -88,8 +98,8 @@ class Deployment:
         self._shown = lines
 
     def _leave(self) -> None:
-        if self._turn:
-            self._turn.leave()
+        if self.turn:
+            self.turn.leave()
 
     def plan(self, request: Mapping[str, Any]) -> Json:
         """Return what the request would change, and show it."""
@@ -121,22 +131,27 @@ class Deployment:
             while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
                 if plan.get("databases"):
                     check_capacity(plan)
-                    due = plan["databases"][0]
-                    own = Deployment(screen=self.screen, console=self.console, app=due["app"], timeout=self.timeout)
-                    if status := _database_creation.provide(own, due, self.app, self.wait):
+                    pinned = {**request, "image": plan["image"]}  # a tag may move until its turn
+                    if self.sends_sets and (watch := _set_watch.submit([(self, pinned, plan)])):
+                        return watch.alone(self, plan, detach=self.detach)
+                    self.sends_sets, due = False, plan["databases"][0]
+                    if status := _database_creation.provide(self.of_database(due["app"]), due, self.app, self.wait):
                         return status
                     continue
                 try:
                     started = self.started(self._agreed(request, plan, question, agree))
                 except UtopiaError as error:
-                    is_late = error.status == Exit.IN_PROGRESS or OUTDATED in error.what  # another one was faster
-                    if not (is_late and self._may_wait()):
+                    if not (_answers.is_late(error) and self._may_wait()):
                         raise
                     time.sleep(ASK_SECONDS)
                 else:
                     self._leave()
                     return self.followed(started)
             self._leave()
+        return self.unchanged(plan)
+
+    def unchanged(self, plan: Json) -> int:
+        """Return the exit status for a release that is live already. Its watch may still fail."""
         if plan.get("watch"):
             return _Follower(self, int(plan["release"]), stops=False).run(plan["watch"])
         self.screen.gap()
@@ -311,8 +326,7 @@ class _Follower:
         self._clock = self._progress = ""
         self.went_live = False
         self._verdict_path = app_path(deployment.app, "releases", release, "verdict")
-        waits = not self._screen.asks if deployment.verdict is None else deployment.verdict
-        self._waits = waits and not deployment.detach
+        self._waits = deployment.wants_verdict
 
     def run(self, watch: Json | None = None) -> int:
         """Return the exit status. With a `watch`, the deployment is over, and only the verdict is left."""

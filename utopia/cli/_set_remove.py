@@ -9,6 +9,7 @@ from utopia.cli import _context, _set, _set_steps
 from utopia.cli._deployment import Deployment
 from utopia.cli._set import Member
 from utopia.cli._set_steps import Step
+from utopia.console import _answers
 from utopia.errors import DeclinedError, Exit, UtopiaError
 from utopia.screen.output import Screen
 
@@ -54,7 +55,7 @@ def _planned(member: Member, deployment: Deployment, together: list[str]) -> lis
     try:
         plan = deployment.plan(request)
     except UtopiaError as error:
-        if error.what != f"{deployment.app} does not exist here":
+        if not _answers.is_missing(error):
             raise
         deployment.screen.line(f"{error.what}.")
         return []

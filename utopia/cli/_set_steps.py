@@ -1,4 +1,4 @@
-"""Change the applications of a set one after another, and report what runs afterwards."""
+"""Show how the applications of a set change, and report what runs afterwards."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from utopia.cli import _set_watch
 from utopia.cli._deployment import Deployment
 from utopia.cli._set import Member
 from utopia.console.client import app_path
@@ -41,37 +42,43 @@ def check_free(deployment: Deployment, plan: Json) -> None:
 
 
 def run(screen: Screen, steps: Sequence[Step]) -> int:
-    """Run the steps until one fails. Raise UtopiaError with its status, or if an application has a problem."""
+    """Send the steps and show them until one fails. Raise UtopiaError with its status, or for a later problem."""
+    watch = _set_watch.submit([(step.deployment, step.request, step.plan) for step in steps])
     results: dict[str, str] = {}
     for number, step in enumerate(steps, 1):
         app, do = step.deployment.app, step.request["do"]
         screen.gap()
         screen.line(f"[{number}/{len(steps)}] {app}")
-        if status := _status(screen, step):
+        if status := _status(screen, step, watch):
             _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
+            if watch and status in _STOPPED and not watch.state["end"]:
+                what = f"you no longer watch the set at {app}; the platform continues it"
+                raise UtopiaError(what, status, next_steps=watch.next_steps)
             again = "the same command continues there; it skips what is done"
             canary = step.deployment.paused
             first = [f"utopia promote {canary} -a {app}"] if canary and status == Exit.CONTINUES else []
             command = "preview" if step.request.get("preview") else f"{do} --all"
             raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
-        results[app] = _DONE[do] if step.plan["changed"] else "unchanged"
+        results[app] = watch.result(app) if watch else _DONE[do] if step.plan["changed"] else "unchanged"
     if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
         what = f"the set is deployed, but there is a problem with {', '.join(sick)}"
         raise UtopiaError(what, Exit.PROBLEM, next_steps=[f"utopia why -a {app}" for app in sick])
     return Exit.OK
 
 
-def _status(screen: Screen, step: Step) -> int:
+def _status(screen: Screen, step: Step, watch: _set_watch.Watch | None) -> int:
     with screen.about(step.member.path, step.deployment.app):
         try:
-            # Later members may need the new release, so a canary that waits stops the set.
-            return step.deployment.run(step.request) or (Exit.CONTINUES if step.deployment.paused else Exit.OK)
+            step.deployment.sends_sets = False  # a console of 0.4.0 gets each step from here
+            status = watch.show(step.deployment, step.plan) if watch else step.deployment.run(step.request)
         except UtopiaError as error:
             error.what = error.what.replace("nothing was changed", f"{step.deployment.app} was not changed")
             screen.error(error)
             return error.status
         except KeyboardInterrupt:
             return Exit.INTERRUPTED
+    # Later members may need the new release, so a canary that waits stops the set.
+    return status or (Exit.CONTINUES if step.deployment.paused else Exit.OK)
 
 
 def _report(screen: Screen, steps: Sequence[Step], results: Mapping[str, str]) -> list[Json]:
@@ -101,6 +108,7 @@ def _state(deployment: Deployment) -> Json:
         return {"state": "unknown"}
     facts = [f"release {found['release']}" if found["release"] else "no release", f"{reports.healthy(found)} healthy"]
     facts += ["deploying" if found["deploying"] else "", found["problem"]]
-    is_job = found.get("failed_jobs") and found["problem"].endswith(" failed")  # no deployment repairs a past run
+    # No deployment repairs a past run. A console of 0.4.0 does not say whether that is the only problem.
+    is_job = found.get("only_jobs_failed", found.get("failed_jobs") and found["healthy"] >= found["instances"])
     problem = "" if is_job else found["problem"]
     return {"release": found["release"], "problem": problem, "state": ", ".join(filter(None, facts))}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 
 from utopia.cli._parser import duration, wait_option
 from utopia.errors import UsageError
@@ -15,6 +16,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("release", nargs="?", type=int, metavar="N", help="default: the last good release")
     parser.add_argument("--stop", type=int, metavar="N", help="only stop the deployment or canary of this release")
+    parser.add_argument("--stop-set", metavar="ID", help="only stop this set; an interrupted command prints its ID")
     parser.add_argument("--only", choices=["image"], help="keep the settings, and return to the image alone")
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
@@ -23,9 +25,20 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the deployment."""
-    from utopia.cli import _context
+    from utopia.cli import _context, _set_watch
     from utopia.cli._deployment import Deployment
 
+    if (name := getattr(args, "stop_set", None)) is not None:
+        if (
+            args.release is not None
+            or args.stop is not None
+            or args.only
+            or args.app
+            or not re.fullmatch("[0-9a-f]{16}", name)
+        ):
+            what = "--stop-set takes 16 hexadecimal digits, and no application or release; nothing was changed"
+            raise UsageError(what, "utopia rollback --help")
+        return _set_watch.stop(screen, _context.console(args), name)
     request = {"do": "rollback", "release": args.release, "only": args.only or "", "why": args.why}
     deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), timeout=args.timeout)
     if (stopped := getattr(args, "stop", None)) is not None:

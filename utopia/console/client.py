@@ -109,11 +109,13 @@ class Console:
         finally:
             connection.close()
 
-    def stream(self, path: str, query: Mapping[str, object] | None = None, method: str = "GET") -> Iterator[Json]:
+    def stream(
+        self, path: str, query: Mapping[str, object] | None = None, method: str = "GET", body: Json = None
+    ) -> Iterator[Json]:
         """Yield the documents of a stream; empty ones are heartbeats. Raise LostError if it ends early."""
         connection = self._connected(CONNECT_SECONDS)
         try:
-            response = self._answer(connection, method, _with(path, query), None)
+            response = self._answer(connection, method, _with(path, query), body)
             if response.status != http.client.OK:
                 self._document(response, response.read())
             if connection.sock is not None:
@@ -197,7 +199,9 @@ class Console:
             raise AwayError(self.environment, f"status {response.status}") from None
         if response.status < http.client.BAD_REQUEST:
             return document
-        raise explained(error_of(document, f"status {response.status}"), self.environment)
+        error = error_of(document, f"status {response.status}")
+        error.http = response.status
+        raise explained(error, self.environment)
 
 
 def error_of(document: Json, reason: str = "") -> UtopiaError:

@@ -7,6 +7,7 @@ import os
 import threading
 from contextlib import suppress
 
+from utopia.console import _answers
 from utopia.console.client import Console, app_path
 from utopia.errors import UtopiaError
 
@@ -19,7 +20,8 @@ class Turn:
 
     def __init__(self, console: Console, app: str, do: str) -> None:
         self._console, self._do = console, do
-        self._path = app_path(app, "turns", os.urandom(8).hex())
+        self.ticket = os.urandom(8).hex()
+        self._path = app_path(app, "turns", self.ticket)
         self._left = threading.Event()
         self._renewing = threading.Thread(target=self._renew, daemon=True)
         self.is_held = True
@@ -36,7 +38,7 @@ class Turn:
         try:
             return list(self._console.post(self._path + query, {"do": self._do})["ahead"]) if self.is_held else []
         except UtopiaError as error:
-            if not error.what.startswith("this console does not know"):
+            if not _answers.is_unknown_route(error):
                 raise
             self.is_held = False
             return []
@@ -49,6 +51,11 @@ class Turn:
             self.is_held = False
             with suppress(UtopiaError):  # then the place expires
                 self._console.post(self._path, {"do": self._do, "leave": True})
+
+    def hand_over(self) -> None:
+        """Stop renewing the place without leaving it: the console holds it now."""
+        self._left.set()
+        self.is_held = False
 
     def _renew(self) -> None:
         while not self._left.wait(_RENEW_SECONDS):

@@ -70,7 +70,12 @@ def in_state(state: Json, runs: Sequence[Run]) -> Json:
         return state
     names = [run.job for run in runs]
     text = f"job {joined(names)} failed" if len(names) == 1 else f"{len(names)} jobs failed"
-    return {**state, "failed_jobs": names, "problem": state["problem"] or text}
+    return {
+        **state,
+        "failed_jobs": names,
+        "only_jobs_failed": not state["problem"],
+        "problem": state["problem"] or text,
+    }
 
 
 def in_explanation(explanation: Json, runs: Iterable[Run]) -> Json:

@@ -79,3 +79,16 @@ def test_clients_at_once_make_one_password(lab, utopia):
         assert sorted(pool.map(start, range(4))) == [True, 409, 409, 409]
     assert "Deploying the database" not in utopia("deploy --no-verdict")
     assert [each["revision"] for each in lab.marathon("/v2/secrets/shop/third")["secrets"]] == [1]
+
+
+def test_a_detached_client_leaves_both_releases_to_the_platform(lab, utopia):
+    write("shop/e", name="fourth")
+    assert "The platform deploys the databases, and then shop/e." in utopia("deploy --detach --wait 1m")
+    assert "Nothing to change" in utopia("deploy --no-verdict --wait 2m")
+
+
+@pytest.mark.usefixtures("without_sets")
+def test_the_client_deploys_the_databases_for_an_older_console(utopia):
+    Path("utopia.yaml").write_text(utopia_yaml("shop/f", instances=1, databases={"A": "postgres", "B": "redis"}))
+    shown = utopia("deploy --no-verdict")
+    assert (shown.count("stay connected"), shown.count("Release 1 is live")) == (1, 3)

@@ -1,10 +1,13 @@
 """`--all` with a real console and scheduler."""
 
 import json
+import re
 from pathlib import Path
 
-from labs.console_lab import HEALTHY, MISSING_IMAGE, failing, utopia_yaml
+import pytest
+from labs.console_lab import HEALTHY, MISSING_IMAGE, failing, never_healthy, utopia_yaml
 
+from utopia.cli import _set_watch
 from utopia.machine import secrets
 
 
@@ -55,3 +58,32 @@ def test_a_failure_stops_the_set_and_the_same_command_continues(lab, utopia):
     shown = utopia("remove --all --yes --json")
     assert results(shown) == [(name, "removed", None) for name in "abc"]
     assert "will fail" not in shown
+
+
+def test_a_set_needs_no_client_and_can_be_stopped(lab, utopia, monkeypatch):
+    write("m")
+    write("n", uses="[set-m]")
+    lab.mesos.behaviour = never_healthy
+    stop = re.search(r"rollback --stop-set \w+", utopia("deploy --all --timeout 1s", 23))[0]
+    assert utopia(stop).split() == ["shop/set-m", "failed", "shop/set-n", "not", "started"]
+    lab.mesos.behaviour = HEALTHY
+
+    def interrupt(watch, *_):
+        watches.append(watch)
+        raise KeyboardInterrupt
+
+    watches = []
+    monkeypatch.setattr(_set_watch.Watch, "show", interrupt)
+    for command, result in (("deploy --all --wait 1m", "deployed"), ("remove --all --yes", "removed")):
+        assert "the platform continues it" in utopia(command, 130)
+        watches[-1].wait_for(lambda: False)
+        assert [each["result"] for each in watches[-1].state["members"]] == [result] * 2
+
+
+@pytest.mark.usefixtures("without_sets")
+def test_the_client_conducts_for_an_older_console(utopia):
+    write("o")
+    write("p", uses="[set-o]")
+    assert results(shown := utopia("deploy --all --json")) == [("o", "deployed", 1), ("p", "deployed", 1)]
+    assert "stay connected" in shown
+    assert results(utopia("remove --all --yes --json")) == [("p", "removed", None), ("o", "removed", None)]

@@ -81,3 +81,22 @@ def test_applications_and_databases_do_not_replace_each_other(platform):
     put(platform, replace(OLD, name="cart"))
     with pytest.raises(ConsoleError, match="shop/cart is a database"):
         asyncio.run(platform.deploy())
+
+
+@pytest.mark.parametrize("setting", [{"memory": 300}, {"cpu": 2}, {"version": 15}])
+def test_a_plan_marks_each_setting_that_does_not_reach_the_database(platform, setting):
+    put(platform, replace(OLD, cpu=2.0))
+    plain = {"engine": "postgres", "name": "db"}
+    for each in (plain, plain | setting):
+        assert "not applied" not in str(lines(asyncio.run(platform.deploy(databases={"DB": each}))))
+    plans = [plan(platform, name="db"), *(asyncio.run(platform.do("rollback", release=each)) for each in (1, 2))]
+    for found in plans:
+        assert "(not applied)" in str(lines(found))
+        assert f"the database of DB keeps its present {next(iter(setting))}" in str(lines(found))
+
+
+def test_less_memory_is_a_warning(platform):
+    put(platform, replace(OLD, engine="redis", version="7", memory=128))
+    expected = "more than 32 MiB of data do not fit. To undo this, deploy `memory: 128`"
+    assert expected in str(plan(platform, engine="redis", name="db", memory=64)["warnings"])
+    assert "shrinks" not in str(plan(platform, engine="redis", name="db", memory=256)["warnings"])
