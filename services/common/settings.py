@@ -19,6 +19,7 @@ from utopia.suggestions import nearest
 
 T = TypeVar("T")
 _PLAIN: Mapping[type, str] = {bool: "true or false", int: "a whole number", float: "a number", str: "a text"}
+_MOST_PROBLEMS = 1000  # then the rest is not read: a large request must not keep a server busy
 _MOST = 1e15  # for numbers without a range of their own
 
 
@@ -94,7 +95,7 @@ def _record(kind: type, document: object, path: str, rules: Rules, problems: lis
     for key, value in document.items():
         if key in hints:
             values[key] = _value(hints[key], value, f"{path}{key}", rules, problems)
-        else:
+        elif len(problems) < _MOST_PROBLEMS:
             problems.append(f"{path}{key}: {_unknown(key, hints, rules)}")
     for item in fields(kind):
         if item.name not in document and item.default is MISSING and item.default_factory is MISSING:
@@ -111,6 +112,8 @@ def _unknown(key: str, hints: Mapping[str, Any], rules: Rules) -> str:
 
 def _value(hint: Any, value: Any, path: str, rules: Rules, problems: list[str]) -> Any:
     """Return the value in the type of its field. Lists become tuples."""
+    if len(problems) >= _MOST_PROBLEMS:
+        return value
     origin, parts = typing.get_origin(hint), typing.get_args(hint)
     if origin in (types.UnionType, typing.Union):  # X | None is the only kind in use
         inner = next(part for part in parts if part is not types.NoneType)
@@ -121,15 +124,13 @@ def _value(hint: Any, value: Any, path: str, rules: Rules, problems: list[str]) 
         if isinstance(value, dict):
             return {key: _value(parts[1], item, f"{path}.{key}", rules, problems) for key, item in value.items()}
         problem: str | None = f"expected an object, found {_shown(value)}"
-    elif origin is tuple and is_dataclass(parts[0]):
-        if isinstance(value, list):
-            return tuple(_value(parts[0], item, f"{path}[{at}]", rules, problems) for at, item in enumerate(value))
-        problem = f"expected a list, found {_shown(value)}"
+    elif origin is tuple and is_dataclass(parts[0]) and isinstance(value, list):
+        return tuple(_value(parts[0], item, f"{path}[{at}]", rules, problems) for at, item in enumerate(value))
     elif origin is tuple:
         if isinstance(value, list) and all(_is(parts[0], item) for item in value):
             value, problem = tuple(value), rules.value(path, value)
         else:
-            problem = f"expected a list, each {_PLAIN[parts[0]]}, found {_shown(value)}"
+            problem = f"expected a list, each {_PLAIN.get(parts[0], 'an object')}, found {_shown(value)}"
     elif _is(hint, value):
         problem = _out_of_range(path, value, rules) or rules.value(path, value)
     else:

@@ -76,3 +76,16 @@ def test_only_its_own_removal_deletes_it(orders):
     orders.utopia("database remove --yes orders-postgres")
     assert orders.databases() == []
     eventually(lambda: "Found no data" in orders.utopia(f"data list -a {DATABASE}"), 120, "the host keeps the data")
+
+
+def test_a_killed_client_changes_nothing_in_the_result(orders):
+    members = orders.kill_after_acceptance("deploy")["members"]
+    assert [each["app"] for each in members] == [DATABASE, "databases/orders"]
+
+    def is_live():
+        found = orders.document("status", status=None)
+        return found.get("healthy") and not found["deploying"]
+
+    eventually(is_live, 300, "the application does not follow its database")
+    orders.add("coffee")
+    assert orders.items() == ["coffee"]

@@ -44,6 +44,15 @@ class Application:
         assert status in (None, done.returncode), shown
         return done.stdout
 
+    def kill_after_acceptance(self, words: str) -> Any:
+        """Run a command until the console has accepted its set, and return that set."""
+        line = [sys.executable, "-u", "-m", "utopia.cli", *words.split(), "--json", "-e", self.environment]
+        with subprocess.Popen(line, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as client:
+            try:
+                return next(each["accepted"] for each in map(json.loads, client.stdout) if "accepted" in each)
+            finally:
+                client.kill()
+
     def document(self, words: str, status: int | None = Exit.OK) -> Any:
         """Return the last line of a command's JSON."""
         return json.loads(self.utopia(f"{words} --json", status=status).splitlines()[-1])

@@ -6,6 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
+from labs.applications import Application
 from labs.console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, utopia_yaml
 
 from utopia.cli import _database_image
@@ -85,6 +87,16 @@ def test_a_detached_client_leaves_both_releases_to_the_platform(lab, utopia):
     write("shop/e", name="fourth")
     assert "The platform deploys the databases, and then shop/e." in utopia("deploy --detach --wait 1m")
     assert "Nothing to change" in utopia("deploy --no-verdict --wait 2m")
+
+
+def test_a_killed_client_changes_nothing_in_the_result(lab, utopia):
+    write("shop/g", name="fifth")
+    utopia("deploy --no-verdict")
+    write("shop/h", name="fifth", memory=300)  # this needs no build
+    (own := Application("local", Path.cwd())).kill_after_acceptance("deploy")
+    eventually(lambda: own.document("status", status=None).get("deploying", True) in (None, False), 120, lab.logs)
+    assert own.document("status")["healthy"] == 1
+    assert lab.marathon("/v2/apps/shop/fifth")["app"]["mem"] == 300
 
 
 @pytest.mark.usefixtures("without_sets")

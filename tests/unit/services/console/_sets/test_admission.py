@@ -30,7 +30,10 @@ def console():
 
 def accept(console, *files, name=NAME, by="ana", images=("shop/store",)):
     members = [
-        Entry(app=f"shop/{own}", request=Request(do="deploy", file=file(name=own, instances=1, **settings)))
+        Entry(
+            app=f"shop/{own}",
+            request=Request(do="deploy", file=file(name=own, instances=1, owner="o", health="/", **settings)),
+        )
         for own, settings in zip(("a", "b", "store"), files, strict=False)
     ]
     wanted = Wanted(members=tuple(members), images=dict.fromkeys(images, "redis:7"))
@@ -125,6 +128,8 @@ def test_records_are_bounded(console, monkeypatch):
     [
         ([], 1),
         ("a", 1),
+        ([1] * 600_000, 1000),
+        ([dict.fromkeys(map(str, range(5000)), 1)], 1002),
         ([1, {"app": "shop/a"}], 2),
         ([{"app": "shop/a", "request": {"do": "remove"}}] * 2, 1),
         ([{"app": "shop/a", "request": {"do": "remove"}}] * 501, 1),
