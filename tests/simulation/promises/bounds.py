@@ -26,5 +26,7 @@ class Check:
             for app in filter(name_in, disk.folders):
                 expect(app in previews, ORPHAN, app, f"its data on {disk.host}")
         for app in stored.apps():
-            for number in sorted({*stored.numbers(app, "events")} - {*stored.numbers(app)}):
+            # Each removal of an application that never went live has the one journal 0, where clients read its end.
+            removals = {0} if any((each.do, each.release) == ("remove", 0) for each in world.ledger.of(app)) else set()
+            for number in sorted({*stored.numbers(app, "events")} - {*stored.numbers(app)} - removals):
                 expect(False, ORPHAN, app, f"the journal of release {number}")
