@@ -5,6 +5,7 @@ from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
 import pytest
+from stand_ins.small_console import small_console
 
 from services.console.data import removal
 
@@ -17,5 +18,5 @@ def test_only_the_current_folder_is_noted_as_removed(monkeypatch, host, noted):
     removal.data_hosts.read.return_value = "current"
     removal.history.numbers.return_value = [2, 1]
     removal._delete.return_value = SimpleNamespace(status=200, document={})
-    asyncio.run(removal.remove(SimpleNamespace(store=None, marathon=None), "shop/db", host))
+    asyncio.run(removal.remove(small_console(), "shop/db", host))
     assert removal.history.change.called is noted
