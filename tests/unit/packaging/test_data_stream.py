@@ -165,3 +165,5 @@ def test_no_container_starts_on_a_held_folder(tmp_path, monkeypatch):
     monkeypatch.setattr(data_hold, "SECONDS", 0)
     docker_data.prepare(container, None, tmp_path)
     assert not data_hold.take(folder, "one")
+    monkeypatch.setattr(data_hold, "SECONDS", 300)
+    assert [data_hold.take(folder, each) for each in ("one", "two", "two")] == [False, False, True]
