@@ -1,4 +1,4 @@
-"""/v2/tickets: void the console's earlier requests, and wait for those that have begun. Not in Marathon."""
+"""Void the console's earlier requests, and wait for those that have begun."""
 
 from __future__ import annotations
 
@@ -6,17 +6,11 @@ import asyncio
 import uuid
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
 
 from aiohttp import web
 
 from services.common import change_log
 from services.common._tickets import HEADER, SCHEDULER_PATH, VoidError
-from services.scheduler.api import answers
-from services.scheduler.api.answers import Refusal
-
-if TYPE_CHECKING:
-    from services.scheduler.api.context import Context
 
 
 class Tickets:
@@ -48,11 +42,3 @@ class Tickets:
         finally:
             self._changes.discard(ended)
             ended.set()
-
-
-async def post(context: Context, _request: web.Request) -> web.StreamResponse:
-    """Return a new ticket. The server has checked that the login may change all applications."""
-    ticket = await context.tickets.issue()
-    if not await context.leadership.confirm():  # a former leader cannot void the ticket of its successor
-        raise Refusal(503, "Could not determine the current leader")
-    return answers.document({"ticket": ticket})

@@ -10,7 +10,7 @@ from aiohttp import web
 from services.common import edge_report
 from services.common._tickets import SCHEDULER_PATH as _TICKETS
 from services.scheduler.api import (
-    _tickets,
+    _ticket_route,
     app,
     app_tasks,
     app_versions,
@@ -66,7 +66,7 @@ _PATHS: tuple[tuple[str, Mapping[str, Handler]], ...] = (
         },
     ),
     (checks.PATH, {"POST": checks.post}),
-    (_TICKETS, {"POST": _tickets.post}),
+    (_TICKETS, {"POST": _ticket_route.post}),
     (r"/v2/tasks", {"GET": tasks.get}),
     (r"/v2/tasks/delete", {"POST": tasks.delete}),
     (r"/v2/deployments", {"GET": deployments.get}),
