@@ -5,6 +5,7 @@ moved.py leads their modules here.
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -17,6 +18,7 @@ from services.console._rollout.decide.turn import Turn
 from services.console._rollout.machine import Machine
 from services.console._rollout.observe import active_runs
 from services.console._rollout.snapshot import Role, T
+from services.console._sets import conduct as sets
 from services.console.data.transfer import Hosts
 from services.console.errors import AwayError
 from services.console.platform.context import Console
@@ -187,14 +189,16 @@ begin = begin_deployment
 
 
 async def run(console: Console, begin: Begin = begin_deployment) -> None:
-    """Conduct all deployments, until cancelled."""
+    """Conduct all deployments and sets, until cancelled."""
 
     async def driven(console: Console, job: Job) -> Machine:
         recorder, driver = await begin(console, job)
         recorder.driver = driver
         return recorder
 
-    await conductor.run(console, driven)
+    async with asyncio.TaskGroup() as group:
+        group.create_task(sets.run(console))
+        await conductor.run(console, driven)
 
 
 async def advance(console: Console, record: Recorder, app: App | None) -> None:
