@@ -60,6 +60,7 @@ async def deployment(request: web.Request) -> web.Response:
         number=number,
         events=events,
         record=record.data,
+        no_verdict="" if verdict else record.problem,
         job=job.data,
         changes=visible(request, changes),
         end=verdict if end and verdict and verdict["error"] else end,

@@ -109,7 +109,7 @@ def _count(rows: Sequence[Json]) -> int:
 
 
 async def _capacity(console: Console) -> hosts.Capacity:
-    return hosts.capacity(*await asyncio.gather(mesos.slaves(console), drains.known(console)))
+    return hosts.capacity(*await asyncio.gather(mesos.slaves(console), drains.read(console)))
 
 
 async def _sparks(console: Console, names: Sequence[str]) -> dict[str, charts.Spark]:

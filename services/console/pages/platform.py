@@ -54,9 +54,11 @@ async def _hosts(request: web.Request) -> Section:
             mesos.slaves(console),
             _tasks(console),
             sections.get("contacts", lambda: contacts.last(console), every=CONTACTS_EVERY, seconds=1.0),
-            drains.known(console),
+            sections.get("drains", lambda: drains.read(console), seconds=1.0),
         )
-        return explained.rows(documents, tasks, known.data or {}, time.time(), drained)
+        rows = explained.rows(documents, tasks, known.data or {}, time.time(), drained.data)
+        unsure = {"state": "in contact, drain unknown"} if drained.problem else {}
+        return [row | unsure if row["state"] == "active" else row for row in rows]
 
     return await sections.get("hosts", read, every=HOSTS_EVERY)
 
