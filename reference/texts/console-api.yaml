@@ -7,6 +7,7 @@ heading certificates: Certificates
 heading company_login: Logins and people
 heading config: Config and secrets
 heading data: Data and backups
+heading _projects: Applications
 heading databases: Data and backups
 heading deployments: Deployments
 heading exec: Runs and shells
@@ -121,7 +122,7 @@ body webhooks.url: The address that receives the messages.
 # The answer to each request.
 GET /health: "`OK`. A console that cannot serve answers 503."
 GET /v1/about: >-
-  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler", "company_login"}`.
+  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler", "company_login", "projects"}`.
 GET /utopia{version}.whl: >-
   The wheel of `utopia`. `/utopia.whl` and the names of older versions lead to it. The page `/install` shows its whole
   address.
@@ -190,6 +191,8 @@ GET /v1/previews: >-
 PUT /v1/previews/{team}/{preview}: "`{}`. Status 409 if the team is at its limit, or the preview is being deleted."
 DELETE /v1/previews/{team}/{preview}: >-
   `{"existed"}`.
+GET /v1/apps/{team}/{name}/project: >-
+  `{"project", "application"}`. `application` has the last settings, or is null if the name is free.
 GET /v1/databases: >-
   `{"databases": [{"app", "engine", "version", "state", "host", "users"}], "backups"}`.
 GET /v1/data: >-

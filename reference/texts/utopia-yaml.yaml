@@ -1,6 +1,9 @@
 # Each setting of utopia.yaml. Defaults and ranges come from the reader. End with "Default: ..." if one needs words.
 name: "The name of the application: a-z, 0-9 and `-`, at most 63 characters. Its full name is TEAM/NAME."
 team: The team that owns the application.
+project: >-
+  Makes `name`, and the names in `uses`, `aliases` and `databases`, local to this project: `db` of `blog` is
+  TEAM/blog-db. Adding or changing it describes a new application. See docs/develop/deploy.md.
 owner: A contact for problems with the application.
 image: "The image, such as `registry.example.com/shop/cart:1.5.0`. Not with `build`. Default: built from the Dockerfile"
 command: "A text or a list of words. It replaces the image's `CMD`. See docs/develop/containers.md. Default: that of the image"

@@ -10,6 +10,7 @@ from services.common.accounts.accounts import Accounts
 from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
 from services.console.api import (
+    _projects,
     _sets,
     about,
     data,
@@ -88,7 +89,8 @@ MOST_BYTES = 1024 * 1024  # of a request's body
 def application(console: Console, operator_password: str = "") -> web.Application:
     """Return the HTTP application. Without its password, the first operator cannot log in."""
     app = web.Application(
-        middlewares=[failed_requests.answered, limits.limited, paths.checked, login.check], client_max_size=MOST_BYTES
+        middlewares=[failed_requests.answered, limits.limited, paths.checked, login.check, _projects.checked],
+        client_max_size=MOST_BYTES,
     )
     app[CONSOLE] = console
     app[people.ACCOUNTS] = Accounts(console.store, operator_password)
@@ -103,7 +105,17 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
-    for module in (*MODULES, _sets, calls_api, certificates_api, databases_api, previews_api, webhooks_api, *PAGES):
+    for module in (
+        *MODULES,
+        _projects,
+        _sets,
+        calls_api,
+        certificates_api,
+        databases_api,
+        previews_api,
+        webhooks_api,
+        *PAGES,
+    ):
         app.add_routes(module.ROUTES)
     return app
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 USUAL_FILE = "utopia.yaml"
+PROJECT_HEADER = "Utopia-Project"  # TEAM/NAME=PROJECT of the file that chose the target
 
 
 class Target(NamedTuple):
@@ -16,6 +17,7 @@ class Target(NamedTuple):
     team: str = ""
     by_file: bool = False  # the file is known to deploy the application
     secrets: str = ""  # --local or --previews, which choose other values than the live ones
+    project: str = ""  # that the file names as the owner
 
     @property
     def preview(self) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, partial
 from pathlib import Path
 
@@ -12,14 +12,16 @@ from utopia import editor_schema, names
 from utopia.cli import _original_marathon
 from utopia.cli._request import registry_of
 from utopia.compose import inspection, report
+from utopia.compose._naming import memory, origin
+from utopia.compose._naming.choice import Evidence
+from utopia.compose._naming.deployed import Deployed
 from utopia.compose.conversion import converting
 from utopia.compose.conversion.draft import REFUSED, Draft
 from utopia.compose.conversion.images import Image
 from utopia.compose.project import ComposeError, Project
 from utopia.compose.reading import loading
-from utopia.console.client import Console
 from utopia.console.environments import Environment
-from utopia.definition import values
+from utopia.definition import _projects, values
 from utopia.dockerfiles import languages
 from utopia.dockerfiles.project import Project as SourceCode
 from utopia.errors import Exit, UsageError, UtopiaError
@@ -77,6 +79,8 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     """Write the files, and report what was not carried over. Raise UtopiaError if a service cannot work here."""
     if not names.is_label(team):
         raise UsageError(f"{team!r} is not the name of a team", "utopia init --team NAME")
+    if args.project and not names.is_label(args.project):
+        raise UsageError(f"--project {args.project!r}: expected a-z, 0-9 and '-', at most 63 characters", "correct it")
     folder = Path(os.path.normpath(Path(args.file).absolute().parent))
     screen.line(f"Reading {', '.join(each.name for each in found.files)} for the team {team}.")
     if args.app:
@@ -84,13 +88,21 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     if found.unset:  # the rest of a password with a dollar sign looks like a variable
         shown = [name if name.isupper() else "a $ inside a value (write $$)" for name in found.unset]
         screen.warn(f"not set in .env or in your shell, and so empty: {', '.join(dict.fromkeys(shown))}")
-    drafts = converting.convert(found, folder, team, cache(partial(_inspect, screen, saved, pulls=not args.no_pull)))
+    inspect = cache(partial(_inspect, screen, saved, pulls=not args.no_pull))
+    drafts = converting.convert(found, folder, team, inspect)
+    _refuse_present(folder, (_file_name(each, alone=len(drafts) == 1) for each in drafts))
+    named = _named(args, screen, saved, drafts)
+    if named.prefixed:  # the notes have commands with the full names
+        drafts = converting.convert(found, folder, team, inspect, named.project)
+    else:
+        for draft in drafts:
+            draft.settings["labels"] = {_projects.MARK: named.project}
     if _original_marathon.is_used(screen, saved):
         for draft in drafts:
             _original_marathon.fit_service(draft)
     files = {_file_name(each, alone=len(drafts) == 1): each for each in drafts}
     _write(screen, folder, files)
-    _warn_of_namesakes(screen, saved, drafts)
+    memory.write(team, named)
     screen.gap()
     screen.lines(report.lines(found, files))
     screen.gap()
@@ -140,9 +152,7 @@ def _write(screen: Screen, folder: Path, files: Mapping[str, Draft]) -> None:
     schema = editor_schema.OF_APPLICATIONS
     texts = {name: f"{editor_schema.line(schema)}\n{converting.text(each)}".encode() for name, each in files.items()}
     texts |= {name: content for each in files.values() for name, content in each.copies.items()}
-    if present := [name for name in texts if os.path.lexists(folder / name)]:
-        what = f"{names.some(present)} exist{'s' if len(present) == 1 else ''} already; nothing was changed"
-        raise UsageError(what, "utopia deploy --all", "or delete the earlier result first")
+    _refuse_present(folder, texts)
     for draft in files.values():
         old, new = secrets.read(draft.id), {name: value for name, value in draft.secrets.items() if value}
         if changed := [name for name, value in new.items() if old.get(name, value) != value]:
@@ -155,16 +165,23 @@ def _write(screen: Screen, folder: Path, files: Mapping[str, Draft]) -> None:
         screen.warn(problem)
 
 
-def _warn_of_namesakes(screen: Screen, saved: Environment, drafts: Sequence[Draft]) -> None:
-    """Many projects have a `db`, and a team can have only one."""
-    try:
-        apps = Console(saved).get("/v1/apps")["apps"] if saved.url else []
-    except UtopiaError as error:
-        screen.warn(f"cannot check whether these names are free: {error.what}")
-        return
-    live = {f"{each['team']}/{each['name']}" for each in apps}
-    for draft in (each for each in drafts if each.id in live):
-        screen.warn(
-            f"{saved.name} has {draft.id} already, and a deployment replaces it. "
-            f"If it belongs to another project, rename the service, and give it `container_name: {draft.key}`"
-        )
+def _refuse_present(folder: Path, files: Iterable[str]) -> None:
+    if present := [name for name in files if os.path.lexists(folder / name)]:
+        what = f"{names.some(present)} exist{'s' if len(present) == 1 else ''} already; nothing was changed"
+        raise UsageError(what, "utopia deploy --all", "or delete the earlier result first")
+
+
+def _named(args: argparse.Namespace, screen: Screen, saved: Environment, drafts: Sequence[Draft]) -> memory.Converted:
+    """Return the project with its names in the team. Raise UtopiaError if the user must choose them."""
+    first, deployed = drafts[0], Deployed(saved)
+    lasting = origin.lasting_name(first.project)
+    evidence = Evidence(drafts=drafts, origin=lasting, remembered=memory.read(first.team), deployed=deployed.holder)
+    project, prefixed, warning = evidence.choose(args.project, keeps=args.keep_names)
+    if deployed.problem:
+        screen.warn(f"cannot check whether these names are free: {deployed.problem}")
+    if warning:
+        screen.warn(warning)
+    if prefixed and deployed.is_old:
+        screen.warn(f"{saved.name} refuses the setting `project` until an operator upgrades it")
+    own = [_projects.member(project if prefixed else "", each.name) for each in drafts]
+    return memory.Converted(folder=str(first.folder), origin=lasting, project=project, prefixed=prefixed, names=own)

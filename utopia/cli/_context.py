@@ -7,12 +7,13 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from utopia import definition, yaml_file
-from utopia._target import USUAL_FILE, Target
+from utopia._target import PROJECT_HEADER, USUAL_FILE, Target
+from utopia._target.hints import OF_AN_APPLICATION
 from utopia.cli import _files, _set
 from utopia.console import environments
 from utopia.console.client import Console
 from utopia.console.environments import Environment
-from utopia.definition import Application, DefinitionError, Finding, previews
+from utopia.definition import Application, DefinitionError, Finding, _projects, previews
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.names import is_label
 from utopia.screen.output import Screen
@@ -22,7 +23,19 @@ _LIST = "utopia status --all    lists all applications"
 
 def console(args: argparse.Namespace) -> Console:
     """Return the console of the chosen environment."""
-    return Console(environments.chosen(args.env))
+    return Console(environments.chosen(args.env), headers=_claim(args))
+
+
+def _claim(args: argparse.Namespace) -> dict[str, str]:
+    """Return the header with which the console checks that the file's project owns the target."""
+    command = getattr(args, "command_name", "").partition(" ")[0]
+    if command not in OF_AN_APPLICATION or getattr(args, "all", False) or not Path(args.file).is_file():
+        return {}
+    try:
+        found = target(args)
+    except UtopiaError:  # a command that needs the file reports this itself
+        return {}
+    return {PROJECT_HEADER: f"{found.app}={found.project}"} if found.by_file else {}
 
 
 def environment(args: argparse.Namespace) -> Environment:
@@ -33,14 +46,16 @@ def environment(args: argparse.Namespace) -> Environment:
 def target(args: argparse.Namespace, name: str = "", *, needed: bool = False) -> Target:
     """Return the target from -e, -a, -f, the folder, and a NAME or TEAM/NAME. Raise UsageError if they disagree.
 
-    A NAME is in the team and the preview of the application. Unless `needed`, the result may have no application.
+    A NAME is in the team and the preview of the application, and in the `project` of its file.
+    Unless `needed`, the result may have no application.
     """
-    found = Target(args.env, args.file)
+    found, prefix = Target(args.env, args.file), ""
     if args.app:
         found = found._replace(app=args.app, team=_team_in(args.app))
     elif "/" not in name and (needed or args.file != USUAL_FILE or Path(args.file).exists()):
-        described = identity(text(args), args.file)
-        found = found._replace(app=described, team=_team_in(described), by_file=True)
+        described = identity(content := text(args), args.file)
+        prefix, project = _projects.in_file(content, args.file)
+        found = found._replace(app=described, team=_team_in(described), by_file=True, project=project)
     if "/" in name:
         agree(args, name, team=name.partition("/")[0], preview=previews.name_in(name))
         return found._replace(app=name, team=name.partition("/")[0])
@@ -49,6 +64,8 @@ def target(args: argparse.Namespace, name: str = "", *, needed: bool = False) ->
             agree(args, name, preview=previews.name_in(name))
         elif found.preview and not found.by_file:
             name = previews.member(name, found.preview)
+        else:
+            name = _projects.member(prefix, name)
         return found._replace(app=f"{found.team}/{name}", by_file=False)
     return found
 

@@ -26,7 +26,8 @@ def only(args: argparse.Namespace, console: Console) -> Json:
         found = [each for each in rows if user.app in (each["app"], *each["users"])]
     else:
         found = [each for each in rows if name in (each["name"], *each["users"].get(user.app, ()))]
-        found = found or [each for each in rows if name and each["app"] == named.app]
+        own = [each for each in rows if name and each["app"] == named.app]
+        found = (own or found) if named.project else (found or own)  # the team may have a `db`, too
     if found[1:]:
         steps = (f"utopia {args.command_name} {each['app']}" for each in found)
         raise UsageError(f"{len(found)} databases fit; name one", *steps)

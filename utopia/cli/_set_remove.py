@@ -51,7 +51,7 @@ def _member(args: argparse.Namespace, environment: str) -> Member:
 
 
 def _planned(member: Member, deployment: Deployment, together: list[str]) -> list[Step]:
-    request = {"do": "remove", "expected_apps": together}
+    request = {"do": "remove", "file": member.text, "expected_apps": together}
     try:
         plan = deployment.plan(request)
     except UtopiaError as error:

@@ -40,6 +40,17 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         ("--profile", "NAME", "also convert the services of this Compose profile"),
     ):
         parser.add_argument(option, action="append", default=[], metavar=metavar, help=f"{text}. Can be repeated")
+    naming = parser.add_mutually_exclusive_group()
+    naming.add_argument(
+        "--project",
+        default="",
+        metavar="NAME",
+        help="write `project: NAME`, so that db becomes NAME-db. "
+        "Default: only if another project has the name of a Compose service",
+    )
+    naming.add_argument(
+        "--keep-names", action="store_true", help="the applications with the names of the Compose services are yours"
+    )
     parser.add_argument("--no-compose", action="store_true", help="ignore the folder's Compose file")
     parser.add_argument(
         "--no-pull", action="store_true", help="inspect only those Compose images that this machine has"
@@ -65,7 +76,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.screen import layout
 
     newer = {"team": "", "compose": [], "profile": [], "no_compose": False, "no_pull": False}  # than 0.3.0's callers
-    args = argparse.Namespace(**newer | vars(args))
+    args = argparse.Namespace(**newer | {"project": "", "keep_names": False} | vars(args))
     args.env_files = [str(each) for each in args.config if isinstance(each, Path)]
     args.config = [each for each in args.config if not isinstance(each, Path)]
     if args.source and args.env_files:
@@ -84,6 +95,9 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             raise UsageError("`utopia` does not know your team", "utopia login URL", "or: utopia init --team NAME")
         team = _identity(args, screen, folder, saved, option="--team {team}")[0]
         return _compose.convert(args, screen, project, saved, team)
+    if args.project or args.keep_names:
+        what = "--project and --keep-names are for a Compose file, and none is converted"
+        raise UsageError(what, "leave out the option; you can write `project: NAME` into the new file")
     if args.source:
         text = _copied(args, screen)
     else:
@@ -132,7 +146,7 @@ def _copied(args: argparse.Namespace, screen: Screen) -> str:
     from utopia import definition
     from utopia.cli import _context
     from utopia.console.client import app_path
-    from utopia.definition import storing
+    from utopia.definition import _projects, storing
 
     console = _context.console(args)
     document = console.get(app_path(args.source))
@@ -151,6 +165,8 @@ def _copied(args: argparse.Namespace, screen: Screen) -> str:
         settings["command"] = args.command
     if settings.get("tcp") and args.app not in ("", args.source):
         screen.warn(f"{args.source} has `tcp: {settings['tcp']}`; to run the copy beside it, choose another port")
+    if args.app not in ("", args.source):  # a copy is no part of the project
+        settings.get("labels", {}).pop(_projects.MARK, None)
     if args.app:
         settings["team"], settings["name"] = _context.app(args).split("/")
         team = args.source.partition("/")[0]

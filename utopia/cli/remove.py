@@ -29,7 +29,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         raise UsageError("there is no terminal to ask; nothing was changed", f"utopia remove{' --all' * is_set} --yes")
     if is_set:
         return _set_remove.remove(args, screen)
-    app = _context.app(args)
+    target = _context.target(args, needed=True)
+    app, request = target.app, {"do": "remove"} | ({"file": _context.text(args)} if target.project else {})
 
     def agree(plan: dict[str, Any]) -> bool:
         if args.yes:
@@ -37,4 +38,4 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         return screen.confirm_name("Remove it?", app) if plan["production"] else screen.confirm("Remove it?")
 
     deployment = Deployment(screen=screen, console=_context.console(args), app=app, wait=args.wait)
-    return deployment.run({"do": "remove"}, agree=agree)
+    return deployment.run(request, agree=agree)

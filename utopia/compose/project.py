@@ -53,3 +53,4 @@ class Project:
     resources: Mapping[str, Json] = field(repr=False)
     replaced: frozenset[tuple[str, str]] = field(repr=False)
     unset: tuple[str, ...]
+    is_named: bool = False  # otherwise it has the name of its folder

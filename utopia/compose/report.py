@@ -14,7 +14,7 @@ from utopia.screen import layout
 def lines(project: Project, files: Mapping[str, Draft]) -> Iterator[str]:
     """Yield a part for each file, and then what concerns all of them."""
     for file, draft in files.items():
-        yield f"{file}: {', '.join(_summary(draft))}"
+        yield f"{file}{f' ({draft.id})' if draft.prefix else ''}: {', '.join(_summary(draft))}"
         for note in sorted(draft.notes, key=lambda each: (REFUSED, CHECK, LEFT_OUT).index(each.kind)):
             yield layout.fact(note.kind, f"{note.key}: {note.reason}", indent=2, width=12)
         yield ""

@@ -83,8 +83,10 @@ class LostError(Exception):
 class Console:
     """All requests have the login of the environment. `connect` opens their sockets, for example through SSH."""
 
-    def __init__(self, environment: Environment, connect: Connect | None = None) -> None:
-        self.environment, self._connect = environment, connect
+    def __init__(
+        self, environment: Environment, connect: Connect | None = None, headers: Mapping[str, str] | None = None
+    ) -> None:
+        self.environment, self._connect, self._headers = environment, connect, headers or {}
 
     def get(self, path: str, query: Mapping[str, object] | None = None) -> Json:
         """Return the answer to a GET request. Raise UtopiaError."""
@@ -161,7 +163,7 @@ class Console:
         self, connection: Connection, method: str, path: str, body: Json, more: Mapping[str, str] | None = None
     ) -> http.client.HTTPResponse:
         """Send the request and wait for its answer, as long as the console is alive."""
-        headers = {"User-Agent": f"utopia/{__version__}", "Accept": "application/json", **(more or {})}
+        headers = {"User-Agent": f"utopia/{__version__}", "Accept": "application/json", **self._headers, **(more or {})}
         if self.environment.token:
             headers["Authorization"] = f"Bearer {self.environment.token}"
         data = None if body is None else json.dumps(body).encode()

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from utopia.definition.finding import Finding
 from utopia.definition.items import Item, long_form
 
-FIXED = ("environments", "name", "team")  # the same in all environments
+FIXED = ("environments", "name", "team", "project")  # the same in all environments
 # health: /health means health: {path: /health}
 _SHORT_FORMS = {"health": "path", "build": "context", "release": "command"}
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from utopia.definition import (
+    _projects,
     conflicts,
     processes,
     reading_autoscale,
@@ -45,9 +46,10 @@ def identity(text: str, path: str) -> str:
     findings: list[Finding] = []
     top = Section(parse(text, path), findings, {})
     team, name = top.take_required("team", values.name, "shop"), top.take_required("name", values.app_name, "cart")
+    project = top.take("project", values.name, "")
     if findings:
         raise DefinitionError(path, findings)
-    return f"{team}/{name}"
+    return f"{team}/{_projects.member(project, name)}"
 
 
 def check(text: str, path: str) -> list[str]:
@@ -88,6 +90,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
         needs = "settings, for example name: cart"
         return Application("", ""), [Finding(document.line, "", str(document), needs, fix="utopia init")]
     top = Section(merged(document, environment), findings, lines)
+    project = top.take("project", values.name, "")
     port = top.take("port", values.whole(1, 65535), None)
     ports = top.take_map("ports", reading_calls.port)
     no_secrets: dict[str, str] = {}
@@ -141,7 +144,8 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     _check_together(application, top)
     reading_canary.check(application, top)
     reading_container.check(application, top)
-    return reading_calls.checked(application, top), findings
+    _projects.check_label(application, project, top, document)
+    return _projects.placed(reading_calls.checked(application, top), project, application), findings
 
 
 def _build(top: Section) -> Build | None:

@@ -38,6 +38,7 @@ async def about(request: web.Request) -> web.Response:
             "registry": asdict(settings.registry) if settings.registry else None,
             "scheduler": settings.scheduler,
             "company_login": settings.login is not None,
+            "projects": True,
             "run_input": settings.exec,
         }
     )

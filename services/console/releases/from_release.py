@@ -13,6 +13,7 @@ from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.releases.draft import Draft, counted, existing, live_spec, of_release
 from services.console.releases.request import Request
+from utopia.definition import _projects
 from utopia.definition.processes import MAIN
 
 
@@ -57,7 +58,9 @@ def wanted(request: Request, facts: Facts, release: Release, former: Spec | None
     if former is None:
         advice = (f"utopia rollback {release.release} --only image", "or deploy its utopia.yaml again")
         raise unchanged(f"Marathon no longer has the definition of release {release.release}", 410, *advice)
-    return former
+    # A release from before the project does not end its ownership.
+    owner = _projects.of(former.application) or _projects.of(live_spec(facts).application)
+    return former.with_application(_projects.marked(former.application, owner))
 
 
 def drafted(request: Request, facts: Facts, release: Release, former: Spec, host: str = "") -> Draft:

@@ -24,6 +24,7 @@ from services.console.records.spec import Spec
 from services.console.releases import (
     _database_limits,
     _earlier,
+    _owners,
     _testers,
     canary_plan,
     databases,
@@ -41,7 +42,7 @@ from services.console.releases import (
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, data, house, neighbours, surroundings, trial
+from services.console.rules import _ownership, checks, data, house, neighbours, surroundings, trial
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 
@@ -107,7 +108,15 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     lines = _database_limits.explained(drafted.changes, from_file=request.kind.reads_file)
     drafted = replace(drafted, changes=[*lines, *first.lines])
     around = replace(around, absent=set(around.absent) - {*request.expected_apps, *first.apps})
-    proposal = Proposal(spec=spec, before=facts.spec, do=request.do, data_host=facts.data_host, around=around)
+    proposal = Proposal(
+        spec=spec,
+        before=facts.spec,
+        do=request.do,
+        data_host=facts.data_host,
+        around=around,
+        holders=await _owners.holders(console, facts, spec) if request.kind.reads_file else {},
+        overwrite=request.overwrite,
+    )
     if request.kind.reads_file and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
         proposal = replace(proposal, program=await image_programs.read(console.settings, spec.application.image))
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
@@ -150,6 +159,9 @@ async def _removal(console: Console, request: Request, facts: Facts, config: con
     removal = draft.remove(facts)
     if databases.generated(facts.spec):
         await _database_users.refuse_removal(console.store, app)
+    refuse(
+        list(_ownership.of_removal(await _owners.holder(console, facts), request.file, console.settings.environment))
+    )
     kept = [*notes.staying(config), *await secret_checks.staying(console, app), *databases.staying(facts.spec)]
     removal = replace(removal, changes=[*removal.changes, *kept])
     callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]

@@ -26,7 +26,7 @@ class Request(HasKind):
     why: str = ""
     base: str | None = None
     # deploy
-    file: str = ""  # the text of utopia.yaml
+    file: str = ""  # the text of utopia.yaml. For remove, it is optional, and must be of the owner's project
     path: str = "utopia.yaml"
     image: str = ""
     tag: str = ""

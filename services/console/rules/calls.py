@@ -8,7 +8,7 @@ from services.console.records import _allow_bypass
 from services.console.rules.finding import Finding, Proposal
 from services.console.rules.neighbours import still_used
 from services.console.runs.scheduler import OURS, SWITCH
-from utopia.definition import calls, previews
+from utopia.definition import _projects, calls, previews
 from utopia.names import some
 
 
@@ -18,7 +18,9 @@ def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
     if around.scheduler == OURS:
         return
     cause = "with the original Marathon, applications call each other only through the edges, and all may do so"
-    for key, value in (("private", app.private), ("aliases", app.aliases), ("callers", app.callers)):
+    project = _projects.of(app)  # its short names are no setting, and like all short names they do not resolve there
+    aliases = [host for host, used in app.aliases.items() if not project or used != _projects.member(project, host)]
+    for key, value in (("private", app.private), ("aliases", aliases), ("callers", app.callers)):
         if value:
             instead = " (without HTTP, write a line like `tcp: 15432`, which is public)" if key == "private" else ""
             steps = (f"remove `{key}` from utopia.yaml{instead}, or {SWITCH}",)

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from services.console.records import specs
 from services.console.rules import (
     _generated_hosts,
+    _ownership,
     _without_effect,
     calls,
     container,
@@ -30,6 +31,7 @@ def _can_be_stored(proposal: Proposal) -> Iterator[Finding]:
 
 
 CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
+    _ownership.stays,
     data.one_writer,
     data.has_host,
     data.avoids_drains,

@@ -12,6 +12,7 @@ from services.console.records.actions import HasKind
 from services.console.records.documents import Json
 from services.console.records.spec import Spec
 from services.console.rules.surroundings import Surroundings
+from utopia.definition import Application
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -29,6 +30,8 @@ class Proposal(HasKind):
     drained: Collection[str] = ()  # hosts
     around: Surroundings = field(default_factory=Surroundings)
     program: Program | None = None  # of the image, if it is known
+    holders: Mapping[str, Application] = field(default_factory=dict)  # of the names that a file would take
+    overwrite: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,11 +26,11 @@ from utopia.definition import values
 from utopia.definition.items import Item
 
 _ORDER = """image build entrypoint command user hostname port ports private tcp health cpu memory instances update data
-    files uses aliases config secrets release"""
+    files uses aliases config secrets release labels"""
 
 
-def convert(project: Project, folder: Path, team: str, inspect: images.Inspect) -> list[Draft]:
-    """Return the applications for a project. Their files are meant for `folder`."""
+def convert(project: Project, folder: Path, team: str, inspect: images.Inspect, prefix: str = "") -> list[Draft]:
+    """Return the applications for a project. Their files are meant for `folder`, and get `project: PREFIX`."""
     passwords = Passwords(project, files.secret_texts(project))
     drafts = [
         Draft(
@@ -39,6 +39,7 @@ def convert(project: Project, folder: Path, team: str, inspect: images.Inspect) 
             key=key,
             name=name,
             team=team,
+            prefix=prefix,
             image=images.of(project.services[key], inspect),
             passwords=passwords,
             runs_once=one_time.runs_once(key, project),
@@ -70,7 +71,7 @@ def text(draft: Draft) -> str:
 
 def _text(draft: Draft) -> str:
     settings = sorted(draft.settings.items(), key=lambda each: _ORDER.split().index(each[0]))
-    return definition.file_text({"name": draft.name, "team": draft.team, **dict(settings)})
+    return definition.file_text({"name": draft.name, "team": draft.team, "project": draft.prefix, **dict(settings)})
 
 
 def _check(draft: Draft) -> None:

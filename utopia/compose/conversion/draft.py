@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from utopia.compose.conversion.images import Image
 from utopia.compose.conversion.passwords import Passwords, commands
 from utopia.compose.project import Json, Mount, Project
+from utopia.definition import _projects
 
 LEFT_OUT, CHECK, REFUSED = "left out", "check", "refused"
 _CLIENT = re.compile(r"\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli)\b")
@@ -50,6 +51,7 @@ class Draft:
     uses: list[Draft] = field(default_factory=list)
     called: list[int] = field(default_factory=list)
     runs_once: bool = False
+    prefix: str = ""  # the setting `project`
 
     @property
     def service(self) -> Json:
@@ -59,7 +61,7 @@ class Draft:
     @property
     def id(self) -> str:
         """Return TEAM/NAME."""
-        return f"{self.team}/{self.name}"
+        return f"{self.team}/{_projects.member(self.prefix, self.name)}"
 
     @property
     def is_refused(self) -> bool:

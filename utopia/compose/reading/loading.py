@@ -45,8 +45,8 @@ def load(
         raise ComposeError(f"{folder} has none of {', '.join(_NAMES)}")
     home = paths[0].parent
     variables = sources.variables(settings, home, variables)
-    name = variables.get("COMPOSE_PROJECT_NAME") or sources.project_name(paths, variables) or home.name
-    name = variables["COMPOSE_PROJECT_NAME"] = re.sub(r"[^a-z0-9_-]", "", name.lower()).lstrip("_-")
+    given = variables.get("COMPOSE_PROJECT_NAME") or sources.project_name(paths, variables)
+    name = variables["COMPOSE_PROJECT_NAME"] = re.sub(r"[^a-z0-9_-]", "", (given or home.name).lower()).lstrip("_-")
     model = sources.model(paths, home, variables)
     chosen = {each.strip() for each in profiles or variables.get("COMPOSE_PROFILES", "").split(",")}
     inactive = {
@@ -56,6 +56,7 @@ def load(
     }
     return Project(
         name=name,
+        is_named=bool(given),
         folder=home,
         files=tuple(paths),
         services=_active(sources, model, inactive),

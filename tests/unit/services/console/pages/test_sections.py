@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+from collections import Counter
 from dataclasses import replace
 
 import pytest
@@ -20,7 +21,8 @@ PAGES = [
     *("/people", "/previews", "/routes", "/teams"),
     *(CART + each for each in ("", "/changes?from=1&to=2", "/config", "/deployments/2", "/jobs")),
 ]
-NO_CLAIM = re.compile(r"(?i).*(unknown|does not answer).*|was live|in contact")
+# The last three are true, and come from the sections that did answer.
+NO_CLAIM = re.compile(r"(?i).*(unknown|does not answer).*|was live|in contact|of not healthy")
 
 
 @pytest.fixture
@@ -32,10 +34,10 @@ def shop(monkeypatch):
         "/v2/tasks": {"tasks": [task("5d3e", appId="/shop/cart")]},
         drains.PATH: {"drains": [{"host": "agent-1", "state": "drained", "by": "anna", "tasks": []}]},
     }
-    verdict = {"text": "", "error": {"what": "release 2 crashed", "cause": "", "next": []}}
+    verdict = {"text": "", "log": [], "error": {"what": "release 2 crashed", "cause": "", "next": []}}
     asyncio.run(history.change(made.store, "shop/cart", 2, verdict=verdict))
 
-    async def ended(*_):
+    async def ended(*_, **__):
         end = {"text": "Release 2 is live", "error": None, "undo": "", "log": [], "watch": {"text": "It is watched"}}
         return stream.Events(2, [{"n": 1, "at": 1, "end": end}], True, "j")
 
@@ -47,13 +49,13 @@ def shop(monkeypatch):
 
 
 def statements(page):
-    """Return the texts of the page, without titles and buttons, and without numbers: clocks go on."""
+    """Count the texts of the page, without titles and buttons, and without numbers: clocks go on."""
     assert page.status == 200, page.text
     assert "has a defect" not in page.text
     html = re.sub(
         r"<title>.*</title>|<a class=.button.*?</a>|<h[23] id=[^>]*>(\S+|Last 5 minutes)</h[23]>|\d", "", page.html
     )
-    return {" ".join(each.split()) for each in re.split(r"<[^>]*>|, ", html)}
+    return Counter(" ".join(each.split()) for each in re.split(r"<[^>]*>|, ", html) if each.strip())
 
 
 @pytest.mark.parametrize("path", PAGES)

@@ -1,0 +1,41 @@
+"""Find the project that a name belongs to. Its releases are the only record of that."""
+
+from __future__ import annotations
+
+from services.console.config import secret_checks
+from services.console.config import state as config_state
+from services.console.platform.context import Console
+from services.console.records.facts import Facts, gather
+from services.console.records.spec import Spec, load
+from utopia.definition import Application, _projects, previews
+
+
+async def holder(console: Console, facts: Facts) -> Application | None:
+    """Return the application that has the name, as its file described it. Raise AwayError.
+
+    A removed one has it while its data, secrets or config stay: the next deployment would get them.
+    """
+    spec, last = facts.spec, next((each.spec for each in config_state.started(facts) if each.spec), None)
+    if spec is None and last and await _has_remains(console, facts):
+        spec = load(last)
+    return spec.with_config({}, 0).application if spec else None
+
+
+async def _has_remains(console: Console, facts: Facts) -> bool:
+    return bool(
+        facts.running
+        or facts.data_host
+        or (await config_state.read(console.store, facts)).values
+        or await secret_checks.staying(console, facts.app)
+    )
+
+
+async def holders(console: Console, facts: Facts, spec: Spec) -> dict[str, Application]:
+    """Return those whose data or secrets a release would get: its own, new databases, and a preview's parent."""
+    app, others = spec.application, set()
+    if _projects.of(app):
+        known = {each.name for each in facts.spec.application.databases.values()} if facts.spec else set()
+        others = {f"{app.team}/{each.name}" for each in app.databases.values() if each.name not in known}
+        others |= {previews.parent(app)} - {""}
+    every = [facts, *[await gather(console, name) for name in sorted(others)]]
+    return {each.app: found for each in every if (found := await holder(console, each))}

@@ -1,0 +1,110 @@
+"""Two projects of one team, with a real console and scheduler. Each folder is on a machine of its own."""
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from labs.console_lab import HEALTH, utopia_yaml
+
+from utopia.compose import inspection
+from utopia.console import environments
+
+OF_STORE, OF_BLOG = "{utopia-project: store}", "{utopia-project: blog}"
+COMPOSE = """
+name: %s
+services:
+  front: {image: example/cart:1, ports: ["80:80"], depends_on: [rows], mem_limit: 64m}
+  rows: {image: example/cart:1, expose: [5432], volumes: [/data], environment: {PASSWORD: %s-Pass-123}, mem_limit: 64m}
+"""
+
+
+def write(app, **settings):
+    Path("utopia.yaml").write_text(utopia_yaml(app, **{"instances": 1, "memory": 32, **settings}))
+
+
+def settings_of(utopia, app):
+    return json.loads(utopia(f"status -a {app} --json"))["application"]
+
+
+def test_two_compose_projects(utopia, tmp_path, monkeypatch):
+    def init(name, folder):
+        for each in environments.folder().glob("*"):
+            if each.name in ("projects", "secrets"):
+                shutil.rmtree(each)
+        (tmp_path / folder).mkdir()
+        monkeypatch.chdir(tmp_path / folder)
+        Path("compose.yaml").write_text(COMPOSE % (name, name))
+        utopia("init --team shop --no-pull")
+        for file in Path().glob("*.utopia.yaml"):
+            file.write_text(file.read_text() + f"update: {{watch: 0}}\nhealth: {HEALTH}\n")
+        return {file.name: file.read_text() for file in Path().glob("*.utopia.yaml")}
+
+    monkeypatch.setattr(inspection, "is_here", lambda _: False)
+    written = {}
+    for name in ("store", "blog"):
+        written[name] = init(name, name)
+        utopia("deploy --all --local-secrets")
+    assert settings_of(utopia, "shop/front")["uses"] == ["rows"]
+    assert settings_of(utopia, "shop/blog-front")["aliases"] == {"rows": "blog-rows"}
+    utopia("remove --all --yes")
+    assert json.loads(utopia("status -a shop/rows --json"))["release"] == 1
+    assert init("store", "clone") == written["store"]
+    utopia("remove --all --yes")
+    assert init("blog", "other-clone") == written["blog"]
+    assert "project: wiki" in init("wiki", "wiki")["rows.utopia.yaml"], "the data of a removed one keeps its name"
+
+
+@pytest.mark.parametrize("other", [{"labels": OF_BLOG}, {}], ids=["blog", "none"])
+def test_no_other_file_acts(utopia, app, other):
+    write(app, labels=OF_STORE)
+    utopia("deploy")
+    write(app, **other)
+    commands = ["deploy --overwrite", "deploy --all", "remove --yes", "remove --all --yes", "secret set KEY"]
+    commands += ["config set A=1", "scale 0", "restart", "rollback", "exec -- true", "secret set KEY --previews"]
+    for command in commands:
+        assert "belongs to the project store" in utopia(command, 3, given=b"value"), command
+    utopia(f"remove --yes -a {app}")
+
+
+def test_a_name_is_free_when_nothing_remains(utopia, app):
+    write(app, labels=OF_STORE)
+    for command in ("deploy", "secret set KEY", "remove --yes"):
+        utopia(command, given=b"value")
+    write(app, labels=OF_BLOG)
+    assert "belongs to the project store" in utopia("deploy", 3)
+    utopia(f"secret unset KEY -a {app}")
+    utopia("deploy")
+    assert "that release is of the project store" in utopia("rollback 1", 3)
+    utopia("remove --yes")
+
+
+def test_a_project_takes_over_what_has_none(utopia, app):
+    write(app, data="/data", config="{DB: store}")
+    utopia("deploy")
+    write(app, data="/data", config="{DB: blog}", labels=OF_BLOG)
+    for command in ("deploy", "remove --yes", "remove --all --yes"):
+        assert "may belong to another project" in utopia(command, 3)
+    assert "blog takes over" in utopia("plan --overwrite")
+    write(app, data="/data", config="{DB: store}", labels=OF_STORE, version=2)
+    assert "store takes over" in utopia("deploy")
+    utopia("rollback 1")
+    assert settings_of(utopia, app)["labels"] == {"utopia-project": "store"}
+    write(app, labels=OF_BLOG)
+    assert "belongs to the project store" in utopia("preview of-blog", 3)
+    write("shop/other", labels=OF_BLOG, databases=f"{{URL: {{engine: redis, name: {app.partition('/')[2]}}}}}")
+    assert "belongs to the project store" in utopia("plan", 3)
+    utopia(f"remove --yes -a {app}")
+    utopia("preview of-blog --end")
+
+
+def test_previews_of_one_name_stay_apart(utopia):
+    for project in ("one", "two"):
+        write("shop/store", project=project)
+        Path("utopia.yaml").replace("store.utopia.yaml")
+        write("shop/site", project=project, uses="[store]")
+        utopia("preview both --all")
+    for project in ("one", "two"):
+        aliases = settings_of(utopia, f"shop/{project}-site-preview--both")["aliases"]
+        assert aliases["store"] == f"{project}-store-preview--both"
+    utopia("preview both --end")

@@ -1,0 +1,130 @@
+"""The names that `utopia init` gives to several Compose projects of one team."""
+
+import argparse
+import shutil
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from utopia import definition
+from utopia.cli import _context, main
+from utopia.compose import inspection
+from utopia.compose._naming.deployed import Deployed
+from utopia.definition import _projects, calls, storing
+from utopia.errors import Exit
+from utopia.machine import local, secrets
+
+COMPOSE = """
+services:
+  web: {image: 'web:1', ports: ["80:80"], depends_on: [db]}
+  db: {image: 'postgres:16', volumes: [/rows], environment: {POSTGRES_PASSWORD: %s-Pass-123}}
+"""
+
+
+@pytest.fixture
+def init(tmp_path, monkeypatch, settings):
+    """Return a function that converts a project without its old files, and returns its db."""
+    monkeypatch.setattr(inspection, "is_here", lambda _: False)
+
+    def run(folder, *options, name="", password="one", status=Exit.OK):
+        (tmp_path / folder).mkdir(parents=True, exist_ok=True)
+        monkeypatch.chdir(tmp_path / folder)
+        for file in Path().glob("*.utopia.yaml"):
+            file.unlink()
+        Path("compose.yaml").write_text((name and f"name: {name}") + COMPOSE % password)
+        assert main(["init", "--yes", "--team", "t", "--no-pull", *options]) == status
+        assert Path("db.utopia.yaml").exists() == (status == Exit.OK)
+        return None if status else read("db")
+
+    return run
+
+
+@pytest.fixture
+def deployed(monkeypatch):
+    apps = {}
+    monkeypatch.setattr(Deployed, "holder", lambda _, app: apps.get(app))
+    return apps
+
+
+def read(name):
+    return definition.read(Path(f"{name}.utopia.yaml").read_text(), name, "")
+
+
+def test_each_project_has_its_own_db(init):
+    for _ in range(2):
+        shop, blog = init("a", name="shop"), init("b", name="blog", password="two")
+        assert (shop.id, blog.id) == ("t/db", "t/blog-db")
+    assert [secrets.needed(app)["POSTGRES_PASSWORD"] for app in (shop, blog)] == [b"one-Pass-123", b"two-Pass-123"]
+    assert calls.hosts(read("web"))["db"] == "t/blog-db"
+    assert local.volume(shop) != local.volume(blog)
+    assert _context.target(argparse.Namespace(env="", app="", file="web.utopia.yaml"), "db").app == "t/blog-db"
+
+
+def test_folders_with_the_same_name(init):
+    assert [init(f"{each}/app").name for each in "abcba"] == ["db", "app2-db", "app3-db", "app2-db", "db"]
+
+
+def test_the_same_name_in_compose_is_one_project(init, capsys):
+    assert init("a", name="shop") == init("b", name="shop")
+    assert "describe t/db, t/web again" in capsys.readouterr().err
+    init("c", name="shop", password="two", status=Exit.INVALID)
+
+
+def test_checkouts_of_one_repository_are_one_project(init, tmp_path):
+    for folder, remote in {"1": "git@a.example:t/shop.git", "2": "https://a.example/t/shop/", "3": "/blog"}.items():
+        subprocess.run(["git", "init", "-q", tmp_path / folder], check=True)
+        subprocess.run(["git", "-C", tmp_path / folder, "remote", "add", "origin", remote], check=True)
+    assert [init(f"{each}/docker").name for each in "123"] == ["db", "db", "blog-docker--db"]
+
+
+def test_the_options(init):
+    assert init("a") == init("moved", "--keep-names")
+    assert init("b", "--project", "blog").name == init("b").name == "blog-db"
+    init("c", "--project", "My Blog", status=Exit.USAGE)
+
+
+def test_local_secrets_of_an_older_release(init):
+    secrets.write("t/db", {"POSTGRES_PASSWORD": b"one-Pass-123"})
+    init("blog", password="two", status=Exit.INVALID)
+    assert secrets.read("t/db") == {"POSTGRES_PASSWORD": b"one-Pass-123"}
+    assert init("shop").name == "db"
+
+
+def test_what_an_older_release_deployed_keeps_its_names(init, deployed, settings):
+    deployed["t/db"] = old = replace(init("shop"), labels={})
+    shutil.rmtree(settings)
+    assert init("shop") == _projects.marked(old, "shop")
+    deployed["t/db"] = replace(old, config={"POSTGRES_DB": "other"})
+    init("shop", status=Exit.INVALID)
+    assert init("shop", "--keep-names").name == "db"
+
+
+def test_a_clash_that_init_could_not_see(init, deployed):
+    deployed["t/db"] = _projects.marked(init("blog"), "shop")
+    assert init("blog").name == "blog-db"
+
+
+def test_a_running_project_is_not_renamed_for_one_service(init, deployed):
+    deployed["t/db"] = init("shop")
+    deployed["t/web"] = _projects.marked(read("web"), "blog")
+    init("shop", status=Exit.INVALID)
+
+
+def test_a_console_that_is_away(init, prod, console, patient, capsys):
+    patient.undo()
+    console.close()
+    assert init("shop").name == "db"
+    assert "cannot check whether these names are free" in capsys.readouterr().err
+
+
+def test_a_console_without_projects(prod, console):
+    app = definition.Application("db", "t", config={"A": "1", "B": "2"})
+    console.script = [
+        {"GET /v1/about": {}},
+        {"GET /v1/apps": {"apps": [{"team": "t", "name": "db"}]}},
+        {"GET /v1/apps/t/db": {"application": storing.plain(app), "stored": ["B"]}},
+    ]
+    found = Deployed(prod)
+    assert (found.holder("t/db").config, found.holder("t/web"), found.is_old) == ({"A": "1"}, None, True)
