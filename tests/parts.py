@@ -50,7 +50,7 @@ PARTS = {
     "e2e-others": Part(("e2e",), local=False),
     "guest": _e2e("guests"),
     # make test-release
-    "release-history": Part(("releases", "services")),
+    "release-history": Part(("releases", "services", "simulation")),
     "release-local": Part(("e2e",), local=True),
     "release-others-upgrade": _e2e("upgrade"),
     "release-others-growth": _e2e("growth"),

@@ -21,7 +21,7 @@ async def variables(console: Console, job: Job, application: Application) -> dic
         # 0.4.0 stored no mark, but a release gets its version only after its command.
         if record.get("spec") and (record.get("seeded") or record.get("version")):
             then = spec.load(record["spec"]).application
-            seeded |= dict.fromkeys((job.app, *_databases(then).values()) if then.release else (), record["at"])
+            seeded |= dict.fromkeys((job.app, *_databases(then).values()) if then.release else (), float(record["at"]))
     databases = _databases(application)
     holders = set(databases.values()) or {job.app}
     new = {app for app in sorted(holders) if app not in seeded or seeded[app] < await _emptied(console.store, app)}
