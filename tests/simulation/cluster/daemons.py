@@ -22,7 +22,7 @@ EDGE = "edge"
 RESTART_SECONDS = 2.0
 SECRETS_KEY = bytes(range(32))
 PASSWORD = "only-in-the-simulation"
-_SCHEDULER_URLS = [f"http://{host}:8080" for host in SCHEDULERS]
+_SCHEDULER_URLS = [f"http://{host}:8080" for host in reversed(SCHEDULERS)]  # the first leader comes first
 
 
 class Daemon:
@@ -117,6 +117,7 @@ def _scheduler(host):
 
 
 def _console(host):
+    """The two prefer different schedulers, so that requests arrive both directly and through a standby."""
     settings = {
         "environment": "simulation",
         "domain": "example.com",
@@ -129,7 +130,7 @@ def _console(host):
         "zookeeper": ["zookeeper:2181"],
         "zookeeper_login_file": "login",
         "operator_password_file": "password",
-        "marathon": {"urls": _SCHEDULER_URLS, "login_file": "login"},
+        "marathon": {"urls": _SCHEDULER_URLS[:: 1 if host == CONSOLES[0] else -1], "login_file": "login"},
         "router": {"urls": [f"http://{EDGE}:8000"], "login_file": "login"},
         "mesos": {"urls": ["http://mesos:5050"]},
         "backup": {"urls": ["http://backup:8444"]},
