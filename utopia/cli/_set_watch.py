@@ -61,6 +61,9 @@ def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch | None:
         if own.turn:
             own.turn.hand_over()
     first.screen.json({"accepted": accepted})
+    if len(steps) > 1:
+        first.screen.gap()
+        first.screen.line(f"The platform has accepted the set {accepted['id']}. This command only watches from now on.")
     return Watch(first.screen, first.console, accepted)
 
 
@@ -91,8 +94,14 @@ def stop(screen: Screen, console: Console, name: str) -> int:
     watch = Watch(screen, console, console.delete(f"/v1/sets/{name}"))
     watch.wait_for(lambda: False)
     screen.json({"stop": watch.state})
-    screen.lines(layout.table([(each["app"], each["result"]) for each in watch.state["members"]]))
-    status = int(watch.state["end"]["status"])
+    status, members = int(watch.state["end"]["status"]), watch.state["members"]
+    words = {"failed": "rolled back"} if status == Exit.ROLLED_BACK else {}
+    screen.lines(layout.table([(each["app"], words.get(each["result"], each["result"])) for each in members]))
+    if done := [each["app"] for each in members if each["result"] == "deployed"]:
+        screen.line("What was deployed before the stop stays live.")
+        screen.lines(
+            layout.steps("next: ", [f"utopia releases -a {app}    find a release to return to" for app in done])
+        )
     if status in (Exit.OK, Exit.CONTINUES):
         raise UtopiaError("the set has ended before the stop", Exit.INVALID, next_steps=["utopia status --all"])
     return status if status == Exit.NOT_ROLLED_BACK else Exit.OK

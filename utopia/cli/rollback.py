@@ -16,7 +16,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("release", nargs="?", type=int, metavar="N", help="default: the last good release")
     parser.add_argument("--stop", type=int, metavar="N", help="only stop the deployment or canary of this release")
-    parser.add_argument("--stop-set", metavar="ID", help="only stop this set; an interrupted command prints its ID")
+    parser.add_argument("--stop-set", metavar="ID", help="only stop this set; `status --all` shows its ID")
     parser.add_argument("--only", choices=["image"], help="keep the settings, and return to the image alone")
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")

@@ -63,23 +63,29 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
     from utopia.screen import reports
 
     teams = console.get("/v1/me")["teams"]
-    apps = [(f"{app['team']}/{app['name']}", app) for app in console.get("/v1/apps")["apps"]]
+    listed = console.get("/v1/apps")
+    apps = [(f"{app['team']}/{app['name']}", app) for app in listed["apps"]]
+    queued = {name: each for name, each in listed.get("queued", {}).items() if name.split("/")[0] in teams or not teams}
     own = [
         app | ({"file": members[name]} if name in members else {})
         for name, app in apps
         if app["team"] in teams or not teams
     ]
-    of_set = _of_set(members, dict(apps)) if members and list(members.values()) != ["utopia.yaml"] else []
+    of_set = _of_set(members, dict(apps), queued) if members and list(members.values()) != ["utopia.yaml"] else []
+    for name in dict.fromkeys(queued.values()):
+        rest = ", ".join(app for app in queued if queued[app] == name)
+        of_set += ["", f"A set is in progress, and still has {rest}.", f"to stop it: utopia rollback --stop-set {name}"]
     if not own:
         none = "Your teams have no applications." if apps else "There are no applications."
         return own, [none, *(of_set or ["next: utopia init"])], Exit.OK
     return own, reports.apps(own) + of_set, Exit.PROBLEM if any(app["problem"] for app in own) else Exit.OK
 
 
-def _of_set(members: dict[str, str], apps: dict[str, Any]) -> list[str]:
+def _of_set(members: dict[str, str], apps: dict[str, Any], queued: dict[str, str]) -> list[str]:
     from utopia.screen import layout, reports
 
     states = {name: app["problem"] or f"{reports.healthy(app)} healthy" for name, app in apps.items()}
+    states = dict.fromkeys(queued, "waits for its turn") | states
     rows = layout.table([(name, path, states.get(name, "not deployed")) for name, path in members.items()])
-    steps = ["next: utopia deploy --all"] if members.keys() - apps.keys() else []
+    steps = ["next: utopia deploy --all"] if members.keys() - apps.keys() and not members.keys() & queued.keys() else []
     return ["", "The set in this folder:", *layout.indented(rows), *steps]

@@ -27,7 +27,7 @@ from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.platform import drains
-from services.console.records import history, recent, specs, workers
+from services.console.records import _sets, history, recent, specs, workers
 from services.console.records.unreleased import UnreleasedError
 from services.console.releases.stream import verdict as verdict_events
 from services.console.rules import house, waivers, way_back
@@ -38,13 +38,16 @@ _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most
 
 
 async def apps(request: web.Request) -> web.Response:
-    """List all applications, or those of a team."""
+    """List all applications, or those of a team. `queued` has those that wait in a set, with its id."""
     rows, team = await reports.applications(request.app[CONSOLE]), request.query.get("team")
     ending = await waivers.ending(request.app[CONSOLE])
     waiting = drained.reminders(await drains.known(request.app[CONSOLE]))
     ending |= {name: {"reminders": [*ending.get(name, {}).get("reminders", ()), *waiting[name]]} for name in waiting}
     rows = [row | ending.get(f"{row['team']}/{row['name']}", {}) for row in rows]
-    return web.json_response({"apps": [row for row in rows if team in (None, row["team"])]})
+    queued = await _sets.queued(request.app[CONSOLE].store)
+    queued = {name: each for name, each in queued.items() if team in (None, name.partition("/")[0])}
+    rows = [row for row in rows if team in (None, row["team"])]
+    return web.json_response({"apps": rows} | ({"queued": queued} if queued else {}))
 
 
 async def app(request: web.Request) -> web.Response:

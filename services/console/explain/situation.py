@@ -14,7 +14,7 @@ from services.console.logs.attribution import Attribution
 from services.console.platform import drains, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import journals, recent, running, specs, unreleased
+from services.console.records import _sets, journals, recent, running, specs, unreleased
 from services.console.records.changes import Change, differences
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
@@ -39,6 +39,9 @@ async def existing(console: Console, name: str) -> App:
     app = await marathon_lists.app(console, f"/{name}")
     if app is None and (job := await running.job_of(console.store, name)):
         raise StartingError(name, job.release)
+    if app is None and (own := (await _sets.queued(console.store)).get(name)):
+        steps = ("utopia status --all    see how far the set is", f"utopia rollback --stop-set {own}    stop it")
+        raise ConsoleError(f"{name} waits for its turn in a set", status=Exit.IN_PROGRESS, http=404, next_steps=steps)
     if app is None:
         unreleased.refuse(name, await recent.read(console, name))
         raise ConsoleError(

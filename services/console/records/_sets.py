@@ -105,6 +105,12 @@ async def unfinished(store: Store) -> list[Set]:
     return [each[0] for each in found if each and not each[0].end]
 
 
+async def queued(store: Store) -> dict[str, str]:
+    """Return each application that waits for its turn in a set, with the id of that set."""
+    going_on = [each for each in await unfinished(store) if not each.stopped_by]
+    return {one.app: each.id for each in going_on for one in each.pending if one.result == NOT_STARTED}
+
+
 async def next_change(store: Store, name: str) -> asyncio.Future[None]:
     """Return what is done when an open set changes."""
     return await store.next_change(f"{OPEN}/{name}")

@@ -8,6 +8,7 @@ import pytest
 from labs.console_lab import HEALTHY, MISSING_IMAGE, failing, never_healthy, utopia_yaml
 
 from utopia.cli import _set_watch
+from utopia.errors import Exit
 from utopia.machine import secrets
 
 
@@ -64,8 +65,12 @@ def test_a_set_needs_no_client_and_can_be_stopped(lab, utopia, monkeypatch):
     write("m")
     write("n", uses="[set-m]")
     lab.mesos.behaviour = never_healthy
-    stop = re.search(r"rollback --stop-set \w+", utopia("deploy --all --timeout 1s", 23))[0]
-    assert utopia(stop).split() == ["shop/set-m", "failed", "shop/set-n", "not", "started"]
+    stop = re.search(r"rollback --stop-set \w+", shown := utopia("deploy --all --timeout 1s", 23))[0]
+    assert f"accepted the set {stop.split()[-1]}" in shown
+    shown = utopia("status --all")
+    assert (stop in shown, "waits for its turn" in shown, "deploy --all" in shown) == (True, True, False)
+    assert stop in utopia("why -a shop/set-n", Exit.IN_PROGRESS)
+    assert utopia(stop).split() == ["shop/set-m", "rolled", "back", "shop/set-n", "not", "started"]
     lab.mesos.behaviour = HEALTHY
 
     def interrupt(watch, *_):
