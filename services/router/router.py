@@ -32,7 +32,7 @@ from services.router.tls.keeper import Keeper
 log = logging.getLogger(__name__)
 
 SAVE_SECONDS = 2.0
-PATIENCE_SECONDS = 5.0  # for the rules at the first start ever; later ones know the last rules
+PATIENCE_SECONDS = 5.0  # after a start, for the applications and rules of now
 RESOLVE_AGAIN_SECONDS = 30.0
 SHARE_SECONDS = 1.0  # another edge may see an application a moment later; it would not agree before
 AGAIN_SECONDS = 1.0  # before a part of the router that failed starts again
@@ -189,8 +189,9 @@ class Router:
                     await self._route_wake.wait()
             self._route_wake.clear()
             known = self.watcher.fresh or self.known.read_at is not None
-            rules_known = not self.store.enabled or self.store.read_at or self.known.read_at is not None
-            if known and (rules_known or time.monotonic() > patience):
+            # After a crash, the saved state can be older than what HAProxy serves. So it is only the last resort.
+            is_current = self.watcher.fresh and (not self.store.enabled or self.store.read_at)
+            if is_current or (known and time.monotonic() > patience):
                 await self._make(self.store.rules)
 
     async def _make(self, rules: dict[str, Rule]) -> None:

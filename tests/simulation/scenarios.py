@@ -165,6 +165,14 @@ async def refused_release_leaves_journal(world):
 
 
 @scenario
+async def restarted_router_applies_old_view(world):
+    for name in ("api", "blog", "docs"):
+        await succeeds(world.ana.deploy(f"shop/{name}", "good"))
+        world.faults.crash("edge", 2)
+        await asyncio.sleep(5)
+
+
+@scenario
 async def router_watch_without_path(world):
     world.faults.elect_zookeeper(1)
 
