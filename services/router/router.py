@@ -192,15 +192,15 @@ class Router:
             # After a crash, the saved state can be older than what HAProxy serves. So it is only the last resort.
             is_current = self.watcher.fresh and (not self.store.enabled or self.store.read_at)
             if is_current or (known and time.monotonic() > patience):
-                await self._make(self.store.rules)
+                await self._make(self.store.rules, may_wait=self.routes is None and time.monotonic() <= patience)
 
-    async def _make(self, rules: dict[str, Rule]) -> None:
+    async def _make(self, rules: dict[str, Rule], *, may_wait: bool = False) -> None:
         await self.verdicts.check_rules(rules.values())
         kept, shared = self.owners, self.store.owners
         if shared != self._shared:  # Follow a record once. After that, this edge knows more than the record.
             kept = {**kept, **shared}
         self.targets.begin()
-        self.routes = make(
+        routes = make(
             self.watcher.apps,
             rules,
             self.settings,
@@ -209,7 +209,9 @@ class Router:
             kept=kept,
         )
         self.targets.end()
-        self._routed = self.watcher.apps
+        if may_wait and self.targets.is_busy:  # HAProxy may serve these tasks already
+            return
+        self.routes, self._routed = routes, self.watcher.apps
         self._shared, self._contested = shared, self.routes.contested
         if self.owners != self.routes.owners:
             self.owners = self.routes.owners

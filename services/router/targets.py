@@ -55,6 +55,11 @@ class Targets:
                 self._start(server, self._try(server))
         return tuple(found)
 
+    @property
+    def is_busy(self) -> bool:
+        """Return whether a name is being resolved, or a task is being tried."""
+        return any(not task.done() for task in self._work.values())
+
     def begin(self) -> None:
         """Call before a round of `servers`."""
         self._seen = set()
