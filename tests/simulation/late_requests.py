@@ -3,7 +3,7 @@
 import asyncio
 from functools import partial
 
-from simulation.scenarios import scenario, succeeds
+from simulation.scenarios import scenario, succeeds, until
 from simulation.workload import FILES
 from simulation.world import CART, WORKER
 
@@ -39,3 +39,21 @@ async def late_swap_follows_its_undo(world):
     command = await world.ana.change(FILES, "restore")
     await world.faults.heal()
     assert (disk.folders[FILES] is before) == (command.end["status"] != 0)
+
+
+@scenario
+async def kill_overtakes_its_launch(world):
+    """Mesos would call the task unknown, and start it afterwards. The second delay outlasts the call's time limit."""
+    await succeeds(world.ana.deploy(FILES, "good", data="/data"))
+    for seconds in (3, 40):
+        await succeeds(world.ana.change(FILES, "scale", instances=0))
+        launch = partial(world.faults.at, r"scheduler-. > mesos", partial(world.faults.delay, seconds=seconds))
+        world.faults.at(r"< zookeeper .*/instances/\S+shop_files", lambda _, launch=launch: launch())
+        before, start = len(world.faults.past), asyncio.create_task(world.ana.change(FILES, "scale", instances=1))
+        await until(lambda before=before: len(world.faults.past) > before)
+        await world.ben.stop(FILES)
+        await start
+        await succeeds(world.ana.change(FILES, "scale", instances=1))
+        await world.faults.heal()
+        await asyncio.sleep(3)
+    assert "runs and is not known" not in world.story.text(details=True)

@@ -79,6 +79,7 @@ class MesosClient:
         self._closing = asyncio.Event()
         self._again = asyncio.Event()  # set to subscribe again
         self._role_calls = asyncio.Lock()  # keeps SUPPRESS and REVIVE in order
+        self._launches: dict[str, tuple[asyncio.Event, Sequence[str]]] = {}  # unanswered, by task: their end and offers
 
     @property
     def connected(self) -> bool:
@@ -134,7 +135,29 @@ class MesosClient:
     ) -> None:
         """Use offers of one agent. The rest is offered again."""
         accept = {"offer_ids": _ids(offer_ids), "operations": operations, "filters": {"refuse_seconds": refuse_seconds}}
-        await self._call("ACCEPT", accept=accept)
+        tasks = [
+            task["task_id"]["value"] for each in operations for task in each.get("launch", {}).get("task_infos", ())
+        ]
+        ended, is_answered = asyncio.Event(), False
+        self._launches |= dict.fromkeys(tasks, (ended, offer_ids))
+        try:
+            await self._call("ACCEPT", accept=accept)
+            is_answered = True
+        except MesosError as error:
+            is_answered = error.refused
+            raise
+        finally:
+            ended.set()
+            for task in tasks if is_answered else ():
+                self._launches.pop(task, None)
+
+    async def _after_launch(self, task_id: str) -> None:
+        """Let no call overtake the launch of its task. Mesos would report it as unknown, and then start it."""
+        if launch := self._launches.get(task_id):
+            await launch[0].wait()
+            if task_id in self._launches:  # it may still arrive, but fails without its offers
+                await self.decline(launch[1], refuse_seconds=0)
+                self._launches.pop(task_id, None)
 
     async def decline(self, offer_ids: Sequence[str], *, refuse_seconds: float) -> None:
         """Decline offers. The same resources come again after `refuse_seconds`, or when roles are revived."""
@@ -146,6 +169,7 @@ class MesosClient:
         kill: Json = {"task_id": {"value": task_id}, "agent_id": {"value": agent_id}}
         if grace_seconds is not None:
             kill["kill_policy"] = {"grace_period": {"nanoseconds": int(grace_seconds * 1e9)}}
+        await self._after_launch(task_id)
         await self._call("KILL", kill=kill)
 
     async def acknowledge(self, status: Mapping[str, Any]) -> None:
@@ -156,6 +180,8 @@ class MesosClient:
     async def reconcile(self, tasks: Sequence[tuple[str, str]]) -> None:
         """Request the states of (task id, agent id), or of all tasks that Mesos knows if the list is empty."""
         named = [{"task_id": {"value": task}, "agent_id": {"value": agent}} for task, agent in tasks]
+        for task in [task for task, _ in tasks if task in self._launches]:
+            await self._after_launch(task)
         await self._call("RECONCILE", reconcile={"tasks": named})
 
     async def suppress(self, roles: Sequence[str]) -> None:
@@ -335,6 +361,7 @@ class MesosClient:
         if self._subscribed:
             self._subscribed = False
             self._stream_id = ""
+            self._launches.clear()  # the next subscription voids their calls
             if self.on_event is not None:
                 self.on_event({"type": "DISCONNECTED"})
 
