@@ -140,6 +140,17 @@ def test_an_application_with_data_is_replaced_and_rolled_back(site, count):
     assert len(writers) == len(set(writers)) == 3
 
 
+def test_a_failed_worker_takes_all_processes_back(site):
+    team = Application(NAME, site.folder / "team")
+    idle = "trap exit TERM; while :; do sleep 0.5; done"
+    mail = {"command": ["sh", "-c", f'test -z "$BROKEN" || exit 1; {idle}']}
+    team.write(name="team", **SMALL, command=["sh", "-c", idle], processes={"mail": mail}).utopia("deploy")
+    team.utopia("config set BROKEN=1", status=Exit.ROLLED_BACK)
+    assert [api(site).app(each)["labels"]["UTOPIA_RELEASE"] for each in ("/shop/team", "/shop/team.mail")] == ["1", "1"]
+    team.utopia("restart")
+    team.utopia("remove --yes")
+
+
 def test_a_roll_without_extra_instances_ends(site, web):
     old = api(site).running(WEB)
     web.write(update={"watch": 0, "extra": 0}).utopia("deploy")
