@@ -216,7 +216,7 @@ class Controller:
         if self.layout is not None and found.fingerprint == self._renderer.fingerprint(self.layout):
             await repair.adopt(self._worker, self.layout, wanted, self._settings.maps_dir)
             self._pid, self._dirty = found.pid, time.monotonic()
-            apps = self.layout.maps.apps  # an application may have got a spare section since the layout was saved
+            apps = self.layout.maps.apps  # a section may have changed hands since the layout was saved
             self._started = all(apps.get(name, one.app) == one.app for name, one in self.layout.sections.items())
         if not self._started:
             self._started = await self._reload(wanted)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from services.router.haproxy import commands, runtime
-from services.router.haproxy.layout import Drain, Fill, Put, Remove
+from services.router.haproxy.layout import Claim, Drain, Fill, Put, Remove, apply
 from services.router.haproxy.model import Layout, Maps, Section, Server, Slot, Wanted
 from services.router.haproxy.runtime import Runtime, ServerState
 
@@ -43,6 +43,7 @@ async def adopt(worker: Runtime, layout: Layout, wanted: Wanted, maps_dir: str) 
     for name in Maps().items():
         maps[name] = await runtime.map_entries(worker, f"{maps_dir}/{name}.map")
     layout.maps = Maps(**maps)
+    _adopt_claims(layout, wanted)
     for section in layout.sections.values():
         backend = wanted.backends.get(section.wanted or "")
         tasks = {(one.address, one.port): one for one in (backend.servers if backend else ())}
@@ -55,6 +56,18 @@ async def adopt(worker: Runtime, layout: Layout, wanted: Wanted, maps_dir: str) 
             if slot.server is None or (slot.server.address, slot.server.port) != address:
                 slot.server = tasks.get(address) or Server(f"{state.address}:{state.port}", *address)
             slot.state = "ready" if state.takes_traffic else "draining"
+
+
+def _adopt_claims(layout: Layout, wanted: Wanted) -> None:
+    """Give a backend the free section to which HAProxy leads its routes already."""
+    for kind, entries in wanted.maps.items().items():
+        have = layout.maps.items()[kind]
+        for key, name in entries.items():
+            section, backend = layout.sections.get(have.get(key, "")), wanted.backends.get(name)
+            if section is None or backend is None or section.wanted or name in layout.claims:
+                continue
+            if (section.shape, layout.maps.apps.get(section.name)) == (backend.shape, backend.app):
+                apply(layout, Claim(section.name, name, backend.app))
 
 
 def _state(have: Mapping[tuple[str, str], ServerState], section: Section, slot: Slot) -> ServerState:
