@@ -1,6 +1,5 @@
 """With the original Marathon, the console stops one old instance of a roll that cannot begin otherwise."""
 
-
 from dataclasses import replace
 
 import pytest
