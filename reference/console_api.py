@@ -140,6 +140,6 @@ def _body(handler: _Handler, module: str, source: str, texts: Descriptions) -> S
     elif "request.read()" in source:
         texts.report(f"reference/console_api.py: add the schema of the body that `{module}` reads")
     for key, setting, _ in schemas.settings(found):
-        _, nested, own = key.rpartition("members[].request.")  # a set has the requests of deployments
-        schemas.describe(setting, texts.required(f"body {'deployments' if nested else module}.{own}", f"body {own}"))
+        _, nested, end = key.rpartition("members[].request.")  # a set has the requests of deployments
+        schemas.describe(setting, texts.required(f"body {'deployments' if nested else module}.{end}", f"body {end}"))
     return found
