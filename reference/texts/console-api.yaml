@@ -37,7 +37,8 @@ path set: 16 random hexadecimal digits, chosen by the client. A repeated request
 path ticket: 16 random hexadecimal digits, chosen by the client.
 path team: The name of a team.
 path version: The rest of the wheel's name, which may be empty.
-query id: The `id` of one deployment; the last 50 are known. Without it, the events are those of the release's newest deployment, which may be a later `scale` or `restart`.
+query id: The `id` of one deployment; the last 50 are known. Without it, the events are those of the release's newest
+  deployment, which may be a later `scale` or `restart`.
 query after: The number of events that the client has already.
 query behind: The length of the last `ahead` that the client got.
 query diff: Two releases to compare, such as `41,42`.
