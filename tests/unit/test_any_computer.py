@@ -27,6 +27,7 @@ EXCEPTIONS = {
     "creates a mirror": "artifacts/mirror.py artifacts/package_key.py artifacts/package_repository.py",
     "runs restic, which `--via` moves to a host": "backups/source.py ../services/backup/repository/restic.py",
     "runs an application in the developer's Docker": "../utopia/machine/*.py",
+    "asks Git, if it is installed": "../utopia/compose/_naming/origin.py",
     "runs in the container of a database": "../utopia/databases/image/database/*.py",
 }
 NAMES = re.compile(

@@ -60,7 +60,7 @@ def problem(written, completed, target):
     if (args := parsed(completed)) is None:
         return "does not parse"
     name = args.command_name.split()[0]
-    if name in ("rollback", "promote") and not (args.release or getattr(args, "stop", None)):
+    if name in ("rollback", "promote") and not any(map(vars(args).get, ("release", "stop", "stop_set"))):
         return "names no release"
     if name not in ("login", "run") and not getattr(args, "local", False) and args.env != target.env:
         return "lacks the environment"
