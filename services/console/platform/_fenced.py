@@ -42,7 +42,8 @@ def for_leader(console: Console, confirm: Confirm) -> Console:
 async def require_lead(confirm: Confirm) -> None:
     """Raise AwayError unless the term still lasts."""
     try:
-        leads = await asyncio.wait_for(confirm(), SECONDS)
+        async with asyncio.timeout(SECONDS):  # `wait_for` of Python 3.11 can lose the cancellation that ends the term
+            leads = await confirm()
     except TimeoutError:
         leads = False
     if not leads:
