@@ -27,15 +27,22 @@ class _Edge:
 class Edges:
     """`patience`: seconds for which a silent edge counts, because its HAProxy serves while its router restarts.
 
-    `unknown_for`: seconds that the edges of a former leader need to find this one.
+    `unknown_for`: seconds that the edges of a former leader need to find this one. Until any router reports or
+    `is_followed`, they get the whole patience.
     """
 
     def __init__(
-        self, patience: float = 0.0, *, unknown_for: float = 0.0, now: Callable[[], float] = clock.monotonic
+        self,
+        patience: float = 0.0,
+        *,
+        unknown_for: float = 0.0,
+        now: Callable[[], float] = clock.monotonic,
+        is_followed: Callable[[], bool] = lambda: True,
     ) -> None:
         self.patience = patience
         self._now = now
         self._known_from = now() + unknown_for
+        self._awaited_until, self._is_followed = now() + (patience if unknown_for else 0), is_followed
         self._polled_until = now()
         self._edges: dict[str, _Edge] = {}
 
@@ -51,6 +58,8 @@ class Edges:
 
     def reach(self, task_id: str) -> bool:
         """Return whether all edges reach the task."""
+        if not self._edges and self._now() < self._awaited_until and not self._is_followed():
+            return False
         return self._now() >= self._known_from and all(task_id in edge.report.reached for edge in self._present())
 
     def reach_in_move(self, task_id: str) -> bool:
