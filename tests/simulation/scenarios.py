@@ -173,6 +173,25 @@ async def restarted_router_applies_old_view(world):
 
 
 @scenario
+async def leader_outlasts_its_session(world):
+    """ZooKeeper goes away while the leader confirms its term for a request to an agent."""
+    await succeeds(world.ana.deploy(FILES, "good", data="/data"))
+    world.faults.at(r"console-. < agent-. .*ticket", lambda _: world.faults.elect_zookeeper(20), skip=1)
+    await succeeds(world.ana.change(FILES, "move"))
+    assert world.faults.past
+
+
+@scenario
+async def new_scheduler_forgets_silent_edge(world):
+    def disturb(_):
+        world.faults.crash(world.stored.candidates("scheduler")[0], 2)
+        world.faults.freeze("edge", 40)
+
+    world.faults.at_step("watching", disturb)
+    await succeeds(world.ana.deploy(CART, "good-2", update={"patience": "2m"}))
+
+
+@scenario
 async def router_watch_without_path(world):
     world.faults.elect_zookeeper(1)
 

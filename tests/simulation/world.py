@@ -82,9 +82,18 @@ class World:
                     user = self.eve if change.app == OTHER_CART else self.ana
                     if (await user.promote(change.app)).status != 202:
                         await user.stop(change.app)
+            await self._give_up_kept_release()
         self.loop.report_unread_errors()
         for check in self._checks:
             check.finish()
+
+    async def _give_up_kept_release(self):
+        """After --no-rollback, the scheduler tries the failed release until its user replaces it."""
+        kept = {each.tag for each in self.commands if each.body.get("rollback") is False}
+        wanted = self.stored.definitions(CART).get(CART) if kept and not self.ledger.active(CART) else None
+        record = self.stored.release(CART, wanted.release) if wanted else None
+        if record and record["why"] in kept and record["result"] == "failed":
+            await self.ana.deploy(CART, "good-repair")
 
     def _sent(self, message):
         self.messages.append(message)

@@ -64,7 +64,7 @@ def problem(written, completed, target):
         return "names no release"
     if name not in ("login", "run") and not getattr(args, "local", False) and args.env != target.env:
         return "lacks the environment"
-    if name in ("login", "admin") or re.search(r" (-a|--all|--team|--plan|build)\b|HOLE/", written):
+    if name in ("login", "admin") or re.search(r" (-a|--all|--team|--plan|--stop-set|build)\b|HOLE/", written):
         return ""
     if getattr(args, "team", "") == "pay":
         return ""
