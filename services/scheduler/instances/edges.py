@@ -27,8 +27,8 @@ class _Edge:
 class Edges:
     """`patience`: seconds for which a silent edge counts, because its HAProxy serves while its router restarts.
 
-    `unknown_for`: seconds that the edges of a former leader need to find this one. Until any router reports or
-    `is_followed`, they get the whole patience.
+    `unknown_for`: seconds that the edges of a former leader need to find this one.
+    `awaits_first`: they get the whole patience, unless one has reported or another load balancer has read tasks.
     """
 
     def __init__(
@@ -37,12 +37,12 @@ class Edges:
         *,
         unknown_for: float = 0.0,
         now: Callable[[], float] = clock.monotonic,
-        is_followed: Callable[[], bool] = lambda: True,
+        awaits_first: bool = False,
     ) -> None:
         self.patience = patience
         self._now = now
         self._known_from = now() + unknown_for
-        self._awaited_until, self._is_followed = now() + (patience if unknown_for else 0), is_followed
+        self._awaited_until = now() + (patience if awaits_first else 0)
         self._polled_until = now()
         self._edges: dict[str, _Edge] = {}
 
@@ -54,11 +54,12 @@ class Edges:
 
     def polled(self) -> None:
         """Record that a client has read tasks which may be a load balancer without reports."""
+        self._awaited_until = self._now()
         self._polled_until = self._now() + _POLL_SECONDS
 
     def reach(self, task_id: str) -> bool:
         """Return whether all edges reach the task."""
-        if not self._edges and self._now() < self._awaited_until and not self._is_followed():
+        if not self._edges and self._now() < self._awaited_until:
             return False
         return self._now() >= self._known_from and all(task_id in edge.report.reached for edge in self._present())
 

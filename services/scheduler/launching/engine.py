@@ -144,7 +144,7 @@ class Engine:
         self.edges = Edges(
             settings.edge_patience_seconds,
             unknown_for=TAKEOVER_DRAINS * settings.kill_drain_seconds if takeover else 0.0,
-            is_followed=lambda: bus.routers > 0,
+            awaits_first=takeover and settings.kill_drain_seconds > 0,
         )
         self.killer = Killer(
             self.mesos,
