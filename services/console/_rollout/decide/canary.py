@@ -57,7 +57,8 @@ def _old_release(turn: Turn) -> App | None:
         parts.store_canary(turn)
         turn.go(_steps.RETIRING, failure=None)
     elif app is None or app.config_version > job.base:
-        _give_up(turn, f"{job.app} was {'changed' if app else 'removed'} outside `utopia`")
+        how = "outside `utopia`" if _state(turn).versions else "in the meantime"  # perhaps before it had the lock
+        _give_up(turn, f"{job.app} was {'changed' if app else 'removed'} {how}")
     else:
         return app
     return None

@@ -123,7 +123,7 @@ def halt(turn: Turn) -> None:
     elif app and app.version == job.base and app.wanted:
         turn.do(effects.Scale(app.id, 0))
     elif app is None or app.wanted or app.config_version > job.base:
-        raise _changed(job)
+        raise _changed(turn)
     elif (
         # A restore ignores instances on a lost host. The scheduler kills them if it returns.
         any(each.state != LOST or not job.kind.restores for each in app.instances)
@@ -179,10 +179,13 @@ def _renew(turn: Turn) -> bool:
 
 def _check_unchanged(turn: Turn) -> None:
     if turn.main.app is None or turn.main.version != turn.main.base:
-        raise _changed(turn.job)
+        raise _changed(turn)
 
 
-def _changed(job: Job) -> MoveError:
+def _changed(turn: Turn) -> MoveError:
+    job = turn.job
+    if turn.step == _steps.PREPARING:  # another command may have come between the plan and the lock
+        return MoveError(f"{job.app} was changed in the meantime")
     return MoveError(f"{job.app} was changed outside `utopia` during the {job.do}")
 
 

@@ -14,6 +14,7 @@ from services import console
 from services.console._rollout import effects, questions
 from services.console._rollout.decide import rules
 from services.console._rollout.decide.rules import decide
+from services.console._rollout.snapshot import Part, Role
 from services.console.platform.marathon import RejectedError
 from services.console.platform.service import Answer
 from services.console.records import _steps
@@ -111,3 +112,13 @@ def test_a_rollback_that_is_always_refused_ends():
         given = later(given, decide(given))
     assert given.journal.end["status"] == 22
     assert "no such secret" in str(given.journal.events)
+
+
+@pytest.mark.parametrize(
+    ("step", "fields"),
+    [(_steps.NEW, {}), (_steps.PREPARING, {"do": "move", "target": "b"}), (_steps.CANARY, {"canary": {"share": 0}})],
+)
+def test_an_outdated_plan_blames_no_other_tool(step, fields):
+    given = snapshot(step, None, replace(JOB, **fields))
+    journal = decide(replace(given, parts=(*given.parts, Part(Role.CANARY, "canary", f"{APP}.canary")))).journal
+    assert ("in the meantime" in str(journal), "outside" in str(journal)) == (True, False)
