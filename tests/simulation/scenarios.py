@@ -182,6 +182,15 @@ async def leader_outlasts_its_session(world):
 
 
 @scenario
+async def long_effect_gets_no_answer(world):
+    """The leader cannot confirm its term while it prepares the target, but keeps its session."""
+    await succeeds(world.ana.deploy(FILES, "good", data="/data"))
+    world.faults.at(r"console-. < agent-. .*ticket", lambda sent: world.faults.split(sent.client, ["zookeeper"], 5.5))
+    await succeeds(world.ana.change(FILES, "move"))
+    assert "does not confirm that this console leads" in world.story.text(details=True)
+
+
+@scenario
 async def new_scheduler_forgets_silent_edge(world):
     def disturb(_):
         world.faults.crash(world.stored.candidates("scheduler")[0], 2)

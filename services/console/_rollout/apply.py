@@ -68,6 +68,8 @@ class Applier:
             case effects.Long():
                 begin = self._copied if isinstance(effect, effects.Copy) else self._measured
                 self.work = work = self.work or asyncio.create_task(begin(job, State.of(snapshot.journal)))
+                if work.done() and work.exception():  # if the step goes on, its next turn starts the work again
+                    self.work = self._copy = None
                 result = work.result() if work.done() else None
                 return effects.Work(self._copy.news() if self._copy else [], result)
         raise NotImplementedError(type(effect))
