@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import argparse
 import os
-import sys
 import tempfile
-from collections.abc import Callable
-from contextlib import closing, nullcontext
+from collections.abc import Callable, Sequence
+from contextlib import closing
 from pathlib import Path
 
 from utopia import atomic
@@ -15,10 +14,15 @@ from utopia.cli import exec as exec_command
 from utopia.console import exec_session, websocket
 from utopia.console.client import Console, app_path
 from utopia.errors import Exit, UtopiaError
-from utopia.screen import layout, streams
+from utopia.screen import streams
 from utopia.screen.output import Screen
 
 _KEPT = 1 << 16  # bytes of error output
+Write = Callable[[bytes], object]
+
+
+class FailedError(UtopiaError):
+    """The program in the instance has run, and has failed."""
 
 
 def connect(args: argparse.Namespace, screen: Screen, app: str) -> int:
@@ -29,53 +33,40 @@ def connect(args: argparse.Namespace, screen: Screen, app: str) -> int:
 
 def export(screen: Screen, console: Console, app: str, target: str) -> None:
     """Write a dump to a file, which appears only when it is complete, or for `-` to standard output."""
-    with Path(os.devnull).open("rb") as nothing:
-        if target == "-":
-            _run(console, app, "export", nothing.fileno(), lambda data: streams.write(1, data))
-            return
-        path = Path(target).resolve()
-        with tempfile.TemporaryDirectory(prefix=".utopia-", dir=path.parent) as folder:
-            (draft := Path(folder, path.name)).touch(0o600)
-            try:
-                with draft.open("wb") as file:
-                    _run(console, app, "export", nothing.fileno(), file.write)
-            except OSError as error:
-                raise UtopiaError(f"cannot write {target}", Exit.INVALID, cause=error.strerror or "") from error
-            atomic.put(draft, path)
+    if target == "-":
+        run(console, app, ["export"], lambda data: streams.write(1, data))
+        return
+    path = Path(target).resolve()
+    with tempfile.TemporaryDirectory(prefix=".utopia-", dir=path.parent) as folder:
+        (draft := Path(folder, path.name)).touch(0o600)
+        try:
+            with draft.open("wb") as file:
+                run(console, app, ["export"], file.write)
+        except OSError as error:
+            raise UtopiaError(f"cannot write {target}", Exit.INVALID, cause=error.strerror or "") from error
+        atomic.put(draft, path)
     screen.json({"app": app, "file": target, "bytes": path.stat().st_size})
     screen.line(f"Exported {app} to {target} ({path.stat().st_size:,} bytes).")
 
 
-def load(screen: Screen, console: Console, app: str, source: str) -> None:
-    """Replace the data by a dump from a file, or for `-` from standard input."""
-    output = bytearray()
-    with nullcontext(sys.stdin.buffer) if source == "-" else Path(source).open("rb") as file:
-        screen.line(f"Loading the dump beside the present data of {app}...")
-        _run(console, app, "import", file.fileno(), output.extend)
-    former = output.decode(errors="replace").strip()
-    screen.json({"app": app, "former": former})
-    screen.line(f"{app} has the imported data. Its former data is kept.")
-    screen.line(f"undo: utopia exec -a {app} -- database use {former}")
-    screen.lines(layout.steps("next: ", [f"utopia exec -a {app} -- database delete {former}    frees its space"]))
-
-
-def _run(console: Console, app: str, action: str, source: int, write: Callable[[bytes], object]) -> None:
+def run(console: Console, app: str, words: Sequence[str], write: Write, source: int | None = None) -> None:
+    """Run the program `database`. `source`: the file descriptor of its input. Raise FailedError for its failure."""
     errors = bytearray()
 
     def receive(number: int, data: bytes) -> None:
         (write if number == 1 else errors.extend)(data)
         del errors[:-_KEPT]
 
-    with closing(websocket.connect(console, app_path(app, "exec"))) as socket:
-        session = exec_session.Session(socket, source, lambda: (0, 0))
-        session.start({"command": ["database", action]})
+    with closing(websocket.connect(console, app_path(app, "exec"))) as socket, Path(os.devnull).open("rb") as nothing:
+        session = exec_session.Session(socket, nothing.fileno() if source is None else source, lambda: (0, 0))
+        session.start({"command": ["database", *words]})
         status = session.run(receive)
     if status:
         lines = errors.decode(errors="replace").splitlines()[-15:]
         cause = lines.pop().removeprefix("error: ") if lines else f"exit status {status}"
-        result = "the dump is incomplete" if action == "export" else "no data was deleted"
-        steps = [f"utopia logs -a {app}"]
-        if any("role" in line and "does not exist" in line for line in lines):
-            steps = ["write the dump with `pg_dump -Fc`, or with `--no-owner --no-acl`"]
+        action, result = (
+            ("export", "the dump is incomplete") if "export" in words else ("import", "no data was deleted")
+        )
+        step = "correct the cause, and run the same command" if "load" in words else f"utopia logs -a {app}"
         what = f"the {action} of {app} has failed; {result}"
-        raise UtopiaError(what, Exit.PROBLEM, lines=lines, cause=cause, next_steps=steps)
+        raise FailedError(what, Exit.PROBLEM, lines=lines, cause=cause, next_steps=[step])

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from utopia.cli import _backups
 from utopia.cli._parser import CommandParser, common, duration, wait_option
-from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
+from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 
@@ -127,14 +127,12 @@ def _export(args: argparse.Namespace, screen: Screen, console: Console) -> int:
 
 
 def _import(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    from utopia.cli import _database_streams
+    from utopia.cli import _database_import
 
     if args.source == "-" and sys.stdin.isatty():
         raise UsageError("there is no dump to import", "add --from FILE")
-    app = _running(args, screen, console)["app"]
-    if not (args.yes or screen.confirm(f"Replace all data of {app} on {console.environment.name}?")):
-        raise DeclinedError
-    _database_streams.load(screen, console, app, args.source)
+    row = _running(args, screen, console)
+    _database_import.run(screen, console, row, args.source, asks=not args.yes)
     return Exit.OK
 
 

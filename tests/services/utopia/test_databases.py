@@ -2,21 +2,15 @@
 
 from __future__ import annotations
 
-import subprocess
-import uuid
-from contextlib import contextmanager
-from dataclasses import replace
-from functools import cache
-
 import pytest
+from real_servers.databases import created
 from samples.debian_image import base
 
 from bootstrap.base import engine as docker_engine
-from utopia import definition
-from utopia.databases import building, server
+from utopia.databases import building
 from utopia.definition.databases import ENGINES
 from utopia.errors import UtopiaError
-from utopia.machine import container, docker, local
+from utopia.machine import docker
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(1800)]
 
@@ -28,63 +22,10 @@ REMOTE = {  # with the password in $1
 }
 
 
-@cache
-def image(engine, tag):
-    docker_engine.ensure(lambda _node, _text: None)
-    return building.build(engine, tag, base(), docker.silent)
-
-
-class Database:
-    def __init__(self, engine):
-        self.engine, (self.old, self.new) = engine, ENGINES[engine].versions
-        name, memory = f"db-{uuid.uuid4().hex[:8]}", ENGINES[engine].least_memory
-        self.server = server.Server(team="test", name=name, engine=engine, version=self.old, memory=memory)
-        self.volume = f"utopia-test-{name}"
-
-    @contextmanager
-    def running(self, version=None, password="first-password"):
-        """The end of the block kills the container."""
-        version = version or self.old
-        app = definition.read(replace(self.server, version=version).file(), "", "")
-        options = local.options(app, {"PASSWORD": password.encode()})
-        with container.started(image(self.engine, server.tag(self.engine, version, self.old)), options) as self.now:
-            try:
-                local.wait_until_healthy(self.now, app)
-                yield self.now
-            finally:
-                print(log := "\n".join(self.now.last_lines(1000)))  # noqa: T201 - shown for a failed test only
-            assert password not in log
-
-    def exec(self, *words, given=b"", fails=False):
-        command = ["docker", "exec", "-i", self.now.id, *words]
-        done = subprocess.run(command, input=given, capture_output=True, check=False)
-        assert bool(done.returncode) == fails, done.stderr.decode()
-        assert b"Traceback" not in done.stderr, done.stderr.decode()
-        return done.stdout
-
-    def ask(self, sql, *redis):
-        words = {"postgres": ["-Atc", sql], "mariadb": ["-Ne", sql], "redis": redis}[self.engine]
-        return self.exec("database", "connect", *words).decode().splitlines()
-
-    def add(self, text):
-        self.ask(f"CREATE TABLE IF NOT EXISTS t (a text); INSERT INTO t VALUES ('{text}')", "rpush", "t", text)
-
-    def rows(self):
-        return self.ask("SELECT a FROM t", "lrange", "t", "0", "-1")
-
-    def change_files(self, script):
-        words = ["run", "--rm", f"--volume={self.volume}:/data", "--workdir=/data", image(self.engine, self.old)]
-        docker.run([*words, "sh", "-ec", script], what=script)
-
-    def restore(self):
-        self.change_files("mv backup .saved; rm -r *; mv .saved/* .; rmdir .saved")
-
-
 @pytest.fixture(params=ENGINES)
 def database(request):
-    made = Database(request.param)
-    yield made
-    docker.attempt(["volume", "rm", made.volume])
+    with created(request.param) as made:
+        yield made
 
 
 def test_a_base_with_only_a_sources_list_gets_both_releases(tmp_path):
@@ -162,3 +103,20 @@ def test_a_backup_from_before_the_upgrade_is_converted(database):
     database.restore()
     with database.running(database.new):
         assert database.rows() == [TEXT]
+
+
+@pytest.mark.parametrize("database", ["mariadb"], indirect=True)
+def test_each_folder_of_mariadb_has_time_zones(database):
+    query, local = "SELECT CONVERT_TZ('2026-01-01 12:00', 'UTC', 'Europe/Berlin') AS a", ["2026-01-01 13:00:00"]
+    with database.running():
+        assert database.ask(query) == local
+        database.load(f"CREATE TABLE t AS {query};".encode())
+        assert [each[:19] for each in database.rows()] == local
+        as_in_0_4_0 = (
+            "rm /data/*/time-zones-*; mariadb -S /run/database/socket -u database -e 'TRUNCATE mysql.time_zone_name'"
+        )
+        database.exec("sh", "-ec", as_in_0_4_0)
+    for version in (database.old, database.new):
+        with database.running(version) as running:
+            assert database.ask(query) == local
+            running.stop(120)

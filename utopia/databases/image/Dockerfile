@@ -4,7 +4,9 @@ ARG PACKAGES
 ARG MIRROR
 # Another day installs Debian's updates instead of using the cache.
 ARG DAY
-COPY . /opt/utopia/
+COPY install.sh /opt/utopia/
 RUN sh /opt/utopia/install.sh $PACKAGES
+COPY database /opt/utopia/database
+RUN chmod -R a+rX /opt/utopia
 USER database
 CMD ["database", "serve"]

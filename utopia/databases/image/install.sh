@@ -29,20 +29,22 @@ for package; do
     apt download --target-release "/^${package#*/}(-security|-updates)?\$/" "${package%/*}"
 done
 libraries=$(for file in *.deb; do dpkg-deb --field "$file" Depends; done | tr , '\n' |
-    grep -E '^ ?z?lib' | grep -Ev 'llvm|perl' | paste -sd,)
-command -v python3 >/dev/null || libraries="$libraries, python3, tzdata"
-apt satisfy "$libraries"
+    grep -E '^ ?z?lib' | grep -Ev 'llvm|perl|gdal|sfcgal' | paste -sd,)
+command -v python3 >/dev/null || libraries="$libraries, python3"
+apt satisfy "$libraries, tzdata, zstd"
 mkdir -p /var/lib/dpkg/status.d
 for file in *.deb; do
     dpkg-deb --extract "$file" files
     dpkg-deb --field "$file" >"/var/lib/dpkg/status.d/${file%%_*}" # for scanners of images
 done
 rm -rf files/usr/lib/postgresql/*/lib/bitcode files/usr/lib/postgresql/*/lib/llvmjit* files/usr/share/locale files/usr/share/man
+# PostGIS comes without rasters and solids, which need GDAL and SFCGAL. Its package would link the other control files.
+find files \( -name 'postgis_raster*' -o -name 'postgis_sfcgal*' \) -prune -exec rm -r {} +
+find files -name '*-3.control' | while read -r file; do ln -sf "${file##*/}" "${file%-3.control}.control"; done
 cp -a files/usr /
 
 useradd --uid 5000 --create-home database
 install -d -o database -g database -m 0700 /data /run/database
 printf '#!/bin/sh\nPYTHONPATH=/opt/utopia exec python3 -m database "$@"\n' >/usr/local/bin/database
-chmod -R a+rX /opt/utopia
 chmod 0755 /usr/local/bin/database
 rm -rf /tmp/packages /tmp/apt.bin /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/apt/archives/*.deb

@@ -1,5 +1,6 @@
 """`utopia database` acts on exactly one database, and leaves no partial dump."""
 
+import json
 from pathlib import Path
 from unittest import mock
 
@@ -8,9 +9,10 @@ import pytest
 from utopia import cli
 from utopia.cli import _context, _database_streams
 from utopia.errors import Exit, UtopiaError
+from utopia.screen.output import Screen
 
 ROWS = [
-    {"app": f"shop/{name}", "name": name, "state": "healthy", "host": "b", "users": users}
+    {"app": f"shop/{name}", "name": name, "state": "healthy", "host": "b", "version": "15", "users": users}
     for name, users in {"db": {"shop/cart": ["DB"]}, "cache": {"shop/cart": ["CACHE"]}, "idle": {}}.items()
 ]
 
@@ -62,3 +64,57 @@ def test_a_removal_deletes_the_current_folder_last(api):
     api.get.side_effect = [{"databases": [ROWS[2] | {"state": "removed"}]}, folders, {"secrets": []}]
     assert cli.main(["database", "remove", "--yes", "idle"]) == 0
     assert [call.args[0].partition("/idle/data/")[2] for call in api.delete.call_args_list] == ["b/x", "a", "b"]
+
+
+REPORT = {"tables": {"app": {"few": 1, "many": 1200}}, "keys": None, "notes": ["A note."]}
+
+
+@pytest.fixture
+def instance(api, monkeypatch):
+    """The program `database` knows the commands in `answers`, and records them in `ran`."""
+    answers = {"can": "", "load": json.dumps({"folder": "new", **REPORT}), "use": "old", "import": "old", "delete": ""}
+    made = mock.Mock(answers=answers, ran=[])
+
+    def run(write):
+        made.ran.append(" ".join(words := made.start.call_args.args[0]["command"][1:]))
+        write(1, answers.get(words[0], "").encode())
+        return int(words[0] not in answers)
+
+    made.run = run
+    monkeypatch.setattr(_database_streams.websocket, "connect", mock.Mock())
+    monkeypatch.setattr(_database_streams.exec_session, "Session", lambda *_: made)
+    Path("dump").write_text("SQL")
+    return made
+
+
+@pytest.mark.parametrize(("agrees", "last"), [(True, "use new"), (False, "delete new")])
+def test_an_import_asks_after_its_report(instance, monkeypatch, capsys, agrees, last):
+    shown = []
+    monkeypatch.setattr(Screen, "asks", True)
+    monkeypatch.setattr(Screen, "confirm", lambda *_: shown.extend(capsys.readouterr().out.splitlines()) or agrees)
+    assert (cli.main(["database", "import", "DB", "--from", "dump"]) == 0) == agrees
+    assert shown[1:] == [
+        "The dump has 2 tables with 1,201 rows for the database app.",
+        "  many   1,200",
+        "  few    1",
+        "A note.",
+    ]
+    assert instance.ran == ["can load", "load", last]
+
+
+def test_an_import_reports_as_json(instance, capsys):
+    assert cli.main(["database", "import", "DB", "--from", "dump", "--yes", "--json"]) == 0
+    assert json.loads(capsys.readouterr().out).items() >= {"app": "shop/db", "former": "old", **REPORT}.items()
+
+
+def test_a_failed_load_switches_nothing(instance):
+    del instance.answers["load"]
+    assert cli.main(["database", "import", "DB", "--from", "dump", "--yes"]) == Exit.PROBLEM
+    assert instance.ran == ["can load", "load"]
+
+
+def test_an_older_image_still_imports(instance, capsys):
+    del instance.answers["can"]
+    assert cli.main(["database", "import", "DB", "--from", "dump", "--yes"]) == 0
+    assert instance.ran == ["can load", "import"]
+    assert "utopia database upgrade shop/db --to 15" in capsys.readouterr().err

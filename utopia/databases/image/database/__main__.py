@@ -1,17 +1,16 @@
-"""Usage: database serve | connect [ARGUMENT...] | export | import | backup | list | use FOLDER | delete FOLDER"""
+"""Usage: database serve | connect [WORD...] | export | import | load | backup | list | use FOLDER | delete FOLDER"""
 
 from __future__ import annotations
 
+import json
 import os
 import re
-import shutil
 import signal
 import sys
-import tempfile
 from pathlib import Path
 
-from . import serving
-from .engine import Engine, FailedError, ends
+from . import _importing, serving
+from .engine import Engine, FailedError
 from .folders import Folders, delete, version_of
 from .mariadb import MariaDB
 from .postgres import Postgres
@@ -33,7 +32,13 @@ def _main(words: list[str]) -> None:
             engine.export()
         case ["import"]:
             with folders.locked("change"):
-                _import(engine, folders)
+                _use(engine, folders, _importing.loaded(engine, folders, sys.stdin.buffer)[0])
+        case ["load"]:
+            with folders.locked("change"):
+                folder, found = _importing.loaded(engine, folders, sys.stdin.buffer)
+            print(json.dumps({"folder": folder.name, "tables": found.tables, "keys": found.keys, "notes": found.notes}))
+        case ["can", "load"]:  # fails in an image of release 0.4.0
+            pass
         case ["backup"]:
             with folders.locked("backup"):
                 _backup(engine, folders)
@@ -54,20 +59,15 @@ def _engine() -> Engine:
     password = os.environ["PASSWORD"]
     if not re.fullmatch(r"[A-Za-z0-9._~-]+", password):
         raise FailedError("the secret PASSWORD is a part of a URL, so it may have only letters, digits and . _ ~ -")
-    return _ENGINES[os.environ["ENGINE"]](os.environ["VERSION"], int(os.environ["MEMORY"]), password)
-
-
-def _import(engine: Engine, folders: Folders) -> None:
-    with folders.unfinished() as new, tempfile.TemporaryFile(dir=folders.root) as dump:
-        shutil.copyfileobj(sys.stdin.buffer, dump)
-        dump.seek(0)
-        if not ends(dump)[0].strip():
-            raise FailedError("the dump is empty")
-        if ends(dump)[0].startswith(b"\x1f\x8b"):
-            raise FailedError("the dump is compressed: unpack it with gunzip")
-        engine.load(dump, new)
-        folder = folders.finish(new, engine.version)
-    _use(engine, folders, folder)
+    return _ENGINES[os.environ["ENGINE"]](
+        os.environ["VERSION"],
+        int(os.environ["MEMORY"]),
+        password,
+        further=tuple(os.environ.get("FURTHER", "").split()),
+        extensions=tuple(os.environ.get("EXTENSIONS", "").split()),
+        sort=os.environ.get("SORT", ""),
+        evicts=os.environ.get("EVICT") != "never",
+    )
 
 
 def _use(engine: Engine, folders: Folders, folder: Path) -> None:

@@ -14,7 +14,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import BinaryIO, ClassVar
+from typing import IO, BinaryIO, ClassVar
+
+from ._content import Content
 
 Words = Sequence[str | Path]
 LIVE = Path("/run/database")  # has the socket of the server that applications use
@@ -32,7 +34,16 @@ class Engine(ABC):
     version: str
     memory: int
     password: str = field(repr=False)
+    further: tuple[str, ...] = ()
+    extensions: tuple[str, ...] = ()
+    sort: str = ""
+    evicts: bool = True
     stop_signal: ClassVar[int] = signal.SIGTERM
+
+    @property
+    def databases(self) -> tuple[str, ...]:
+        """Return the names of the databases on this server."""
+        return ("app", *self.further)
 
     @abstractmethod
     def create(self, folder: Path) -> None:
@@ -55,12 +66,16 @@ class Engine(ABC):
         """Write a dump to standard output."""
 
     @abstractmethod
-    def load(self, dump: BinaryIO, folder: Path) -> None:
-        """Create a folder from a dump."""
+    def load(self, dump: BinaryIO, folder: Path) -> Content:
+        """Create a folder from a dump, and return what it has."""
 
     @abstractmethod
     def copy(self, folder: Path) -> None:
         """Create a folder with a consistent copy of the running database."""
+
+    def tables(self, _database: str, _place: Path, /) -> list[str]:
+        """Return the names of the application's tables."""
+        return []
 
     def upgrade(self, old: Path, _version: str, folder: Path, /) -> None:
         """Create a folder from that of an older version, which stays usable."""
@@ -99,15 +114,30 @@ def ending(status: int) -> str:
     return "was killed, probably for lack of `memory`" if status == -signal.SIGKILL else f"exited with status {status}"
 
 
-def run(words: Words, given: Iterable[bytes] = (), *, shown: bool = False) -> None:
+def run(words: Words, given: Iterable[bytes] = (), *, shown: bool = False, into: IO[bytes] | None = None) -> None:
     """Run a program with this input. Its errors are always shown. Raise FailedError."""
-    output = None if shown else subprocess.DEVNULL
+    output = None if shown else into or subprocess.DEVNULL
     process = subprocess.Popen(words, stdin=subprocess.PIPE, stdout=output)
     assert process.stdin  # noqa: S101 - a pipe
     with suppress(BrokenPipeError), process.stdin:  # its status tells why it has stopped reading
-        process.stdin.writelines(given)
+        try:
+            process.stdin.writelines(given)
+        except FailedError:  # the program would add its own error, about the end of the input
+            process.kill()
+            process.wait()
+            with suppress(BrokenPipeError):
+                process.stdin.close()
+            raise
     if process.wait():
         raise FailedError(f"{Path(words[0]).name} {ending(process.returncode)}")
+
+
+def reply(words: Words, given: Iterable[bytes]) -> bytes:
+    """Return the output of a program for this input. Raise FailedError."""
+    with tempfile.TemporaryFile() as output:
+        run(words, given, into=output)
+        output.seek(0)
+        return output.read()
 
 
 def output_of(words: Words) -> str:

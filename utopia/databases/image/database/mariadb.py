@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-import re
+import shutil
+import sys
+import tempfile
+import zlib
 from pathlib import Path
 from typing import BinaryIO
 
-from .engine import LIVE, Engine, Words, answers, check_whole, output_of, run
+from ._content import Content
+from ._dumps.mariadb_sql import COMMITTED, MariaDBSql
+from .engine import LIVE, Engine, FailedError, Words, answers, ends, output_of, reply, run
 
 _ADMIN = "database"  # the container's user
 _SHARED = ("--skip-name-resolve", "--innodb-log-file-size=32M", "--innodb-use-native-aio=0")
 _PACKET = "--max-allowed-packet=1G"
-# Views, triggers and routines of a dump name a user of the server that it comes from.
-_DEFINER = re.compile(rb"^((?:/\*!\d+ CREATE\*/ )?/\*!\d+ |CREATE )DEFINER=`[^`]*`@`[^`]*`")
+_ZONES = Path("/usr/share/zoneinfo")
+_TABLES = """SELECT HEX(table_name) FROM information_schema.tables
+WHERE table_schema = DATABASE() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')"""
 
 
 class MariaDB(Engine):
@@ -23,9 +29,17 @@ class MariaDB(Engine):
         output_of(["mariadb-install-db", "--no-defaults", *options, "--innodb-buffer-pool-size=16M"])
 
     def server(self, folder: Path, place: Path) -> Words:
+        if place == LIVE and not _zones_mark(folder).exists():
+            try:
+                with self.private(folder) as own:
+                    _load_zones(folder, own)
+            except (FailedError, OSError) as error:  # a full disk must not keep applications from their data
+                print(f"warning: no time zones were loaded; the next start tries again: {error}", file=sys.stderr)
         login = f"app IDENTIFIED BY '{self.password}'"
-        statements = f"CREATE USER IF NOT EXISTS {login};\nALTER USER {login};\nGRANT ALL ON app.* TO app;\n"
-        (place / "start.sql").write_text(f"CREATE DATABASE IF NOT EXISTS app;\n{statements}", encoding="ascii")
+        statements = f"CREATE USER IF NOT EXISTS {login};\nALTER USER {login};\n"
+        for name in self.databases:
+            statements += f"CREATE DATABASE IF NOT EXISTS `{name}`;\nGRANT ALL ON `{name}`.* TO app;\n"
+        (place / "start.sql").write_text(statements, encoding="ascii")
         (place / "app.cnf").write_text(f"[client]\nuser=app\npassword={self.password}\n", encoding="ascii")
         return [
             *("mariadbd", "--no-defaults", f"--datadir={folder}", f"--socket={place}/socket", *_SHARED, _PACKET),
@@ -44,13 +58,30 @@ class MariaDB(Engine):
 
     def export(self) -> None:
         options = ["--single-transaction", "--routines", "--events", "--hex-blob", _PACKET]
-        run([*_admin("mariadb-dump", LIVE), *options, "app"], shown=True)
+        options += ["--databases"] if self.further else []
+        run([*_admin("mariadb-dump", LIVE), *options, *self.databases], shown=True)
 
-    def load(self, dump: BinaryIO, folder: Path) -> None:
-        check_whole(dump, [b"-- MariaDB dump", b"-- MySQL dump"], b"-- Dump completed")
+    def load(self, dump: BinaryIO, folder: Path) -> Content:
+        sql = MariaDBSql(dump, self.databases)
         self.create(folder)
-        with self.private(folder) as place:
-            run([*self.client(place), "--binary-mode"], (_DEFINER.sub(rb"\1", line) for line in dump))
+        with self.private(folder) as place, tempfile.TemporaryFile() as output:
+            _load_zones(folder, place)
+            run([*self.client(place), "--binary-mode"], sql.pieces(), into=output)
+            if not ends(output)[1].endswith(COMMITTED):
+                raise FailedError("the dump is cut off: it ends inside a transaction, without COMMIT")
+            return Content({name: self._rows(name, place) for name in self.databases}, sql.notes(), sql.is_whole)
+
+    def tables(self, database: str, place: Path, /) -> list[str]:
+        return [bytes.fromhex(each).decode() for each in self._ask(database, place, _TABLES)]
+
+    def _rows(self, database: str, place: Path) -> dict[str, int]:
+        tables = self.tables(database, place)
+        sql = "".join(f"SELECT COUNT(*) FROM `{name.replace('`', '``')}`;\n" for name in tables)  # noqa: S608 - quoted
+        return dict(zip(tables, map(int, self._ask(database, place, sql)), strict=True))
+
+    def _ask(self, database: str, place: Path, sql: str) -> list[str]:
+        words = [*self.client(place), "--binary-mode", "--skip-column-names", f"--database={database}"]
+        return reply(words, [sql.encode()]).decode().split()
 
     def copy(self, folder: Path) -> None:
         output_of([*_admin("mariadb-backup", LIVE), "--backup", f"--target-dir={folder}"])
@@ -60,6 +91,20 @@ class MariaDB(Engine):
         super().upgrade(old, version, folder)
         with self.private(folder) as place:
             output_of([*_admin("mariadb-upgrade", place), "--force"])
+
+
+def _zones_mark(folder: Path) -> Path:
+    """Return the file that exists if the folder has this image's rules of time zones."""
+    return folder / f"time-zones-{zlib.crc32((_ZONES / 'tzdata.zi').read_bytes()):08x}"
+
+
+def _load_zones(folder: Path, place: Path) -> None:
+    for mark in folder.glob("time-zones-*"):
+        mark.unlink()
+    others = shutil.ignore_patterns("posix", "right", "localtime", "leapseconds", "*.*")  # copies, and no zones
+    zones = shutil.copytree(_ZONES, place / "zones", ignore=others)
+    run([*_admin("mariadb", place), "mysql"], [output_of(["mariadb-tzinfo-to-sql", zones]).encode()])
+    _zones_mark(folder).touch()
 
 
 def _admin(program: str, place: Path) -> Words:

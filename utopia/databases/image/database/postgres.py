@@ -4,16 +4,23 @@ from __future__ import annotations
 
 import signal
 import subprocess
-from collections.abc import Iterable, Iterator
+import tempfile
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import BinaryIO
 
-from .engine import LIVE, Engine, FailedError, Words, answers, check_whole, ending, ends, output_of, run
+from ._content import Content
+from ._dumps import postgres_archive
+from ._dumps.postgres_sql import END_ROLE, PostgresSql
+from .engine import LIVE, Engine, FailedError, Words, answers, ending, reply, run
 
 _ACCESS = "local all all trust\nlocal replication all trust\nhost all all all scram-sha-256\n"
 _STRICT = ("--quiet", "--no-psqlrc", "--set=ON_ERROR_STOP=1")
-_OTHERS = "SELECT datname FROM pg_database WHERE datname NOT IN ('app', 'postgres') AND NOT datistemplate"
+_DATABASES = "SELECT datname FROM pg_database WHERE datname <> 'postgres' AND NOT datistemplate"
+_TABLES = """SELECT oid::regclass FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't'
+AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema')
+AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')"""
 
 
 class Postgres(Engine):
@@ -23,7 +30,10 @@ class Postgres(Engine):
 
     def create(self, folder: Path) -> None:
         self._empty(folder)
-        self._alone(folder, "CREATE USER app\nCREATE DATABASE app OWNER app\n")
+        self._alone(folder, "CREATE USER app\n" + ("" if self.sort else "CREATE DATABASE app OWNER app\n"))
+        if self.sort:
+            with self.private(folder) as place:
+                self._add_databases(place)
 
     def server(self, folder: Path, place: Path) -> Words:
         # After a kill, these name a process id that another program may have now. Our own lock guards the folder.
@@ -39,6 +49,10 @@ class Postgres(Engine):
                 "--synchronous_commit=off",
             ]
         self._alone(folder, f"ALTER USER app PASSWORD '{self.password}'\n")
+        if self.further or self.extensions:
+            with self.private(folder) as own:
+                self._add_databases(own)
+                self._add_extensions(own, self.extensions)
         # Docker's /dev/shm has 64 MiB, which is too little for parallel queries.
         memory = [f"--shared_buffers={self.memory // 4}MB", "--dynamic_shared_memory_type=sysv"]
         return [*words, "--listen_addresses=*", *memory]
@@ -50,21 +64,32 @@ class Postgres(Engine):
         return self._as("app", "psql", place)
 
     def export(self) -> None:
-        run([*self._as("postgres", "pg_dump", LIVE), "--format=custom", "--no-acl", "app"], shown=True)
+        form = "--create" if self.further else "--format=custom"  # an archive holds only one database
+        for name in self.databases:
+            run([*self._as("postgres", "pg_dump", LIVE), form, "--no-acl", name], shown=True)
 
-    def load(self, dump: BinaryIO, folder: Path) -> None:
-        is_archive = ends(dump)[0].startswith(b"PGDMP")
-        if not is_archive:
-            check_whole(dump, [b"-- PostgreSQL database dump"], b"-- PostgreSQL database dump complete")
+    def load(self, dump: BinaryIO, folder: Path) -> Content:
+        is_archive = postgres_archive.is_archive(dump)
+        sql = self._schema(dump) if is_archive else PostgresSql(dump, self.databases, self.version)
         self.create(folder)
         with self.private(folder) as place:
-            admin = [*self._as("postgres", "psql", place), *_STRICT, "--dbname=app", "-Atc"]
-            run([*admin, "ALTER USER app SUPERUSER"])  # for extensions
-            restore = [*self._as("app", "pg_restore", place), "-d", "app", "--no-owner", "--no-acl", "--exit-on-error"]
-            run(restore if is_archive else [*self.client(place), *_STRICT], iter(lambda: dump.read(1 << 16), b""))
-            run([*admin, "ALTER USER app NOSUPERUSER; ANALYZE"])
-            if others := output_of([*admin, _OTHERS]).split():
-                raise FailedError(f"the dump fills {others[0]} instead of `app`: write it with `pg_dump -Fc`")
+            self._add_databases(place)
+            self._check_extensions(place, sql.extensions)
+            self._add_extensions(place, set(self.extensions) - sql.extensions)  # a dump may choose their schema
+            self._ask(place, "ALTER USER app SUPERUSER")  # for extensions
+            run([*self.client(place), *_STRICT], sql.roles())
+            if is_archive:
+                self._restore(dump, place)
+            else:
+                self._execute(sql, place)
+            self._ask(place, "ALTER USER app NOSUPERUSER")
+            if others := set(self._ask(place, _DATABASES)) - set(self.databases):
+                raise FailedError(f"the dump fills {min(others)} instead of `app`: write it with `pg_dump -Fc`")
+            self._add_extensions(place, self.extensions)
+            return Content({name: self._rows(name, place) for name in self.databases}, sql.notes(), sql.is_whole)
+
+    def tables(self, database: str, place: Path, /) -> list[str]:
+        return self._ask(place, _TABLES, database)
 
     def copy(self, folder: Path) -> None:
         run([*self._as("postgres", "pg_basebackup", LIVE), "--checkpoint=fast", "--no-sync", "-D", folder])
@@ -82,6 +107,54 @@ class Postgres(Engine):
                 raise FailedError(f"pg_dumpall {ending(dump.returncode)}")
             run([*self._as("postgres", "vacuumdb", target), "--all", "--analyze-only"])
         (folder / "postgresql.auto.conf").write_bytes((old / "postgresql.auto.conf").read_bytes())  # ALTER SYSTEM
+
+    def _schema(self, archive: BinaryIO) -> PostgresSql:
+        words: Words = [self._program("pg_restore"), "--schema-only", "--no-owner", "--no-acl", "--file=-"]
+        with tempfile.TemporaryFile() as schema:
+            run(words, postgres_archive.pieces(archive, self.version), into=schema)
+            return PostgresSql(schema, self.databases, self.version)
+
+    def _restore(self, archive: BinaryIO, place: Path) -> None:
+        restore = self._as("app", "pg_restore", place)
+        listing = reply([*restore, "--list"], postgres_archive.pieces(archive, self.version))
+        (place / "list").write_bytes(postgres_archive.without_statistics(listing))
+        options = ["--no-owner", "--no-acl", "--no-tablespaces", "--exit-on-error", f"--use-list={place}/list"]
+        run([*restore, "--dbname=app", *options], postgres_archive.pieces(archive, self.version))
+
+    def _execute(self, sql: PostgresSql, place: Path) -> None:
+        run([*self.client(place), *_STRICT, "--file=-"], sql.pieces())  # with a file, errors name their line
+        if END_ROLE not in self._ask(place, "SELECT rolname FROM pg_roles"):
+            raise FailedError("the dump is cut off: it ends inside a transaction, without COMMIT")
+        self._ask(place, f"DROP ROLE {END_ROLE}")
+
+    def _rows(self, database: str, place: Path) -> dict[str, int]:
+        tables = self.tables(database, place)
+        sql = "".join(f"SELECT count(*) FROM ONLY {name};\n" for name in tables)  # noqa: S608 - the server quotes them
+        return dict(zip(tables, map(int, self._ask(place, f"ANALYZE; {sql}", database)), strict=True))
+
+    def _add_databases(self, place: Path) -> None:
+        order = f"TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '{self.sort}'" if self.sort else ""
+        for name in sorted(set(self.databases) - set(self._ask(place, _DATABASES))):
+            if self.sort and f"{self.sort}-x-icu" not in self._ask(place, "SELECT collname FROM pg_collation"):
+                raise FailedError(f"`sort: {self.sort}` is no language that PostgreSQL knows; examples: en, de-AT, sv")
+            self._ask(place, f'CREATE DATABASE "{name}" OWNER app {order}')
+
+    def _add_extensions(self, place: Path, extensions: Collection[str]) -> None:
+        for database in self.databases:
+            for name in extensions:
+                self._ask(place, f'CREATE EXTENSION IF NOT EXISTS "{name}"', database)
+
+    def _check_extensions(self, place: Path, needed: set[str]) -> None:
+        if missing := sorted(needed - set(self._ask(place, "SELECT name FROM pg_available_extensions"))):
+            advice = "`extensions` in utopia.yaml offers postgis and vector; leave others out of the dump"
+            raise FailedError(f"the dump needs extensions that this server lacks: {', '.join(missing)}. {advice}")
+
+    def _ask(self, place: Path, sql: str, database: str = "postgres") -> list[str]:
+        """Return one column, as the superuser. The application's settings of the database do not apply."""
+        settings = "-cdefault_transaction_read_only=off -cstatement_timeout=0 -cclient_min_messages=warning"
+        login = f"--dbname=dbname={database} options='{settings} -csearch_path=public'"
+        rows = reply([*self._as("postgres", "psql", place), *_STRICT, "-At0", login], [sql.encode()])
+        return rows.decode().split("\0")[:-1]
 
     def _empty(self, folder: Path) -> None:
         options = ["--username=postgres", "--auth=trust", "--locale=C.UTF-8", "--data-checksums", "--no-sync"]

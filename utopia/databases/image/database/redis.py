@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import tempfile
 from pathlib import Path
 from typing import BinaryIO
 
+from ._content import Content
+from ._dumps import redis_snapshot
 from .engine import LIVE, Engine, FailedError, Words, answers, output_of, run
 
 _BASE = "appendonly.aof.1.base.rdb"
@@ -29,7 +32,7 @@ class Redis(Engine):
             "save": '""',
             "repl-diskless-sync-delay": 0,
             "maxmemory": f"{self.memory // 2}mb",  # a snapshot can need as much again
-            "maxmemory-policy": "volatile-lru",  # a cache makes room, and a queue loses nothing
+            "maxmemory-policy": "volatile-lru" if self.evicts else "noeviction",
         }
         file = place / "redis.conf"
         file.write_text("".join(f"{name} {value}\n" for name, value in settings.items()), encoding="ascii")
@@ -48,15 +51,21 @@ class Redis(Engine):
             output_of([*self.client(), "--rdb", file.name])
             run(["cat", file.name], shown=True)
 
-    def load(self, dump: BinaryIO, folder: Path) -> None:
+    def load(self, dump: BinaryIO, folder: Path) -> Content:
         with (base := _base(folder)).open("wb") as file:
             shutil.copyfileobj(dump, file)
+        what = f"the dump is cut off, damaged, or no snapshot of Redis {self.version}"
+        if redis_snapshot.relabel(base, self.version):
+            what = f"the snapshot of a newer Redis is damaged, or has content that Redis {self.version} cannot read"
+            what += "; try it after `utopia database upgrade`, or copy the keys with a client"
         try:
-            output_of(["redis-check-rdb", base])
+            checked = output_of(["redis-check-rdb", base])
         except FailedError as error:
-            raise FailedError(
-                f"the dump is cut off, damaged, or no snapshot of Redis {self.version}: {error}"
-            ) from None
+            raise FailedError(f"{what} ({error})") from None
+        # A second server could count them, too, but not within the memory that the first one leaves.
+        if not (keys := re.search(r"^\[info\] (\d+) keys read", checked, re.MULTILINE)):
+            raise FailedError("redis-check-rdb has not counted the keys")
+        return Content(keys=int(keys[1]))
 
     def copy(self, folder: Path) -> None:
         output_of([*self.client(), "--rdb", _base(folder)])

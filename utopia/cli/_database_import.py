@@ -1,0 +1,87 @@
+"""Load a dump beside the data of a database, show what has arrived, and then switch to it."""
+
+from __future__ import annotations
+
+import json
+import sys
+from contextlib import nullcontext
+from pathlib import Path
+from typing import Any
+
+from utopia.cli import _database_streams
+from utopia.console.client import Console
+from utopia.errors import DeclinedError
+from utopia.screen import layout
+from utopia.screen.output import Screen
+
+Json = dict[str, Any]
+
+_SHOWN = 10  # tables of each database
+
+
+def run(screen: Screen, console: Console, row: Json, source: str, *, asks: bool) -> None:
+    """Replace the data by a dump from a file, or for `-` from standard input. `row`: from the console's list."""
+    app = row["app"]
+    question = f"Replace all data of {app} on {console.environment.name}?"
+    with nullcontext(sys.stdin.buffer) if source == "-" else Path(source).open("rb") as file:
+        if not (reports := _can_load(console, app)):
+            renew = f"utopia database upgrade {app} --to {row['version']}"
+            screen.warn(f"the image of {app} reads fewer dumps, and does not check what has arrived; run `{renew}`")
+            if asks and not screen.confirm(question):
+                raise DeclinedError
+        screen.line(f"Loading the dump beside the present data of {app}...")
+        answer = _output(console, app, "load" if reports else "import", source=file.fileno())
+    content: Json = json.loads(answer) if reports else {}
+    if reports:
+        screen.lines(_report(content))
+    former = _switch(screen, console, app, content.pop("folder"), question if asks else "") if reports else answer
+    screen.json({"app": app, "former": former, **content})
+    screen.line(f"{app} has the imported data. Its former data is kept.")
+    screen.line(f"undo: utopia exec -a {app} -- database use {former}")
+    steps = [
+        f"utopia database connect {app}    check the data",
+        f"utopia exec -a {app} -- database delete {former}    then delete the former data for good",
+    ]
+    screen.lines(layout.steps("next: ", steps))
+
+
+def _switch(screen: Screen, console: Console, app: str, folder: str, question: str) -> str:
+    """Return the name of the former folder."""
+    agreed = False
+    try:
+        agreed = not question or screen.confirm(question)
+    finally:  # also after Ctrl-C
+        if not agreed:
+            _output(console, app, "delete", folder)
+    if not agreed:
+        raise DeclinedError
+    return _output(console, app, "use", folder)
+
+
+def _report(content: Json) -> list[str]:
+    lines = [] if content["keys"] is None else [f"The dump has {_counted(content['keys'], 'key')}."]
+    for database, tables in content["tables"].items():
+        sizes = f"{_counted(len(tables), 'table')} with {_counted(sum(tables.values()), 'row')}"
+        lines.append(f"The dump has {sizes} for the database {database}.")
+        largest = sorted(tables, key=lambda name: (-tables[name], name))
+        lines += layout.table([(f"  {name}", f"{tables[name]:,}") for name in largest[:_SHOWN]])
+        lines += [f"  and {len(tables) - _SHOWN:,} more"] if largest[_SHOWN:] else []
+    return [*lines, *content["notes"]]
+
+
+def _counted(number: int, noun: str) -> str:
+    return f"{number:,} {noun}{'' if number == 1 else 's'}"
+
+
+def _can_load(console: Console, app: str) -> bool:
+    try:
+        _output(console, app, "can", "load")
+    except _database_streams.FailedError:
+        return False
+    return True
+
+
+def _output(console: Console, app: str, *words: str, source: int | None = None) -> str:
+    output = bytearray()
+    _database_streams.run(console, app, words, output.extend, source)
+    return output.decode(errors="replace").strip()

@@ -1,0 +1,1 @@
+"""Turn the dump of another server into one that this server loads. Rows are never changed."""
