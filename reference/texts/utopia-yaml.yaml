@@ -135,6 +135,16 @@ databases.NAME.memory: >-
   MiB, at least 128 for PostgreSQL, 384 for MariaDB and 64 for Redis. A change restarts it.
   Default: its present limit, at first 256, 512 or 128
 databases.NAME.cpu: "Cores. Default: its present limit, at first none"
+databases.NAME.scheme: "The start of its URLs, such as `mysql+pymysql`. Default: `postgresql`, `mysql` or `redis`"
+databases.NAME.variables: More variables. Each gets `host`, `port`, `user`, `password`, `name` or `jdbc`.
+databases.NAME.further: >-
+  Up to 10 more databases on this PostgreSQL or MariaDB, by the variable that gets the URL: `{QUEUE_URL: queue}`.
+databases.NAME.extensions: "For PostgreSQL: `postgis`, or `vector`, which needs version 17."
+databases.NAME.sort: >-
+  The language by which PostgreSQL sorts text, such as `en` or `de-AT`. Existing data needs an export and an import.
+  Default: its present order, at first that of the bytes
+databases.NAME.evict: >-
+  Whether a full Redis deletes keys that have an expiry. Default: its present choice, at first `true`
 
 backup: >-
   A command that runs in the instance before each backup of `data`. `backup: ./write-dump` is short for `command`. See

@@ -13,7 +13,7 @@ from samples.debian_image import base
 
 from bootstrap.base import engine as docker_engine
 from utopia import definition
-from utopia.databases import building, server
+from utopia.databases import _tags, building, server
 from utopia.definition.databases import ENGINES
 from utopia.machine import container, docker, local
 
@@ -31,13 +31,16 @@ class Database:
         self.server = server.Server(team="test", name=name, engine=engine, version=self.old, memory=memory)
         self.volume = f"utopia-test-{name}"
 
+    def set(self, **settings):
+        self.server = replace(self.server, **settings)
+
     @contextmanager
     def running(self, version=None, password="first-password"):
         """The end of the block kills the container."""
-        version = version or self.old
-        app = definition.read(replace(self.server, version=version).file(), "", "")
+        wanted = replace(self.server, version=version or self.old)
+        app = definition.read(wanted.file(), "", "")
         options = local.options(app, {"PASSWORD": password.encode()})
-        with container.started(image(self.engine, server.tag(self.engine, version, self.old)), options) as self.now:
+        with container.started(image(self.engine, _tags.of(wanted, self.old)), options) as self.now:
             try:
                 local.wait_until_healthy(self.now, app)
                 yield self.now

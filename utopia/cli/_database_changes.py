@@ -10,11 +10,10 @@ from urllib.parse import quote
 from utopia.cli import _database_image
 from utopia.cli._deployment import Deployment
 from utopia.console.client import Console, app_path
-from utopia.databases import server
+from utopia.databases import _tags, server
 from utopia.definition import storing
 from utopia.definition.databases import ENGINES, PASSWORD
 from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
-from utopia.image_name import ImageName
 from utopia.screen import layout
 from utopia.screen.output import Screen
 
@@ -31,8 +30,7 @@ def upgrade(args: argparse.Namespace, screen: Screen, console: Console, row: Jso
         raise UsageError(f"{old.id} runs {old.title}; --to can be {' or '.join(versions)}")
     new = replace(old, version=args.to or versions[-1])
     # An image that can read the backups of the former version keeps that ability.
-    former = old.version if new != old else ImageName.of(row["image"]).tag.partition("-from-")[2]
-    tag = server.tag(new.engine, new.version, former)
+    tag = _tags.of(new, old.version if new != old else _tags.former(row["image"]))
     shared = f"{console.get('/v1/about')['registry']['pull']}/{server.repository(server.SHARED, new.engine)}:{tag}"
     request = {"do": "deploy", "file": new.file(args.patience), "image": shared, "why": f"upgrade to {new.title}"}
     try:

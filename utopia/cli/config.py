@@ -152,6 +152,7 @@ def _unset(args: argparse.Namespace, screen: Screen) -> int:
 def _import(args: argparse.Namespace, screen: Screen) -> int:
     from utopia import env_file, variables
     from utopia.cli import _context, _variables
+    from utopia.definition.databases import urls
     from utopia.rules.of_safety import looks_secret
 
     app = _variables.described(args, _context.environment(args).name)
@@ -164,7 +165,7 @@ def _import(args: argparse.Namespace, screen: Screen) -> int:
         elif app and (name in app.config or (name == "PORT" and app.port)):
             is_secret[name] = False
             problem = f"{name} comes from `{'config' if name in app.config else 'port'}` in {args.file}; leave it out"
-        elif app and name in app.databases:
+        elif app and name in urls(app):
             is_secret[name], problem = False, f"{name} comes from `databases` in {args.file}; leave it out"
         elif app and name in app.secrets:
             is_secret[name], problem = bool(value), f"{name} is a secret in {args.file}"

@@ -151,17 +151,10 @@ def _remove(args: argparse.Namespace, screen: Screen, console: Console) -> int:
 
 
 def _build(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    from itertools import combinations_with_replacement
-
     from utopia.cli import _database_image
-    from utopia.databases import server
-    from utopia.definition.databases import ENGINES
+    from utopia.databases import _tags, server
 
-    known = dict.fromkeys(
-        f"{name}:{server.tag(name, new, old)}"
-        for name, engine in ENGINES.items()
-        for old, new in combinations_with_replacement(engine.versions, 2)
-    )
+    known = _tags.offered()
     if args.image not in known:
         raise UsageError(f"there is no image {args.image}", f"choose one of: {', '.join(known)}")
     if not re.fullmatch(r"(https?://[^\s@]+)?", args.mirror):

@@ -128,10 +128,11 @@ def _configured(app: Application, args: argparse.Namespace) -> tuple[Application
     from dataclasses import replace
 
     from utopia.cli import _variables
+    from utopia.definition.databases import urls
 
     given = _variables.from_file(args.config, wanted=lambda name: not (name == "PORT" and app.port))
     secret = {name: given.pop(name).encode() for name in app.secrets if name in given}
-    if both := sorted(given.keys() & {*app.config, *app.databases}):
+    if both := sorted(given.keys() & {*app.config, *urls(app)}):
         what = f"{args.config} and {args.file} both set {', '.join(both)}"
         raise UtopiaError(what, Exit.INVALID, next_steps=["remove each name from one of the files"])
     return replace(app, config={**app.config, **given}), secret

@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
+from utopia.databases import _tags
 from utopia.definition import Build
-from utopia.definition.databases import ENGINES
 from utopia.machine import docker, images
 from utopia.machine.images import Registry
 
@@ -22,12 +22,7 @@ def base(registry: Registry, show: docker.Show) -> str:
 
 def build(engine: str, tag: str, start: str, show: docker.Show, mirror: str = "") -> str:
     """Return the id of the image with the versions in `tag`. `start`: the result of `base`."""
-    known = ENGINES[engine]
-    packages = [
-        f"{package.format(version=version)}/{known.versions[version]}"
-        for version in tag.split("-from-")
-        for package in known.packages
-    ]
+    packages = _tags.packages(engine, tag)
     arguments = {"BASE": start, "PACKAGES": " ".join(packages), "MIRROR": mirror, "DAY": time.strftime("%Y-%m-%d")}
     image = images.build(_CONTEXT, settings=Build(args=arguments), show=show)
     docker.run(["tag", image, local_name(engine, tag)], what="the image gets no name")

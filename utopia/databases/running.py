@@ -9,9 +9,10 @@ from dataclasses import replace
 from secrets import token_hex
 
 from utopia import definition
-from utopia.databases import building, server
+from utopia.databases import _tags, building, server
 from utopia.databases.server import Server
 from utopia.definition import Application, databases
+from utopia.definition._database_options import by_server, lacking
 from utopia.definition.application import Database
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import container, docker, images, local, secrets
@@ -26,7 +27,7 @@ def started(screen: Screen, app: Application, registry: Registry) -> Iterator[tu
     """Run them for the time of the block. Yield their passwords, and the options for the application's container."""
     with ExitStack() as stack:
         options = [_NETWORK] if app.databases else []
-        for wanted in dict.fromkeys(app.databases.values()):
+        for wanted in by_server(app.databases.values()).values():
             stack.enter_context(_one(screen, _pinned(screen, app, wanted, registry), registry))
         names = {databases.password_name(variable): each.name for variable, each in app.databases.items()}
         yield {secret: _password(f"{app.team}/{name}") for secret, name in names.items()}, options
@@ -42,7 +43,7 @@ def _pinned(screen: Screen, app: Application, wanted: Database, registry: Regist
         docker.run(["volume", "create", label, volume], what="the volume of the database cannot be created")
         return made
     engine, _, version = found.stdout.strip().partition(":")
-    if engine != wanted.engine or wanted.version not in ("", version):
+    if engine != wanted.engine or wanted.version not in ("", version) or lacking(wanted, version):
         raise UtopiaError(
             f"on this machine, {wanted.name} has the data of {f'{engine} {version}' if version else 'an application'}",
             Exit.INVALID,
@@ -118,12 +119,12 @@ def _base(registry: Registry, show: docker.Show) -> str:
 
 def _image(screen: Screen, database: Server, registry: Registry) -> str:
     """Return this machine's image, else that of the environment, else a new one."""
-    name = building.local_name(database.engine, database.version)
+    name = building.local_name(database.engine, tag := _tags.of(database))
     if not docker.attempt(["image", "inspect", name]).returncode:
         return name
     with screen.progress(f"Getting the image of {database.title}...") as show:
         for team in (server.SHARED, database.team) if registry.address else ():
-            offered = f"{registry.address}/{server.repository(team, database.engine)}:{database.version}"
+            offered = f"{registry.address}/{server.repository(team, database.engine)}:{tag}"
             try:
                 images.pull(offered, registry, show)
             except UtopiaError:
@@ -131,7 +132,7 @@ def _image(screen: Screen, database: Server, registry: Registry) -> str:
             else:
                 docker.run(["tag", offered, name], what="the image gets no name")
                 return name
-        return building.build(database.engine, database.version, _base(registry, show), show)
+        return building.build(database.engine, tag, _base(registry, show), show)
 
 
 def _password(app: str) -> bytes:

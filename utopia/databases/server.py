@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from utopia.definition import Application, file_text
+from utopia.definition._database_options import EXTENSIONS, lacking
 from utopia.definition.application import Database
 from utopia.definition.databases import ENGINES, PASSWORD
 
@@ -27,6 +28,10 @@ class Server:
     owner: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
     only: Mapping[str, str] = field(default_factory=dict)
+    further: tuple[str, ...] = ()
+    extensions: tuple[str, ...] = ()
+    sort: str = ""
+    evict: bool = True
 
     @property
     def id(self) -> str:
@@ -44,12 +49,29 @@ class Server:
         return own < theirs
 
     def sized(self, wanted: Database) -> Server:
-        """Return it with the limits that a file names. The others stay, because another file may name them."""
-        return replace(self, memory=wanted.memory or self.memory, cpu=wanted.cpu or self.cpu)
+        """Return it with the settings that a file names. The others stay, because another file may name them."""
+        return replace(
+            self,
+            memory=wanted.memory or self.memory,
+            cpu=wanted.cpu or self.cpu,
+            further=tuple(sorted({*self.further, *wanted.further.values()})),
+            extensions=tuple(sorted({*self.extensions, *wanted.extensions})),
+            sort=wanted.sort or self.sort,
+            evict=self.evict if wanted.evict is None else wanted.evict,
+        )
 
     def file(self, patience: int = 600) -> str:
         """Return its utopia.yaml, without the image. `patience`: the seconds that a deployment waits for its start."""
         engine = ENGINES[self.engine]
+        config = {
+            "ENGINE": self.engine,
+            "VERSION": self.version,
+            "MEMORY": self.memory,
+            "FURTHER": " ".join(self.further),
+            "EXTENSIONS": " ".join(self.extensions),
+            "SORT": self.sort,
+            "EVICT": "" if self.evict else "never",
+        }
         settings = {
             "name": self.name,
             "team": self.team,
@@ -65,7 +87,7 @@ class Server:
             "update": {"patience": f"{patience}s", "stop": "2m", "watch": 0},
             "data": "/data",
             "backup": {"command": ["database", "backup"], "folder": "/data/backup", "timeout": "1h"},
-            "config": {"ENGINE": self.engine, "VERSION": self.version, "MEMORY": self.memory},
+            "config": {name: value for name, value in config.items() if value},
             "secrets": [PASSWORD],
             "labels": {**self.labels, _LABEL: f"{self.engine}:{self.version}"},
         }
@@ -74,8 +96,9 @@ class Server:
 
 def new(user: Application, wanted: Database, release: str) -> Server:
     """Return a database for its first user, with the settings that house rules may require. `release`: Debian's."""
-    engine = ENGINES[wanted.engine]
-    return _like(user, wanted.name, wanted.engine, wanted.version or engine.version_in(release)).sized(wanted)
+    version = wanted.version or ENGINES[wanted.engine].version_in(release)
+    needed = lacking(wanted, version)
+    return _like(user, wanted.name, wanted.engine, needed[1] if needed else version).sized(wanted)
 
 
 def of(app: Application) -> Server | None:
@@ -83,7 +106,15 @@ def of(app: Application) -> Server | None:
     engine, _, version = app.labels.get(_LABEL, "").partition(":")
     if engine not in ENGINES or not re.fullmatch(r"[0-9]{1,4}(\.[0-9]{1,4})?", version):
         return None
-    return replace(_like(app, app.name, engine, version), memory=app.memory, cpu=app.cpu if app.cpu_capped else None)
+    return replace(
+        _like(app, app.name, engine, version),
+        memory=app.memory,
+        cpu=app.cpu if app.cpu_capped else None,
+        further=tuple(app.config.get("FURTHER", "").split()),
+        extensions=tuple(each for each in app.config.get("EXTENSIONS", "").split() if each in EXTENSIONS),
+        sort=app.config.get("SORT", ""),
+        evict=app.config.get("EVICT") != "never",
+    )
 
 
 def repository(team: str, engine: str) -> str:

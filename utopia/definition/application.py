@@ -194,6 +194,12 @@ class Database:
     version: str = ""
     memory: int | None = None
     cpu: float | None = None
+    scheme: str = ""
+    variables: Mapping[str, str] = field(default_factory=dict, hash=False)  # each gets a part of the URL
+    further: Mapping[str, str] = field(default_factory=dict, hash=False)  # variable -> another database of this server
+    extensions: tuple[str, ...] = ()
+    sort: str = ""
+    evict: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)

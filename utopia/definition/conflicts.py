@@ -40,7 +40,9 @@ def _of_variables(app: Application) -> Iterator[Conflict]:
         has_shell = any(word.rpartition("/")[2] in _SHELLS for word in (*(entrypoint or ()), *listed["command"]))
         for key, words in listed.items():
             if not has_shell and (
-                named := references.named(" ".join(words), {*app.secrets, *app.databases, *app.config, *part.config})
+                named := references.named(
+                    " ".join(words), {*app.secrets, *databases.urls(app), *app.config, *part.config}
+                )
             ):
                 yield prefix + key, f"${named[0]} in a `command` that is a text", "here, no shell replaces it"
         is_options = isinstance(part.command, str) and part.command.lstrip().startswith("-")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from utopia.definition.application import Application
+from utopia.definition.application import Application, Database
 
 PASSWORD = "PASSWORD"  # noqa: S105 - the name of the secret
 
@@ -81,13 +81,25 @@ def secret_names(app: Application) -> list[str]:
 
 
 def urls(app: Application) -> dict[str, str]:
-    """Return the variables, each with a reference to its password."""
-    return {
-        name: ENGINES[each.engine].url.format(
-            password=f"${{{password_name(name)}}}", address=f"{each.name}:{ENGINES[each.engine].port}"
-        )
-        for name, each in app.databases.items()
+    """Return all variables that `databases` sets. They have references in the place of passwords."""
+    return {key: value for name, each in app.databases.items() for key, value in _variables(name, each).items()}
+
+
+def _variables(variable: str, database: Database) -> dict[str, str]:
+    engine, password = ENGINES[database.engine], f"${{{password_name(variable)}}}"
+    address = f"{database.name}:{engine.port}"
+    usual, _, rest = engine.url.format(password=password, address=address).partition("://")
+    start, _, name = f"{database.scheme or usual}://{rest}".rpartition("/")
+    parts = {
+        "host": database.name,
+        "port": str(engine.port),
+        "user": rest.partition(":")[0],
+        "password": password,
+        "name": name,
+        "jdbc": f"jdbc:{database.scheme or usual}://{address}/{name}",
     }
+    whole = {key: f"{start}/{each}" for key, each in {variable: name, **database.further}.items()}
+    return whole | {key: parts[part] for key, part in database.variables.items()}
 
 
 def other_uses(app: Application) -> tuple[str, ...]:

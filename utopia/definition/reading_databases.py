@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from utopia import names
-from utopia.definition import values
+from utopia.definition import _database_options, values
 from utopia.definition.application import Application, Database
 from utopia.definition.databases import ENGINES, password_name
 from utopia.definition.items import Item
@@ -39,6 +39,7 @@ def _database(app: Application, section: Section) -> Database | None:
         memory=section.take("memory", values.whole(least, 10_000_000, "MiB"), None),
         cpu=section.take("cpu", values.cores, None),
     )
+    found = _database_options.added(found, section)
     section.close()
     if not engine:
         return None
@@ -63,8 +64,13 @@ def _engine(item: Item) -> str:
 def _conflict(
     app: Application, variable: str, database: Database, earlier: dict[str, Database], *, is_named: bool
 ) -> WrongError | None:
-    if variable in (*app.secrets, "PORT") or any(variable in part.config for part in app.parts.values()):
-        return WrongError(f"no {variable} in `config`, `secrets` or `port`", why="the variable would have two values")
+    taken = {name for other, each in earlier.items() for name in (other, *each.variables, *each.further)}
+    for name in (variable, *database.variables, *database.further):
+        is_set = name in (*app.secrets, "PORT") or any(name in part.config for part in app.parts.values())
+        if is_set or name in taken:
+            needs = f"no {name} in `config`, `secrets` or `port`" if is_set else f"{name} only once in `databases`"
+            return WrongError(needs, why="the variable would have two values")
+        taken.add(name)
     if password_name(variable) in app.secrets:
         return WrongError(f"no {password_name(variable)} in `secrets`", why="this name stands for its password")
     if database.name == app.name:
@@ -72,7 +78,8 @@ def _conflict(
     if app.name and not names.is_label(database.name):
         return WrongError("a `name`", why="the default, APPLICATION-ENGINE, has more than 63 characters")
     for other, each in earlier.items():
-        if each.name == database.name and (each != database or not is_named):
+        alike = replace(each, scheme=database.scheme, variables=database.variables, further=database.further)
+        if each.name == database.name and (alike != database or not is_named):
             why = f"{other} is {each.name} already; to share it, write the same `name` and settings for both"
             return WrongError(f"a `name` of its own, as in {{engine: {database.engine}, name: second}}", why=why)
     return None

@@ -141,8 +141,9 @@ def _of_instances(part: Application | Process) -> dict[str, Any]:
 
 def _of_database(app: Application, database: Database) -> Any:
     is_default = database == Database(database.engine, f"{app.name}-{database.engine}")
-    is_alone = list(app.databases.values()).count(database) == 1
-    return database.engine if is_default and is_alone else _given(asdict(database))
+    is_alone = [each.name for each in app.databases.values()].count(database.name) == 1
+    settings = asdict(database) | {"extensions": list(database.extensions)}
+    return database.engine if is_default and is_alone else _given(settings)
 
 
 def _of_file(file: File) -> Any:

@@ -20,7 +20,9 @@ from services.console.records.documents import Json
 from services.console.releases import plan as planning
 from services.console.releases import requests
 from services.console.releases.plan import Plan
+from utopia.databases import _tags
 from utopia.definition import Application, sets, storing
+from utopia.definition._database_options import by_server
 
 MOST_OPEN = 100  # of one person or token
 
@@ -128,9 +130,14 @@ def _database_conflicts(apps: Mapping[str, Application], plans: Mapping[str, Pla
         for each in app.databases.values():
             if (name := f"{app.team}/{each.name}") in plans:
                 yield f"{name} is a member, and a database of {app.id}"
-            for key, value in (("engine", each.engine), ("version", each.version)):
+            for key, value in (("engine", each.engine), ("version", each.version), ("sort order", each.sort)):
                 if value and (other := first.setdefault((name, key), (app.id, value)))[1] != value:
                     yield f"{other[0]} and {app.id} differ in the {key} of {name}"
+        for due in plans[app.id].databases:  # a set has only one built image for each database
+            name, image = due["app"], due["request"]["image"]
+            other = first.setdefault((name, "image"), (app.id, image))
+            if _tags.suffix_in(other[1]) != _tags.suffix_in(image):
+                yield f"{other[0]} and {app.id} need different images of {name}; deploy one of them alone first"
 
 
 def _members(wanted: Wanted, entry: Entry, plan: Plan) -> Iterator[tuple[Member, Json]]:
@@ -140,7 +147,7 @@ def _members(wanted: Wanted, entry: Entry, plan: Plan) -> Iterator[tuple[Member,
     if plan.draft.spec:
         app = plan.draft.spec.application
         request = replace(request, image=app.image if not plan.facts.running else request.image)  # a tag may move
-        for each in {each.name: each for each in app.databases.values()}.values():
+        for each in by_server(app.databases.values()).values():
             name, user = f"{app.team}/{each.name}", replace(app, databases={each.name: each}, files={}, config={})
             stored = {"user": storing.plain(user), "image": wanted.images.get(name, "")}
             yield replace(own, app=name, id=uuid.uuid4().hex, user=app.id), stored

@@ -10,6 +10,7 @@ from services.console.phrases import count, joined
 from services.console.records.documents import Release
 from services.console.records.spec import load
 from utopia.definition import Application
+from utopia.definition.databases import urls
 
 
 class Place(NamedTuple):
@@ -84,7 +85,7 @@ def check_waiting(stored: Iterable[str], places: Mapping[str, Place]) -> None:
 def _keys(application: Application) -> dict[str, str]:
     """Return the setting that each variable comes from. A secret in a file counts too: one name has one meaning."""
     port = {"PORT": "port"} if application.port else {}
-    named = {"config": application.config, "secrets": application.secrets, "databases": application.databases}
+    named = {"config": application.config, "secrets": application.secrets, "databases": urls(application)}
     return port | {name: key for key, names in named.items() for name in names}
 
 

@@ -21,9 +21,10 @@ from services.console.rules import house
 from services.console.rules.finding import Finding
 from services.console.settings import Settings
 from utopia import definition
-from utopia.databases import server
+from utopia.databases import _tags, server
 from utopia.databases.server import Server
 from utopia.definition import Application
+from utopia.definition._database_options import by_server, lacking
 from utopia.definition.application import Database, Preview
 from utopia.definition.databases import PASSWORD
 from utopia.names import PREVIEW_IMAGES
@@ -45,7 +46,7 @@ class Planned:
 
 async def plan(console: Console, app: Application, before: Spec | None, left: _earlier.Left | None = None) -> Planned:
     """Return what the deployment of a file means for its databases. Raise AwayError."""
-    wanted, settings = {each.name: each for each in app.databases.values()}, console.settings
+    wanted, settings = by_server(app.databases.values()), console.settings
     found = Planned([f"{app.team}/{name}" for name in wanted], lines=staying(before, wanted), left=dict(left or {}))
     if wanted and not (settings.registry and secrets.are_supported(console)):
         what = f"`databases` cannot work on {settings.environment}"
@@ -95,7 +96,9 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     # House rules may ask for more than when it was created.
     new = replace(new, owner=new.owner or app.owner, labels={**app.labels, **new.labels})
     folder = f"{app.team}/{PREVIEW_IMAGES}" if app.preview else app.team
-    image, is_missing = (last.image, False) if last else await _image(console.settings, new, folder)
+    tag = _tags.of(new, _tags.former(last.image) if last else "")
+    fits = old and _tags.suffix(new) in ("", _tags.suffix(old))
+    image, is_missing = (last.image, False) if last and fits else await _image(console.settings, new, folder, tag)
     base = facts.base + (await config_state.read(console.store, facts)).mark("deploy")
     request = {
         "do": "deploy",
@@ -106,7 +109,7 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
         "why": f"for {app.name}",
         **({"preview": app.preview.name} if app.preview else {}),
     }
-    build = {"engine": new.engine, "tag": new.version} if is_missing else None
+    build = {"engine": new.engine, "tag": tag} if is_missing else None
     found.due.append({"app": new.id, "request": request, "build": build, "running": bool(facts.running)})
     found.lines.append(Change("database", f"{new.name} ({new.title}, {new.memory} MiB) {reason}"))
     found.findings.extend(await _database_limits.shrinking(console, old, new))
@@ -122,6 +125,9 @@ def _mismatch(app: str, wanted: Database, old: Server | None) -> Finding | None:
         return Finding(_KEY, f"{app} is another application, or has left its data", next_steps=rename)
     if old.engine != wanted.engine:
         return Finding(_KEY, f"{app} is {old.title}, not {wanted.engine}", next_steps=rename)
+    if needed := lacking(wanted, old.version):
+        what = f"{app} is {old.title}, for which Debian lacks the extension {needed[0]}"
+        return Finding(_KEY, what, next_steps=(f"utopia database upgrade {app} --to {needed[1]}",))
     if wanted.version in ("", old.version):
         return None
     steps = [f"write `version: {old.version}` in utopia.yaml, or leave it out"]
@@ -139,14 +145,18 @@ def _reason(facts: Facts, old: Server | None, new: Server) -> str:
         return "is created, and is empty"
     if facts.live is None or (facts.record and facts.record.result == FAILED):
         return f"starts again with its data on {facts.data_host}"
+    if new.sort != old.sort:
+        return f"restarts; its present data sorts by `{new.sort}` only after `utopia database export` and `import`"
+    if replace(new, memory=old.memory, cpu=old.cpu) != old:
+        return "restarts with other settings"
     return "restarts with other limits" if new != old else ""
 
 
-async def _image(settings: Settings, new: Server, folder: str) -> tuple[str, bool]:
+async def _image(settings: Settings, new: Server, folder: str, tag: str) -> tuple[str, bool]:
     """Return the operators' image, the team's or that in `folder`, and whether the client must build it."""
     registry = settings.registry.pull if settings.registry else ""
     folders = dict.fromkeys((server.SHARED, new.team, folder))
-    images = [f"{registry}/{server.repository(each, new.engine)}:{new.version}" for each in folders]
+    images = [f"{registry}/{server.repository(each, new.engine)}:{tag}" for each in folders]
     known = await registries.look_up(settings, images)
     return next(((image, False) for image in images if known[image].digest), (images[-1], True))
 

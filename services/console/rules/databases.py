@@ -23,3 +23,13 @@ def keep_server(proposal: Proposal) -> Iterator[Finding]:
     elif old.is_older(new):
         what = f"{old.id} is down while {new.title} converts a copy of its data; the old data is kept"
         yield Finding("data", what, refuses=False)
+    if new and new.engine == old.engine and (lost := _lost(old, new)):
+        steps = () if proposal.kind.returns else ("install the `utopia` that the console offers",)
+        what = f"{old.id} would lose its settings for {', '.join(lost)}"
+        yield Finding("databases", what, next_steps=steps, refuses=not proposal.kind.returns)
+
+
+def _lost(old: server.Server, new: server.Server) -> list[str]:
+    """Return what `database upgrade` of release 0.4.0 leaves out. No file takes these away."""
+    names = {*old.further, *old.extensions} - {*new.further, *new.extensions}
+    return [*sorted(names), *(["`sort`"] if old.sort and not new.sort else [])]

@@ -120,3 +120,59 @@ def test_each_folder_of_mariadb_has_time_zones(database):
         with database.running(version) as running:
             assert database.ask(query) == local
             running.stop(120)
+
+
+@pytest.mark.parametrize("database", ["postgres", "mariadb"], indirect=True)
+def test_further_databases_are_exported_and_never_emptied(database):
+    def in_queue(sql):
+        words = {"postgres": ["-dqueue", "-Atc"], "mariadb": ["-Dqueue", "-Ne"]}[database.engine]
+        return database.exec("database", "connect", *words, sql)
+
+    with database.running():
+        database.add(TEXT)
+        alone = database.exec("database", "export")
+    database.set(further=("queue", "unused"))
+    with database.running():
+        in_queue("CREATE TABLE jobs AS SELECT 7 AS a")
+        assert "no table for queue" in database.refusal(alone)
+        report = database.load(database.exec("database", "export"))
+        assert report["tables"] == {"app": {"t": 1}, "queue": {"jobs": 1}, "unused": {}}
+        assert (database.rows(), in_queue("SELECT a FROM jobs")) == ([TEXT], b"7\n")
+
+
+@pytest.mark.parametrize("database", ["postgres"], indirect=True)
+def test_the_order_and_extensions_outlast_an_import_and_an_upgrade(database):
+    words, query = ["Äpfel", "apple", "banana", "Zebra"], "SELECT a FROM t ORDER BY a"
+    place = "SELECT ST_X(ST_Transform(p, 3857))::int FROM places"
+    with database.running():
+        database.ask(f"CREATE TABLE t AS SELECT unnest(ARRAY{words}) AS a")
+    database.set(sort="de", extensions=("postgis",), memory=ENGINES["postgres"].memory)
+    with database.running() as running:
+        assert database.ask(query) == sorted(words)
+        database.ask("CREATE TABLE places AS SELECT ST_Point(1, 0, 4326) AS p")
+        assert database.load(database.exec("database", "export"))["tables"] == {"app": {"t": 4, "places": 1}}
+        assert (database.ask(query), database.ask(place)) == (words, ["111319"])
+        running.stop(120)
+    database.set(extensions=("postgis", "vector"))
+    with database.running(database.new):
+        assert (database.ask(query), database.ask(place)) == (words, ["111319"])
+        assert database.ask("SELECT '[0,3]'::vector <-> '[4,0]'") == ["5"]
+
+
+@pytest.mark.parametrize("database", ["postgres"], indirect=True)
+def test_a_new_database_sorts_by_a_known_language(database):
+    database.set(sort="xx")
+    with pytest.raises(UtopiaError) as refused, database.running():
+        pass
+    assert "no language" in refused.value.lines[-1]
+    database.set(sort="sv")
+    with database.running():
+        assert database.ask("SELECT unnest(ARRAY['Ä', 'Z', 'a']) ORDER BY 1") == ["a", "Z", "Ä"]
+
+
+@pytest.mark.parametrize("database", ["redis"], indirect=True)
+@pytest.mark.parametrize(("evict", "policy"), [(True, "volatile-lru"), (False, "noeviction")])
+def test_eviction(database, evict, policy):
+    database.set(evict=evict)
+    with database.running():
+        assert database.ask("", "config", "get", "maxmemory-policy")[1] == policy

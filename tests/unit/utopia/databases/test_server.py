@@ -3,8 +3,8 @@
 import pytest
 
 from utopia import definition
-from utopia.databases import server
-from utopia.definition import DefinitionError, processes
+from utopia.databases import _tags, server
+from utopia.definition import DefinitionError, databases, processes, storing
 from utopia.definition.databases import ENGINES
 from utopia.machine import local
 
@@ -60,6 +60,18 @@ def test_the_written_file_means_the_same():
         ("{A: redis, B: redis}", "a `name` of its own"),
         ("{A: redis}\nconfig: {A: x}", "two values"),
         ("{A: redis}\nsecrets: [A_PASSWORD]", "its password"),
+        ("{A: {engine: postgres, scheme: 'postgres://me:hidden@host'}}", "without ://"),
+        ("{A: {engine: postgres, variables: {H: hostname}}}", "host, port"),
+        ("{A: {engine: postgres, variables: {H: host}}}\nconfig: {H: x}", "two values"),
+        ("{A: {engine: postgres, further: {B: b}}, B: redis}", "only once"),
+        ("{A: {engine: postgres, further: {B: template1}}}", "the server itself"),
+        ("{A: {engine: postgres, further: {B: 'a b'}}}", "a-z"),
+        ("{A: {engine: postgres, extensions: pgvector}}", "extensions: vector"),
+        ("{A: {engine: postgres, extensions: vector, version: 15}}", "version: 17"),
+        ("{A: {engine: postgres, sort: en_US.UTF-8}}", "sort: en-US"),
+        ("{A: {engine: postgres, evict: false}}", "the engine redis"),
+        ("{A: {engine: mariadb, sort: en}}", "the engine postgres"),
+        ("{A: {engine: redis, variables: {J: jdbc}}}", "no such URL"),
     ],
 )
 def test_mistakes(text, expected):
@@ -77,3 +89,46 @@ def test_a_database_is_a_valid_private_application(engine):
     app = definition.read(made.file(), "", "")
     assert (server.of(app), server.of(user), made.version) == (made, None, list(ENGINES[engine].versions)[1])
     assert (definition.warnings(made.file(), "", ""), definition.host_names(app, ["example.com"])) == ([], ())
+
+
+@pytest.mark.parametrize(
+    ("kind", "port", "user", "name"),
+    [("postgres", "5432", "app", "app"), ("mariadb", "3306", "app", "app"), ("redis", "6379", "default", "0")],
+)
+def test_the_scheme_and_the_parts_of_the_url(kind, port, user, name):
+    parts = "{H: host, P: port, U: user, W: password, N: name}"
+    app = read(f"databases: {{A: {{engine: {kind}, name: db, scheme: a+b, variables: {parts}}}}}")
+    expected = {"A": f"a+b://{user}:${{A_PASSWORD}}@db:{port}/{name}", "H": "db", "P": port, "U": user, "N": name}
+    assert definition.marathon(app, "image")["env"].items() >= (expected | {"W": "${A_PASSWORD}"}).items()
+
+
+def test_one_server_has_two_schemes_and_further_databases():
+    app = read(
+        "databases: {A: {engine: postgres, name: db, variables: {J: jdbc}},"
+        " B: {engine: postgres, name: db, scheme: postgres, further: {Q: queue}}}"
+    )
+    assert databases.urls(app) == {
+        "A": "postgresql://app:${A_PASSWORD}@db:5432/app",
+        "J": "jdbc:postgresql://db:5432/app",
+        "B": "postgres://app:${B_PASSWORD}@db:5432/app",
+        "Q": "postgres://app:${B_PASSWORD}@db:5432/queue",
+    }
+
+
+@pytest.mark.parametrize(
+    ("settings", "tag"),
+    [
+        ("postgres, scheme: postgres, variables: {H: host}", "15"),
+        ("postgres, sort: no", "15-with-settings"),
+        ("postgres, extensions: [vector, postgis]", "17-with-postgis-vector"),
+        ("mariadb, further: {B: b, C: c}", "10.11-with-settings"),
+        ("redis, evict: false", "7-with-settings"),
+    ],
+)
+def test_settings_are_kept_and_choose_the_image(settings, tag):
+    user = read(f"databases: {{A: {{engine: {settings}}}}}")
+    assert definition.read(definition.file_text(definition.settings_of(user)), "", "") == user
+    assert storing.load(storing.plain(user)) == user
+    made = server.new(user, user.databases["A"], "bookworm")
+    assert (server.of(definition.read(made.file(), "", "")), _tags.of(made)) == (made, tag)
+    assert f"{made.engine}:{tag}" in _tags.offered()

@@ -40,8 +40,8 @@ def accept(console, *files, name=NAME, by="ana", images=("shop/store",)):
     return asyncio.run(admission.accept(console, name, wanted, by))
 
 
-def store(memory=None, engine="redis"):
-    return {"databases": {"URL": {"engine": engine, "name": "store", **({"memory": memory} if memory else {})}}}
+def store(memory=None, engine="redis", **more):
+    return {"databases": {"URL": {"engine": engine, "name": "store", **({"memory": memory} if memory else {}), **more}}}
 
 
 def refusal(console, *files, **more):
@@ -79,6 +79,7 @@ def test_releases_that_pass_alone_are_refused_together(console, monkeypatch, siz
     ("files", "expected"),
     [
         ([store(), store(engine="postgres")], "differ in the engine of shop/store"),
+        ([store(), store(evict=False)], "need different images of shop/store"),
         ([store(), {}, {}], "shop/store is a member, and a database of shop/a"),
         ([{"routes": ["a.example.org"]}] * 2, "both have the route"),
         ([{"uses": ["b"]}, {}], "shop/b does not exist"),

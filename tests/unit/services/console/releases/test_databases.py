@@ -58,7 +58,12 @@ def test_only_written_limits_change_a_database(platform):
 
 @pytest.mark.parametrize(
     ("wanted", "expected"),
-    [({"version": 17}, "not 17"), ({"engine": "redis"}, "not redis"), ({"memory": 999_999}, "does not fit")],
+    [
+        ({"version": 17}, "not 17"),
+        ({"engine": "redis"}, "not redis"),
+        ({"memory": 999_999}, "does not fit"),
+        ({"extensions": ["vector"]}, "lacks the extension vector"),
+    ],
 )
 def test_refusals(platform, wanted, expected):
     put(platform, OLD)
@@ -100,3 +105,19 @@ def test_less_memory_is_a_warning(platform):
     expected = "more than 32 MiB of data do not fit. To undo this, deploy `memory: 128`"
     assert expected in str(plan(platform, engine="redis", name="db", memory=64)["warnings"])
     assert "shrinks" not in str(plan(platform, engine="redis", name="db", memory=256)["warnings"])
+
+
+def test_settings_add_to_a_database_and_change_its_image_only_if_needed(platform):
+    put(platform, old := replace(OLD, further=("blog",)))
+    assert "databases" not in plan(platform, name="db", scheme="postgres")
+    [due] = plan(platform, name="db", further={"Q": "queue"})["databases"]
+    assert (due["request"]["file"], due["build"]) == (replace(old, further=("blog", "queue")).file(), None)
+    [due] = plan(platform, name="db", extensions=["postgis"])["databases"]
+    assert due["build"] == {"engine": "postgres", "tag": "15-with-postgis"}
+    assert "only after `utopia database export`" in str(lines(plan(platform, name="db", sort="de")))
+
+
+def test_an_older_client_cannot_drop_settings(platform):
+    put(platform, replace(OLD, name="cart", extensions=("postgis",), sort="de"))
+    with pytest.raises(ConsoleError, match="would lose its settings for postgis, `sort`"):
+        asyncio.run(platform.plan("deploy", file=replace(OLD, name="cart").file(), image="image:15"))
