@@ -78,7 +78,7 @@ dashboard.md#graphs: develop/dashboard.md#graphs
 dashboard.md#how-old-is-what-i-see: develop/dashboard.md#how-old-is-what-i-see
 data.md: develop/data.md
 data.md#data-folders: develop/data.md#data-folders
-data.md#databases: develop/data.md#databases
+data.md#databases: develop/databases.md
 data.md#how-do-i-find-and-delete-data: develop/data.md#find-and-delete-data
 data.md#how-do-i-move-data-to-another-host: develop/data.md#move-data-to-another-host
 data.md#limits: develop/data.md#limits

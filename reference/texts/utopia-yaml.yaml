@@ -127,7 +127,7 @@ processes.NAME.update.extra: "With 0, an old instance has stopped before a new o
 processes.NAME.update.patience: "Roll back after this time without progress. Default: the application's"
 processes.NAME.health.tcp: Without effect here, because a worker has no port.
 
-databases: "By the variable that gets the URL. `DATABASE_URL: postgres` is short for `engine`. See docs/develop/data.md."
+databases: "By the variable that gets the URL. `DATABASE_URL: postgres` is short for `engine`. See docs/develop/databases.md."
 databases.NAME.engine: "`postgres`, `mariadb` or `redis`."
 databases.NAME.name: "Its host name. Applications of a team that write the same one share it. Default: `APPLICATION-ENGINE`"
 databases.NAME.version: "15 or 17, 10.11 or 11.8, 7 or 8. Default: its present one, at first that of the platform's Debian"

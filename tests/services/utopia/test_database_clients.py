@@ -19,7 +19,7 @@ from utopia.machine import local
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(1800)]
 
-MANUAL = (paths.CHECKOUT / "docs/develop/data.md").read_text()
+MANUAL = (paths.CHECKOUT / "docs/develop/databases.md").read_text()
 ROWS = dict(re.findall(r"^\| (.*) \| `(\{engine.*)` \|$", MANUAL, re.MULTILINE))
 PYTHON = """
 import asyncio, os, sys, asyncpg, psycopg, pymysql, sqlalchemy.ext.asyncio
