@@ -33,12 +33,7 @@ def upgrade(args: argparse.Namespace, screen: Screen, console: Console, row: Jso
     tag = _tags.of(new, old.version if new != old else _tags.former(row["image"]))
     shared = f"{console.get('/v1/about')['registry']['pull']}/{server.repository(server.SHARED, new.engine)}:{tag}"
     request = {"do": "deploy", "file": new.file(args.patience), "image": shared, "why": f"upgrade to {new.title}"}
-    try:
-        console.post(app_path(old.id, "plan"), request)
-    except UtopiaError as error:
-        if not error.more.get("missing_image"):
-            raise
-        request["image"] = _database_image.pushed(screen, console, new.team, new.engine, tag)
+    request["image"] = _database_image.for_upgrade(screen, console, new, tag, request)
     deployment = Deployment(screen=screen, console=console, app=old.id, wait=args.wait)
     with screen.about(screen.file, old.id):
         status = deployment.run(request, agree=lambda _: args.yes or screen.confirm(f"Stop {old.id} for the upgrade?"))

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from utopia.cli._request import registry_of
-from utopia.console.client import Console
+from utopia.console.client import Console, app_path
 from utopia.databases import building, server
 from utopia.definition.databases import ENGINES
 from utopia.errors import Exit, UtopiaError
@@ -29,3 +31,20 @@ def pushed(screen: Screen, console: Console, team: str, engine: str, tag: str, *
         raise
     with screen.progress("Pushing the image...") as show:
         return f"{about['registry']['pull']}/{name}:{tag}@{images.push(image, login, name, tag, show)}"
+
+
+def for_upgrade(screen: Screen, console: Console, new: server.Server, tag: str, request: dict[str, Any]) -> str:
+    """Return the operators' image, which the request names. Build one for the team if that is missing or outdated."""
+    try:
+        is_outdated = console.post(app_path(new.id, "plan"), request).get("outdated_image")
+    except UtopiaError as error:
+        if not error.more.get("missing_image"):
+            raise
+        return pushed(screen, console, new.team, new.engine, tag)
+    if is_outdated:
+        try:
+            return pushed(screen, console, new.team, new.engine, tag)
+        except UtopiaError as error:  # in a closed network, only operators can build
+            step = f"ask them for `utopia database build {new.engine}:{tag}`, and upgrade again"
+            screen.warn(f"{error.what}, so {new.id} gets the operators' image of release 0.4.0; {step}")
+    return str(request["image"])

@@ -1,4 +1,4 @@
-"""Read ENTRYPOINT and CMD of an image from its registry."""
+"""Read ENTRYPOINT, CMD and our labels of an image from its registry."""
 
 from __future__ import annotations
 
@@ -27,11 +27,23 @@ class Program(NamedTuple):
     is_foreign: bool = False  # built for another processor than that of the hosts
 
 
-_known: dict[str, Program] = {}  # a digest never changes its content, and public registries count each request
+# A digest never changes its content, and public registries count each request.
+_known: dict[str, tuple[Program, tuple[str, ...]]] = {}
 
 
 async def read(settings: Settings, image: str) -> Program | None:
     """Return what an image with a digest starts, or None if its registry does not show that in time."""
+    found = await _configuration(settings, image)
+    return found[0] if found else None
+
+
+async def own_labels(settings: Settings, image: str) -> tuple[str, ...] | None:
+    """Return the names of its labels that start with `utopia.`, or None as `read` does."""
+    found = await _configuration(settings, image)
+    return found[1] if found else None
+
+
+async def _configuration(settings: Settings, image: str) -> tuple[Program, tuple[str, ...]] | None:
     name = ImageName.of(image)
     if not name.digest or not registries.is_queried(settings, image):
         return None
@@ -47,12 +59,13 @@ async def read(settings: Settings, image: str) -> Program | None:
                 about = await get("blobs", manifest["config"]["digest"])
                 config, is_foreign = about.get("config") or {}, about.get("architecture") not in _RUNNABLE
                 program = Program(_words(config.get("Entrypoint")), _words(config.get("Cmd")), is_foreign)
+                labels = _words([each for each in config.get("Labels") or () if each.startswith("utopia.")])
         except (aiohttp.ClientError, TimeoutError, ValueError, LookupError, TypeError, AttributeError) as error:
             log.info("cannot read the configuration of %s: %s", image, type(error).__name__)
             return None
         if len(_known) >= _MOST_KNOWN:
             del _known[next(iter(_known))]
-        _known[name.pulled] = program
+        _known[name.pulled] = program, labels
     return _known[name.pulled]
 
 

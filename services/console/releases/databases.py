@@ -9,17 +9,16 @@ from secrets import token_hex
 
 from services.console.config import state as config_state
 from services.console.explain.capacity import capacity
-from services.console.platform import registries, secrets
+from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.records import databases
 from services.console.records.changes import Change
 from services.console.records.documents import FAILED, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import _database_limits, _earlier
+from services.console.releases import _database_images, _database_limits, _earlier
 from services.console.rules import house
 from services.console.rules.finding import Finding
-from services.console.settings import Settings
 from utopia import definition
 from utopia.databases import _tags, server
 from utopia.databases.server import Server
@@ -98,7 +97,10 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     folder = f"{app.team}/{PREVIEW_IMAGES}" if app.preview else app.team
     tag = _tags.of(new, _tags.former(last.image) if last else "")
     fits = old and _tags.suffix(new) in ("", _tags.suffix(old))
-    image, is_missing = (last.image, False) if last and fits else await _image(console.settings, new, folder, tag)
+    kept = _database_images.Choice(last.image) if last and fits else None
+    image, is_missing, is_outdated = kept or await _database_images.chosen(console.settings, new, folder, tag)
+    if is_outdated:
+        found.findings.append(_database_images.warning(new))
     base = facts.base + (await config_state.read(console.store, facts)).mark("deploy")
     request = {
         "do": "deploy",
@@ -150,15 +152,6 @@ def _reason(facts: Facts, old: Server | None, new: Server) -> str:
     if replace(new, memory=old.memory, cpu=old.cpu) != old:
         return "restarts with other settings"
     return "restarts with other limits" if new != old else ""
-
-
-async def _image(settings: Settings, new: Server, folder: str, tag: str) -> tuple[str, bool]:
-    """Return the operators' image, the team's or that in `folder`, and whether the client must build it."""
-    registry = settings.registry.pull if settings.registry else ""
-    folders = dict.fromkeys((server.SHARED, new.team, folder))
-    images = [f"{registry}/{server.repository(each, new.engine)}:{tag}" for each in folders]
-    known = await registries.look_up(settings, images)
-    return next(((image, False) for image in images if known[image].digest), (images[-1], True))
 
 
 async def _obstacles(

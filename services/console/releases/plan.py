@@ -22,6 +22,7 @@ from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
+    _database_images,
     _database_limits,
     _earlier,
     _owners,
@@ -70,6 +71,7 @@ class Plan:
     databases: Sequence[Json] = ()  # the deployments that must come first
     canary: Json | None = None  # of the job, if the release begins as one
     beside: bool = False  # it scales next to a canary, which keeps the lock
+    outdated_image: bool = False  # of a database
 
 
 async def make(console: Console, app: str, request: Request, *, automatic: bool = False) -> Plan:
@@ -148,6 +150,10 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     if request.left is not None and plan.capacity["fits"]:
         left = _earlier.with_use(plan.capacity.get("left", request.left), spec.application)
         plan = replace(plan, capacity={**plan.capacity, "left": left})
+    if request.kind.reads_file and databases.generated(spec):
+        plan = replace(
+            plan, outdated_image=await _database_images.is_outdated(console.settings, spec.application.image)
+        )
     commands = command_lines.of(spec, proposal.program) if request.kind.reads_file else []
     return replace(
         plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands, databases=first.due
@@ -314,6 +320,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "failed_as": _failed_as(plan),
         **({"commands": [line.document() for line in plan.commands]} if plan.commands else {}),
         **({"databases": plan.databases} if plan.databases else {}),
+        **({"outdated_image": True} if plan.outdated_image else {}),
         **({"canary": plan.canary} if plan.canary else {}),
         **({"move": plan.move} if plan.move else {}),
     }

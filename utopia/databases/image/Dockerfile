@@ -8,5 +8,6 @@ COPY install.sh /opt/utopia/
 RUN sh /opt/utopia/install.sh $PACKAGES
 COPY database /opt/utopia/database
 RUN chmod -R a+rX /opt/utopia
+LABEL utopia.database.program=2
 USER database
 CMD ["database", "serve"]

@@ -1,16 +1,19 @@
 """A plan names the databases that must come first, and never changes their engine or version."""
 
 import asyncio
+import re
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from stand_ins.planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
-from services.console.platform import registries
+from services.console.platform import image_programs, registries
 from services.console.rules import published
 from services.console.settings import Registry
 from utopia import definition
+from utopia.databases import building
 from utopia.databases.server import Server
 
 OLD = Server(team="shop", name="db", engine="postgres", version="15", memory=300, only={"host": "agent-1"})
@@ -47,6 +50,23 @@ def test_an_image_in_the_registry_needs_no_build(platform, monkeypatch, teams):
     monkeypatch.setattr(registries, "look_up", look_up)
     [due] = plan(platform, version=15)["databases"]
     assert (due["build"], due["request"]["image"]) == (None, f"r.example.com/{teams[0]}/databases/postgres:15")
+
+
+@pytest.mark.parametrize(("outdated", "expected"), [((), "base"), (("base",), "shop"), (("base", "shop"), "base")])
+def test_an_outdated_image_is_the_last_choice_and_a_warning(platform, monkeypatch, outdated, expected):
+    async def look_up(_settings, images):
+        return dict.fromkeys(images, registries.Lookup("sha256:1"))
+
+    async def own_labels(_settings, image):
+        dockerfile = Path(building.__file__).with_name("image").joinpath("Dockerfile").read_text()
+        return () if image.split("/")[1] in outdated else re.findall(r"LABEL (\S+)=", dockerfile)
+
+    monkeypatch.setattr(registries, "look_up", look_up)
+    monkeypatch.setattr(image_programs, "own_labels", own_labels)
+    found = plan(platform, version=15)
+    [due] = found["databases"]
+    assert (due["build"], due["request"]["image"]) == (None, f"r.example.com/{expected}/databases/postgres:15")
+    assert ("database upgrade shop/cart-postgres --to 15" in str(found["warnings"])) == (expected in outdated)
 
 
 def test_only_written_limits_change_a_database(platform):
