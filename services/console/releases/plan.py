@@ -150,13 +150,17 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     if request.left is not None and plan.capacity["fits"]:
         left = _earlier.with_use(plan.capacity.get("left", request.left), spec.application)
         plan = replace(plan, capacity={**plan.capacity, "left": left})
-    if request.kind.reads_file and databases.generated(spec):
-        plan = replace(
-            plan, outdated_image=await _database_images.is_outdated(console.settings, spec.application.image)
-        )
     commands = command_lines.of(spec, proposal.program) if request.kind.reads_file else []
     return replace(
-        plan, config=config, revision=revision, mark=mark, ruling=ruling, commands=commands, databases=first.due
+        plan,
+        config=config,
+        revision=revision,
+        mark=mark,
+        ruling=ruling,
+        commands=commands,
+        databases=first.due,
+        outdated_image=bool(databases.generated(spec))
+        and await _database_images.is_outdated(console.settings, spec.application.image),
     )
 
 
