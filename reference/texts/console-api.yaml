@@ -48,6 +48,7 @@ query grep: >-
   time where it ended.
 query host: Only folders on this host.
 query instance: Only lines of this instance.
+query may_be_empty: With `true`, the application itself may empty the folders that are reported or empty now.
 query of: Only calls from or to these teams and applications, such as `shop,pay/api`.
 query only: "`request` declines the request instead."
 query process: Only lines of this process.

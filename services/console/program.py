@@ -17,7 +17,7 @@ from services.common.zookeeper.sessions import Sessions
 from services.console._rollout import conductor
 from services.console._sets import conduct as sets
 from services.console.autoscaling import loop as autoscaling
-from services.console.data import preview_end
+from services.console.data import _loss, preview_end
 from services.console.errors import AwayError
 from services.console.platform import _fenced
 from services.console.platform.context import Console
@@ -101,6 +101,7 @@ async def _conduct(console: Console, election: Election) -> None:
     try:
         async with asyncio.TaskGroup() as group:
             group.create_task(preview_end.run(console))
+            group.create_task(_loss.run(console))
             group.create_task(sets.run(console))
             group.create_task(courier.run(console))
             group.create_task(autoscaling.run(console))

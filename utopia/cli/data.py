@@ -35,6 +35,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     wait_option(moving)
     _backups.add_actions(actions)
     accepting = actions.add_parser("accept", help="keep the new folder that replaces a lost one")
+    text = "the application itself empties this folder: never report that again"
+    accepting.add_argument("--may-be-empty", action="store_true", help=text)
     removal = actions.add_parser("remove", help="delete a folder for good")
     removal.add_argument("--host", default="", help="default: the only host with a folder of the application")
     removal.add_argument("--former", default="", metavar="NAME", help="instead, a folder that a restore has set aside")
@@ -115,9 +117,14 @@ def _accept(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.console.client import app_path
 
     app = _context.app(args)
-    answer = _context.console(args).post(f"{app_path(app)}/data/accept", {})
+    query = "?may_be_empty=true" if args.may_be_empty else ""
+    answer = _context.console(args).post(f"{app_path(app)}/data/accept{query}", {})
     screen.json(answer)
-    if answer["accepted"]:
+    if args.may_be_empty and not answer.get("may_be_empty"):
+        screen.warn("this console is too old for --may-be-empty; repeat the command after its upgrade")
+    if answer.get("may_be_empty"):
+        screen.line(f"{app} may empty the folders on {answer['host']} that were reported, or are empty now.")
+    elif answer["accepted"]:
         screen.line(f"{app} keeps its new folder on {answer['host']}. Backups save it from now on.")
     else:
         screen.line(f"{answer['host']} reports no lost folder of {app}. Nothing was changed.")

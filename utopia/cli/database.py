@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from utopia.cli import _backups
 from utopia.cli._parser import CommandParser, common, duration, wait_option
-from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 
@@ -30,6 +30,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "backup": (_backup, "back it up now, while it runs"),
         "backups": (_backup_list, "show its backups, the newest first"),
         "restore": (_restore, "replace the data by a backup, and keep the former data"),
+        "accept": (_accept, "give up lost data, so that the database starts empty"),
         "export": (_export, "write a consistent dump"),
         "import": (_import, "replace the data by a dump, and keep the former data"),
         "upgrade": (_upgrade, "change to a newer version, and keep the old data"),
@@ -41,11 +42,11 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for name, each in of.items():
         common(each, below=True)
         each.set_defaults(action=known[name][0])
-    for name in ("connect", "backup", "backups", "restore", "export", "import", "upgrade"):
+    for name in ("connect", "backup", "backups", "restore", "accept", "export", "import", "upgrade"):
         text = "its name, TEAM/NAME or variable; default: the application's only one"
         of[name].add_argument("name", nargs="?", metavar="NAME", help=text)
     of["remove"].add_argument("name", metavar="NAME", help="its name, or TEAM/NAME")
-    for name in ("restore", "import", "upgrade", "remove"):
+    for name in ("restore", "accept", "import", "upgrade", "remove"):
         of[name].add_argument("--yes", action="store_true", help="do not ask")
     of["connect"].set_defaults(command=())
     of["restore"].add_argument("--backup", default="", metavar="BACKUP", help="default: the newest")
@@ -109,6 +110,21 @@ def _restore(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     _chosen(args, screen, console)
     args.name = args.backup
     return _backups.restore(args, screen)
+
+
+def _accept(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.console.client import app_path
+
+    app = _chosen(args, screen, console)["app"]
+    if not (args.yes or screen.confirm(f"Let {app} go on without its lost data? Its backups then expire as usual.")):
+        raise DeclinedError
+    answer = console.post(f"{app_path(app)}/data/accept", {})
+    screen.json(answer)
+    if answer["accepted"]:
+        screen.line(f"{app} goes on without its lost data. Watch it: utopia status -w -a {app}")
+    else:
+        screen.line(f"{answer['host']} reports no lost data of {app}. Nothing was changed.")
+    return Exit.OK
 
 
 def _export(args: argparse.Namespace, screen: Screen, console: Console) -> int:

@@ -87,8 +87,8 @@ class _Work:
         with self._checks[self._host(app)]:
             room = self._agents.ask("GET", app.host, f"/v1/moves/{app.id}/room")
         if room.get("lost"):  # a copy of the new folder would push out those with the data
-            ways = f"run `utopia data restore -a {app.id}`, or keep it with `utopia data accept -a {app.id}`"
-            raise AgentError(app.host, f"the folder was lost, and a start has created a new one; {ways}")
+            ways = f"run `utopia data restore -a {app.id}`, or give up its data with `utopia data accept -a {app.id}`"
+            raise AgentError(app.host, f"the folder was lost or emptied; {ways}")
         return bool(room["exists"])
 
     def _host(self, app: Application) -> str:

@@ -5,11 +5,10 @@ from __future__ import annotations
 from aiohttp import web
 
 from services.console.api.requests import CONSOLE, PERSON, app_of, audited, permit
-from services.console.data import agents, listing, removal
-from services.console.errors import ConsoleError, Exit
+from services.console.data import _loss, listing, removal
+from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.explain import situation
-from services.console.platform import data_service
-from services.console.records import specs
+from services.console.records import _folders
 
 ACTION = "remove data"  # no CI token has it
 
@@ -43,17 +42,17 @@ async def _accept(request: web.Request) -> web.Response:
     console, app = request.app[CONSOLE], app_of(request)
     with audited(request, "accept data", "interrupted", app=app, host="") as facts:
         permit(request, ACTION, request.match_info["team"])
-        host = facts["host"] = await _host(request)
-        accepted = await data_service.lost(console.settings, "DELETE", host, app, agents.patience())
-    return web.json_response({"app": app, "host": host, "accepted": accepted})
-
-
-async def _host(request: web.Request) -> str:
-    live = await situation.existing(request.app[CONSOLE], app := app_of(request))
-    if host := specs.unrecorded(live).host or next((each.host for each in live.instances), ""):
-        return host
-    steps = (f"utopia data list -a {app}",)
-    raise ConsoleError(f"{app} uses no data folder", status=Exit.INVALID, http=409, next_steps=steps)
+        live = await situation.existing(console, app)
+        host = facts["host"] = _folders.host_of(live)
+        if not host:
+            steps = (f"utopia data list -a {app}",)
+            raise ConsoleError(f"{app} uses no data folder", status=Exit.INVALID, http=409, next_steps=steps)
+        may_be_empty = request.query.get("may_be_empty") == "true"
+        if may_be_empty and _folders.engine_of(live):
+            raise unchanged(f"{app} is a database, which never empties its folder", 409, f"utopia why -a {app}")
+        accepted = await _loss.accept(console, live, may_be_empty=may_be_empty)
+    more = {"may_be_empty": True} if may_be_empty else {}
+    return web.json_response({"app": app, "host": host, "accepted": accepted, **more})
 
 
 ROUTES = (

@@ -105,6 +105,8 @@ async def _size(console: Console, app: str, source: str) -> int | None:
         raise unchanged(
             f"{source} has no data of {app}", 409, f"ask an operator whether {source} has lost a disk", *ways
         )
+    if found.get("missing"):  # the other host would take the remains for the data
+        raise unchanged(f"the data folder of {app} on {source} was lost", 409, f"utopia why -a {app}")
     return None if found["bytes"] is None else int(found["bytes"])
 
 

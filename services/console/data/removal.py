@@ -9,7 +9,7 @@ from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.service import Answer
-from services.console.records import _database_users, data_hosts, history, running, watches
+from services.console.records import _database_users, _folders, data_hosts, history, running, watches
 
 
 async def remove(console: Console, app: str, host: str) -> bool:
@@ -27,11 +27,13 @@ async def remove(console: Console, app: str, host: str) -> bool:
     answer = await _delete(console, app, host)
     if answer.status == 409:
         raise _in_use(app, host, "a container with this folder still runs", "try again when it has stopped")
-    if answer.status == 404 and await data_hosts.read(console.store, app) != host:
+    was_lost = answer.status == 404 and await _folders.had_data(console.store, app, host)
+    await _folders.forget(console.store, app, host)
+    if answer.status == 404 and await data_hosts.read(console.store, app) != host and not was_lost:
         raise ConsoleError(
             f"{app} has no data on {host}", status=Exit.USAGE, http=404, next_steps=(f"utopia data list -a {app}",)
         )
-    if answer.status == 404 and state == claims.STOPPED:
+    if answer.status == 404 and state == claims.STOPPED and not (was_lost and answer.document):  # its host exists
         raise unchanged(
             f"{app} has no data on {host}, but is bound to this host",
             409,

@@ -1,16 +1,16 @@
-"""Report an application that runs on a new `data` folder, because its own has disappeared."""
+"""Report an application whose `data` folder has disappeared or was emptied. It needs no running instance."""
 
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Sequence
 from functools import partial
 
 from services.console.errors import ConsoleError
-from services.console.explain import risks
 from services.console.explain.problem import Problem
-from services.console.platform import data_service
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
+from services.console.records import _folders
 
 SHORT = "its data folder was lost"
 _SECONDS = 3.0  # `status` must answer without the host
@@ -19,16 +19,15 @@ _KEPT_SECONDS = 30.0  # each request starts a program on the host, and pages ask
 
 async def host(console: Console, app: App) -> str:
     """Return the host that reports such a folder, or an empty text. One that does not answer gives no evidence."""
-    instance = next((each for each in app.instances if each.running), None)
-    if instance is None or not risks.has_data(app):
+    if not (on := _folders.host_of(app)):
         return ""
-    ask = partial(data_service.lost, console.settings, "GET", instance.host, app.id.strip("/"))
-    key = ("lost data", instance.id)
+    ask = partial(_folders.exchange, console, app)
+    key = ("lost data", app.id, on, app.failure, *((each.id, each.healthy) for each in app.instances))
     try:
         async with asyncio.timeout(_SECONDS):
-            if await console.shared.get(key, ask, _KEPT_SECONDS):
+            if (await console.shared.get(key, ask, _KEPT_SECONDS))["lost"]:
                 console.shared.drop(key)  # the team can accept the folder at any moment, also through another console
-                return instance.host
+                return on
     except (ConsoleError, TimeoutError):
         return ""
     return ""
@@ -37,11 +36,29 @@ async def host(console: Console, app: App) -> str:
 def problem(on: str) -> Problem:
     """Explain the loss. `on`: the host."""
     return Problem(
-        f"The data folder had disappeared, so the application runs on a new one on {on}.",
+        f"The data folder had disappeared or was emptied, so the application runs on a new one on {on}.",
         lines=["Backups keep the data from before the loss, and do not save the new folder."],
         next=[
             "if a disk is not mounted, ask an operator to mount it, and run `utopia restart`",
             "utopia data restore    returns to the newest backup from before the loss",
             "utopia data accept    keeps the new folder",
+            "utopia data accept --may-be-empty    if the application itself empties the folder",
         ],
     )
+
+
+def explained(app: App, on: str, others: Sequence[Problem] = ()) -> list[Problem]:
+    """Return the loss, and the other problems that it leaves unexplained. No rollback brings data back."""
+    if not (engine := _folders.engine_of(app)):
+        return [problem(on), *others]
+    name = app.id[1:]
+    runs = any(each.running for each in app.instances)
+    effect = "The server still runs, but no backup saves its writes" if runs else "The database stays down"
+    latest = [f"utopia database restore {name} --at latest    returns to the last archived write, if it has an archive"]
+    steps = [
+        "if a disk is not mounted, ask an operator to mount it; the database then starts by itself",
+        *(latest if engine == "postgres" else ()),
+        f"utopia database restore {name}    returns to the newest backup from before the loss",
+        f"utopia database accept {name}    gives up the lost data",
+    ]
+    return [Problem(f"The data folder of {name} on {on} has disappeared or was emptied. {effect}.", next=steps)]

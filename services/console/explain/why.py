@@ -87,7 +87,7 @@ def explain(situation: Situation) -> Json:
         problems = problems or [_unexplained(situation, len(serving))]
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
     if situation.lost_data_on:
-        problems.insert(0, lost_data.problem(situation.lost_data_on))
+        problems = lost_data.explained(app, situation.lost_data_on, problems)
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
     others = {host: why for host, why in situation.broken_hosts.items() if host not in harmful}
     one_host = risks.one_host(app, alone=len(situation.agents or ()) == 1)
@@ -318,6 +318,6 @@ def _changed(situation: Situation) -> list[tuple[str, str]]:
 
 
 def _back(situation: Situation) -> list[str]:
-    if not situation.previous or not situation.may_return:
+    if not situation.previous or not situation.may_return or situation.lost_data_on:
         return []
     return [f"utopia rollback {situation.previous.release}    return to release {situation.previous.release}"]

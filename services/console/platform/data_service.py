@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import ssl
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 import aiohttp
 import orjson
@@ -15,12 +17,20 @@ from services.console.settings import Settings
 
 async def lost(settings: Settings, method: str, host: str, app: str, seconds: float = 8.0) -> bool:
     """Return whether the folder of TEAM/NAME replaces a lost one. DELETE also accepts it. Raise ConsoleError."""
+    return bool((await about_loss(settings, method, host, app, seconds, record={}))["lost"])
+
+
+async def about_loss(
+    settings: Settings, method: str, host: str, app: str, seconds: float, *, record: Mapping[str, object]
+) -> dict[str, Any]:
+    """Do the same with the console's record, which older agents ignore. Return the whole answer."""
     urls, tls = access(settings, "the data folders")
+    headers = {"Utopia-Record": json.dumps(record)}
     if host not in urls:
         raise _unanswered(host, app, "it is no agent of this environment")
     try:
         async with (
-            aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=seconds)) as session,
+            aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=seconds), headers=headers) as session,
             session.request(method, f"{urls[host]}/v1/moves/{app}/lost", ssl=tls, allow_redirects=False) as response,
         ):
             document = orjson.loads(await response.read())
@@ -28,7 +38,7 @@ async def lost(settings: Settings, method: str, host: str, app: str, seconds: fl
         raise _unanswered(host, app, reason(error)) from error
     if "lost" not in document:
         raise _unanswered(host, app, document.get("error", ""))
-    return bool(document["lost"])
+    return dict(document)
 
 
 def _unanswered(host: str, app: str, cause: str) -> ConsoleError:

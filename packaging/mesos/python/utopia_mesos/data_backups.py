@@ -20,7 +20,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import parse_qs
 
-from . import data_folders, data_layout, data_live, data_moves, data_prepare
+from . import data_folders, data_layout, data_live, data_loss, data_moves, data_prepare
 
 PATH = "/v1/backups"
 SILENT_SECONDS = 600.0  # the service reads no faster than its destination takes the bytes
@@ -48,12 +48,12 @@ def answer(http: BaseHTTPRequestHandler, root: Path, docker_socket: str, locks: 
         case "POST", "prepare":
             _send(http, data_prepare.run(docker_socket, folder, locks), gathered=1)
         case "GET", "files":
-            _send(http, data_live.pack(folder.path), gathered=1 << 16)
+            _send(http, data_loss.unless_lost(folder, data_live.pack(folder.path)), gathered=1 << 16)
         case "GET", "prepared":
             if inside and data_layout.is_divided(folder):
                 inside.insert(0, data_layout.ORIGINAL)
             with data_prepare.prepared(folder, locks):
-                _send(http, data_live.pack(folder.path, inside), gathered=1 << 16)
+                _send(http, data_loss.unless_lost(folder, data_live.pack(folder.path, inside)), gathered=1 << 16)
         case "GET", "summary":
             _send(http, _summary(folder.path), gathered=1)
         case _:

@@ -2,7 +2,8 @@
 
     GET    /room             {"exists", "bytes", "free"}; `bytes` is null if counting takes too long
     GET    /size             the same, with as much time as it needs
-    GET    /lost             {"lost"}: it replaces a lost one (data_loss.py); then also in /room. DELETE accepts it
+    GET    /lost             {"lost", "missing", "had"} (data_loss.py); a loss is also in /room. DELETE accepts it.
+                             The header Utopia-Record has the console's {"had", "database", "may_be_empty"}
     PUT    /hold/MOVE        {"renewed", "in_use"}: no container starts on the folder. DELETE ends this
     GET    /files/MOVE       the stream (data_stream.py), if this move holds the folder and no container uses it
     GET    /checksum/MOVE    {"entries", "checksum"}, under the same condition
@@ -82,8 +83,7 @@ class Moves:
             case "GET", "size", False, False:
                 self._work(lambda: _room(folder, _COUNT_SECONDS))
             case "GET" | "DELETE", "lost", False, False:
-                check = data_loss.is_marked if self._http.command == "GET" else data_loss.accept
-                self._work(lambda: {"lost": check(folder)})
+                self._work(lambda: self._lost(folder))
             case "PUT", "hold", True, False:
                 self._work(lambda: {"renewed": data_hold.take(folder, name), "in_use": self._used(folder)})
             case "DELETE", "hold", True, False:
@@ -97,12 +97,22 @@ class Moves:
             case "GET", "copies", True, False:
                 self._work(lambda: data_copies.checksum(folder, name))
             case "POST", "copies", True, True:
-                self._work(lambda: data_copies.accept(folder, name, int(inode)))
+                self._work(lambda: _arrive(folder, name, int(inode)))
             case "DELETE", "copies", False, False:
                 self._work(lambda: data_copies.discard(folder))
             case _:
                 return False
         return True
+
+    def _lost(self, folder: Folder) -> Json:
+        record = json.loads(self._http.headers.get("Utopia-Record", "{}"))
+        if "had" in record and not folder.label:
+            data_loss.remind(folder, record["had"], database=record["database"])
+        found = data_loss.report(folder)
+        if self._http.command == "GET":
+            return found
+        data_loss.accept(folder, may_be_empty=record.get("may_be_empty", False))
+        return {**found, "had": data_loss.report(folder)["had"]}
 
     def _swap(self, folder: Folder, found: re.Match[str]) -> bool:
         copy, inode, time = found[2], int(found[3]), found[4]
@@ -168,11 +178,17 @@ def _result(work: Callable[[], Json | None]) -> bytes:
         return json.dumps({"error": str(error)}).encode()
 
 
+def _arrive(folder: Folder, copy: str, inode: int) -> None:
+    with data_loss.replacing(folder):
+        data_copies.accept(folder, copy, inode)
+
+
 def _room(folder: Folder, seconds: float) -> Json:
     disk = folder.root if folder.root.exists() else folder.root.parent
     exists = os.path.lexists(folder.path)
     room = {"exists": exists, "bytes": folder.size(seconds) if exists else 0, "free": shutil.disk_usage(disk).free}
-    return {**room, "lost": True} if data_loss.is_marked(folder) else room
+    loss = data_loss.report(folder)
+    return {**room, **loss} if loss["lost"] else room
 
 
 class _Chunks(io.RawIOBase):

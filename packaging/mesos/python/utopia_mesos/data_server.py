@@ -158,11 +158,12 @@ class _Handler(BaseHTTPRequestHandler):
             if exists and _used(folder, _mounted(self._settings.docker_socket)):
                 self._answer(409, {"error": "a container uses the folder"})
                 return
-            data_loss.forget(folder)
             if not exists:
+                data_loss.forget(folder)
                 self._answer(404, {"error": "there is no such folder"})
                 return
-            withdrawn = folder.withdraw()
+            with data_loss.removing(folder):
+                withdrawn = folder.withdraw()
         with ThreadPoolExecutor(1) as pool:
             erasing = pool.submit(folder.erase, withdrawn)
             try:

@@ -21,8 +21,10 @@ def swap(folder: Folder, copy: str, inode: int, time: str, check_quiet: Callable
         check_quiet()
         if not data_copies.exists(folder, copy):
             raise OSError("the verified copy is gone")
-        _set_aside(folder, before)
-    data_copies.accept(folder, copy, inode)
+    with data_loss.replacing(folder, time):
+        if not data_copies.is_accepted(folder, inode):
+            _set_aside(folder, before)
+        data_copies.accept(folder, copy, inode)
     return _kept(before)
 
 
@@ -31,11 +33,10 @@ def undo(folder: Folder, inode: int, time: str, check_quiet: Callable[[], object
     before, failed = folder.beside(f"before-{time}"), folder.beside(f"failed-{time}")
     if before.path.exists() or data_copies.is_accepted(folder, inode):
         check_quiet()
-        _set_aside(folder, failed)
-        if before.path.exists():
-            before.path.rename(folder.path)
-        else:
-            data_loss.forget(folder)
+        with data_loss.replacing(folder, time, undo=True):
+            _set_aside(folder, failed)
+            if before.path.exists():
+                before.path.rename(folder.path)
         with data_tree.opened(folder.path.parent, data_tree.FOLDER) as handle:
             os.fsync(handle)
     return _kept(failed)

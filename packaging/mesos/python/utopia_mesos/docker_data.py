@@ -23,6 +23,17 @@ from .task import TaskError
 from .values import Json
 
 STARTS = Path("/run/utopia-data-starts")  # a lock for each folder. It has the inode of a folder that we have divided
+_SERVICE = Path("/etc/utopia-data/config.json")  # without the data service, no console can send its record
+_RECORD_SECONDS = 120.0  # enough for another console to take the lead. Schedulers give a start 300 s
+_DATABASE = "utopia-database"  # the label of utopia/databases/server.py
+
+
+def announce(task: Json, root: Path = data_folders.ROOT) -> None:
+    """Let the host learn whether the database of a TaskInfo has had data, before `prepare` creates an empty one."""
+    if any(label["key"] == _DATABASE for label in (task.get("labels") or {}).get("labels", ())):
+        for volume in task["container"].get("volumes", []):
+            if folder := _folder(volume, root):
+                data_loss.expect_database(folder, _RECORD_SECONDS if _SERVICE.exists() else 0)
 
 
 @contextmanager

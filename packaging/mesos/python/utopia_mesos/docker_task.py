@@ -59,6 +59,7 @@ class DockerTask(Task):
         sealed = envelope.opened(info)
         compose(info, limited, sealed)  # an impossible task creates no folder
         setup = sealed.setup if sealed else {}
+        docker_data.announce(info)
         with ExitStack() as stack:
             stack.enter_context(docker_data.turn(info["container"]))
             container = docker_data.prepare(info["container"], docker, setup=setup)

@@ -11,7 +11,7 @@ from services.console._rollout.effects import AskHost
 from services.console.data.agents import AgentError
 from services.console.data.move_state import State
 from services.console.platform.marathon import App, RejectedError
-from services.console.records import documents, specs
+from services.console.records import _folders, documents, specs
 from services.console.records.facts import RELEASE
 from services.console.records.progress import serves
 
@@ -88,9 +88,10 @@ def _tidy(turn: Turn, state: State, *, has_happened: bool) -> None:
 
 def _start_again(turn: Turn, app: App, state: State) -> None:
     job, health = turn.job, specs.unrecorded(app).application.health
+    seconds = max(job.patience, BACK_SECONDS) + (health.start if health else 0)
     if app.wanted and not app.deployments and any(serves(app, each) for each in app.instances):
         _end_undone(turn, state, move_ends.runs_again(job, state, turn.now))
-    elif turn.waited("starting again") > max(job.patience, BACK_SECONDS) + (health.start if health else 0):
+    elif turn.waited("starting again") > seconds or _stays_down(turn, app):
         ending.end(turn, documents.ROLLED_BACK, move_ends.still_down(job, state), next(iter(app.deployments), ""))
     elif not app.wanted:
         try:
@@ -98,6 +99,16 @@ def _start_again(turn: Turn, app: App, state: State) -> None:
             turn.say(f"starting on {job.source} again", once=True)
         except RejectedError as error:
             turn.say(f"Marathon rejects the start on {job.source}: {error}", once=True)
+
+
+def _stays_down(turn: Turn, app: App) -> bool:
+    """Return whether it is a database that has lost its data. Waiting for it would block the next restore."""
+    if not (app.wanted and _folders.engine_of(app) and turn.every("loss", 10.0)):
+        return False
+    try:
+        return bool(turn.get(AskHost("GET", turn.job.source, "lost"))["lost"])
+    except AgentError:
+        return False
 
 
 def _end_undone(turn: Turn, state: State, text: str) -> None:

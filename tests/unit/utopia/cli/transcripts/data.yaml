@@ -255,3 +255,11 @@ transcripts:
     status: 0
     screen: |
       shop/db keeps its new folder on agent-1. Backups save it from now on.
+
+  - title: an application may empty its own folder
+    command: data accept --may-be-empty -a shop/db
+    console:
+      - POST /v1/apps/shop/db/data/accept?may_be_empty=true: {host: agent-1, accepted: true, may_be_empty: true}
+    status: 0
+    screen: |
+      shop/db may empty the folders on agent-1 that were reported, or are empty now.

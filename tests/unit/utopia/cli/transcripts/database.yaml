@@ -59,3 +59,11 @@ transcripts:
     screen: |
       warning: this leaves out the application's databases; for those, run `utopia database backup`
       Backup 20261226-084015 of shop/cart is complete: 8 KiB.
+
+  - title: the loss of a database is accepted
+    command: database accept --yes
+    file: *cart
+    console: [*listed, {POST /v1/apps/shop/cart-postgres/data/accept: {host: agent-1, accepted: true}}]
+    status: 0
+    screen: |
+      shop/cart-postgres goes on without its lost data. Watch it: utopia status -w -a shop/cart-postgres
