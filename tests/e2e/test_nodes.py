@@ -78,7 +78,7 @@ def database(load: Load, agent: str) -> Iterator[Callable[[], list[str]]]:
     yield lambda: on_node(agent, f"cat {data_folder(DATABASE)}/starts").split()
     load.marathon.remove(f"/{DATABASE}")
     on_node(
-        agent, f"rm -rf {data_folder(DATABASE)} /var/lib/utopia-data-seen/{DATABASE.replace('/', ':')}", check=False
+        agent, f"rm -rf {data_folder(DATABASE)} /var/lib/utopia-data-seen/{DATABASE.replace('/', ':')}@*", check=False
     )
 
 

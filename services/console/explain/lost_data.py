@@ -36,7 +36,7 @@ async def host(console: Console, app: App) -> str:
 def problem(on: str) -> Problem:
     """Explain the loss. `on`: the host."""
     return Problem(
-        f"The data folder had disappeared or was emptied, so the application runs on a new one on {on}.",
+        f"The data folder had disappeared or was emptied, so the application gets a new one on {on}.",
         lines=["Backups keep the data from before the loss, and do not save the new folder."],
         next=[
             "if a disk is not mounted, ask an operator to mount it, and run `utopia restart`",
@@ -47,7 +47,7 @@ def problem(on: str) -> Problem:
     )
 
 
-def explained(app: App, on: str, others: Sequence[Problem] = ()) -> list[Problem]:
+def explained(app: App, on: str, others: Sequence[Problem] = (), *, has_backups: bool = True) -> list[Problem]:
     """Return the loss, and the other problems that it leaves unexplained. No rollback brings data back."""
     if not (engine := _folders.engine_of(app)):
         return [problem(on), *others]
@@ -55,10 +55,14 @@ def explained(app: App, on: str, others: Sequence[Problem] = ()) -> list[Problem
     runs = any(each.running for each in app.instances)
     effect = "The server still runs, but no backup saves its writes" if runs else "The database stays down"
     latest = [f"utopia database restore {name} --at latest    returns to the last archived write, if it has an archive"]
-    steps = [
-        "if a disk is not mounted, ask an operator to mount it; the database then starts by itself",
+    restores = [
         *(latest if engine == "postgres" else ()),
         f"utopia database restore {name}    returns to the newest backup from before the loss",
+    ]
+    then = f"then run `utopia restart -a {name}`" if runs else "the database then starts by itself"
+    steps = [
+        f"if a disk is not mounted, ask an operator to mount it; {then}",
+        *(restores if has_backups else ()),
         f"utopia database accept {name}    gives up the lost data",
     ]
     return [Problem(f"The data folder of {name} on {on} has disappeared or was emptied. {effect}.", next=steps)]

@@ -100,6 +100,7 @@ async def gather(console: Console, name: str) -> Situation:
         unrouted=await evidence.unrouted(console, app, spec.application),
         drains=await drains.known(console),
         broken_hosts=await drains.failing(console),
+        has_backups=console.settings.backup is not None,
         lost_data_on=await lost_data.host(console, app),
         last_output=await evidence.last_output(console, app),
         lost_image=live is not None and await evidence.lost_image(console, spec.application.image),

@@ -65,6 +65,7 @@ class Situation:
     lost_image: bool = False  # the registry lacks that of `release`
     lost_data_on: str = ""  # the host whose folder replaces a lost one
     last_output: Sequence[str] = field(default=(), repr=False)  # of the ended instance. Other teams must not see it
+    has_backups: bool = True  # the environment has a destination
 
 
 def explain(situation: Situation) -> Json:
@@ -87,7 +88,7 @@ def explain(situation: Situation) -> Json:
         problems = problems or [_unexplained(situation, len(serving))]
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
     if situation.lost_data_on:
-        problems = lost_data.explained(app, situation.lost_data_on, problems)
+        problems = lost_data.explained(app, situation.lost_data_on, problems, has_backups=situation.has_backups)
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
     others = {host: why for host, why in situation.broken_hosts.items() if host not in harmful}
     one_host = risks.one_host(app, alone=len(situation.agents or ()) == 1)

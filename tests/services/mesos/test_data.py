@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 import io
+import shutil
 import sys
 import tarfile
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from bootstrap.drivers.docker_cli import docker
+from services.scheduler.placement.containers import labels
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "packaging/mesos/python"))
 
-from utopia_mesos import docker_data, docker_files
+from utopia_mesos import data_loss, docker_data, docker_files
+from utopia_mesos.data_folders import Folder
 from utopia_mesos.docker_client import DockerClient
 from utopia_mesos.docker_private import Access
 from utopia_mesos.docker_run import RunSettings
+from utopia_mesos.docker_task import DockerTask
 from utopia_mesos.task import TaskError
 
 ODD = '/a,readonly "b"'
@@ -114,3 +119,26 @@ def test_files_and_their_missing_parents_get_the_owner(bare_image, tmp_path):
     assert not (tmp_path / "out").exists()
     with pytest.raises(TaskError, match="/etc/passwd of the image has no other"):
         place({"/key": "other"})
+
+
+def test_the_task_of_an_emptied_database_fails_until_the_loss_is_accepted(bare_image, tmp_path, monkeypatch):
+    folder = Folder(tmp_path / "data", "shop/db")
+    monkeypatch.setattr(docker_data, "STARTS", tmp_path / "locks")
+    for name in ("announce", "turn", "prepare"):
+        monkeypatch.setattr(docker_data, name, partial(getattr(docker_data, name), root=folder.root))
+    volume = {"host_path": str(folder.path), "container_path": "/data", "mode": "RW"}
+    info = {
+        "task_id": {"value": "t"},
+        "command": {"shell": False},
+        "labels": labels({"utopia-database": "postgres:15"}),
+        "container": {"type": "DOCKER", "docker": {"image": bare_image}, "volumes": [volume]},
+    }
+    create = partial(DockerTask, info, ENGINE, RunSettings("unused", str(tmp_path), "/sandbox"), 1)
+    (folder.path / "15_20260101-000000/base").mkdir(parents=True)
+    create()._turn.close()
+    shutil.rmtree(folder.path / "15_20260101-000000")
+    with pytest.raises(TaskError, match="stays down"):
+        create()
+    assert data_loss.accept(folder)
+    create()._turn.close()
+    assert folder.path.stat().st_uid == OWNER[0]

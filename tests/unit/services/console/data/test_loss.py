@@ -341,6 +341,7 @@ def test_why_names_the_loss_without_an_instance_and_advises_no_rollback(story, m
     assert "rollback" not in answer
     for text in (lost_data.SHORT, "stays down", f"database restore {APP}", f"database accept {APP}"):
         assert text in answer
+    assert "restore" not in str(lost_data.explained(story.app, host, has_backups=False))
 
 
 def test_an_emptied_database_cannot_move(story):
