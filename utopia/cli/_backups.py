@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import argparse
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from utopia.cli._parser import common, wait_option
@@ -72,6 +74,8 @@ def show(args: argparse.Namespace, screen: Screen) -> int:
     app = _context.app(args)
     found = _context.console(args).get(app_path(app, "backups"))
     screen.json(found)
+    if "archive" in found:
+        screen.lines([*_archive(app, found["archive"]), ""])
     if not found["backups"]:
         screen.lines([f"{app} has no backup yet.", *layout.steps("next: ", [f"utopia data backup -a {app}"])])
         return Exit.OK
@@ -80,6 +84,21 @@ def show(args: argparse.Namespace, screen: Screen) -> int:
     if newest.get("output") and newest.get("problem"):
         screen.verbatim(["", f"Last lines of the command in {newest['name']}:", *layout.indented(newest["output"])])
     return Exit.OK
+
+
+def _archive(app: str, archive: Json) -> list[str]:
+    """Return the periods and gaps of a database's archive, the newest first."""
+    from utopia.databases import _times
+
+    spans = [(each["from"], each["until"], "recoverable") for each in archive["periods"]]
+    spans += [(each["from"], each["until"], "GAP") for each in archive["gaps"]]
+    rows = [(kind, _times.text(start), _times.text(end)) for start, end, kind in sorted(spans, reverse=True)]
+    lines = layout.table([("archive", "from", "until"), *rows]) if rows else []
+    if archive["lag"] is not None:
+        lines.append(f"lag: {archive['lag']:.0f} s of writes are not saved yet{', which is LATE' * archive['late']}")
+    if archive["obstacle"]:
+        lines.append(f"note: {archive['obstacle']}")
+    return [*lines, *layout.steps("next: ", [f"utopia database restore {app} --at TIME --plan"] if rows else [])]
 
 
 def _row(backup: Json) -> tuple[str, ...]:
@@ -93,8 +112,8 @@ def _row(backup: Json) -> tuple[str, ...]:
     return backup["name"], taken, by, byte_size(backup["bytes"]), content
 
 
-def restore(args: argparse.Namespace, screen: Screen) -> int:
-    """Replace the data by the backup `args.name`, or by the newest."""
+def restore(args: argparse.Namespace, screen: Screen, **more: str) -> int:
+    """Replace the data by the backup `args.name`, or by the newest. `more`: further keys of the request."""
     from utopia.cli import _context
     from utopia.cli._deployment import Deployment
 
@@ -106,15 +125,23 @@ def restore(args: argparse.Namespace, screen: Screen) -> int:
             "run the same command with --yes, or with --plan",
         )
     deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait)
-    request = {"do": "restore", "backup": args.name, "to": args.to}
+    request = {"do": "restore", "backup": args.name, "to": args.to, **more}
     question = f"Replace the data of {deployment.app}, and restart it?"
-    try:
+    with known_to_console():
         if args.plan:
             deployment.free_plan(request)
             return Exit.OK
         return deployment.run(request, agree=lambda _: args.yes or screen.confirm(question))
+
+
+@contextmanager
+def known_to_console() -> Iterator[None]:
+    """Explain the error of a console that lacks a key of the request for a restore."""
+    try:
+        yield
     except UtopiaError as error:
-        if error.status == Exit.USAGE and any("backup: no such setting" in line for line in error.lines):
-            what = "this console is too old to restore data; nothing was changed"
-            raise UsageError(what, "ask an operator to upgrade the platform") from error
+        for key, aim in (("backup", "data"), ("of", "into a new database"), ("at", "with --at")):
+            if error.status == Exit.USAGE and any(f"{key}: no such setting" in line for line in error.lines):
+                what = f"this console is too old to restore {aim}; nothing was changed"
+                raise UsageError(what, "ask an operator to upgrade the platform") from error
         raise

@@ -174,7 +174,7 @@ class Deployment:
             request = {**request, "image": plan["image"]}
         if plan.get("move"):  # the console might choose another host now
             request = {**request, "to": plan["move"]["to"]}
-        if request["do"] == "restore":  # or a newer backup
+        if request["do"] == "restore" and "at" not in request:  # or a newer backup
             request = {**request, "backup": plan["move"]["backup"]}
         return {**request, "base": plan["base"]}
 

@@ -37,7 +37,7 @@ _NEVER_EMPTY = {
     "remove": ("app",),
     "data remove": ("app", "former"),
     "data restore": ("app",),
-    "database restore": ("app", "backup"),
+    "database restore": ("app", "backup", "at", "into"),
     "database import": ("app", "source"),
     "database upgrade": ("app", "to"),
     "database remove": ("app",),

@@ -28,8 +28,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "list": (_list, "show the databases of the team, or of all your teams"),
         "connect": (_connect, "open psql, mariadb or redis-cli; words after -- are its arguments"),
         "backup": (_backup, "back it up now, while it runs"),
-        "backups": (_backup_list, "show its backups, the newest first"),
-        "restore": (_restore, "replace the data by a backup, and keep the former data"),
+        "backups": (_backup_list, "show its backups, and the times that can be restored"),
+        "restore": (_restore, "return to a backup or a time, and keep the former data"),
         "accept": (_accept, "give up lost data, so that the database starts empty"),
         "export": (_export, "write a consistent dump"),
         "import": (_import, "replace the data by a dump, and keep the former data"),
@@ -50,6 +50,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         of[name].add_argument("--yes", action="store_true", help="do not ask")
     of["connect"].set_defaults(command=())
     of["restore"].add_argument("--backup", default="", metavar="BACKUP", help="default: the newest")
+    text = "latest: the newest saved state; for PostgreSQL also a time, such as '2026-01-31 14:05:09+01'"
+    of["restore"].add_argument("--at", default="", metavar="TIME", help=text)
+    of["restore"].add_argument("--into", default="", metavar="NEW", help="create this database, and change no other")
     of["restore"].add_argument("--to", default="", metavar="HOST", help="default: the host that has the data")
     of["restore"].add_argument("--plan", action="store_true", help="only show what would happen")
     wait_option(of["restore"])
@@ -107,9 +110,9 @@ def _backup_list(args: argparse.Namespace, screen: Screen, console: Console) -> 
 
 
 def _restore(args: argparse.Namespace, screen: Screen, console: Console) -> int:
-    _chosen(args, screen, console)
-    args.name = args.backup
-    return _backups.restore(args, screen)
+    from utopia.cli import _database_restore
+
+    return _database_restore.run(args, screen, console, _chosen(args, screen, console))
 
 
 def _accept(args: argparse.Namespace, screen: Screen, console: Console) -> int:

@@ -73,6 +73,8 @@ def one_app(environment: str, app: Json) -> list[str]:
     if canary := app.get("canary"):
         lines += [_canary(canary), *(f"  {text}" for text in (canary["text"], f"testers: {canary['url']}") if text)]
     lines += [f"warning: {text}" for text in app.get("reminders", ())]
+    if exposure := app.get("could_be_lost"):
+        lines.append(f"could be lost: {exposure['text']}")
     if processes := app.get("processes"):
         table = [(each["name"], healthy(each), f"{each['memory']} MiB", each["problem"]) for each in processes]
         lines += ["", *layout.table([("process", "healthy", "memory", ""), *table])]

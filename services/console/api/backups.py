@@ -12,11 +12,15 @@ from services.common.accounts.people import belongs
 from services.console import audit
 from services.console.api import streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
-from services.console.data import backups
+from services.console.data import _exposure, backups
 from services.console.errors import ConsoleError
+from services.console.records import history
 from services.console.records.documents import Json
+from services.console.records.spec import load
+from utopia.databases import server
 
 ACTION = "backup"
+_NO_ARCHIVE: Json = {"state": "none", "periods": [], "gaps": [], "saved": None, "lag": None, "late": False}
 _PATH = "/v1/apps/{team}/{name:[a-z0-9.-]+}/backups"
 
 
@@ -24,8 +28,13 @@ async def listed(request: web.Request) -> web.Response:
     """Return the backups, also of a removed application. Only its team sees them: they have the command's output."""
     if not belongs(request[PERSON], request.match_info["team"]):
         permit(request, ACTION, request.match_info["team"])
-    app = app_of(request)
-    return web.json_response({"app": app, "backups": await backups.listed(request.app[CONSOLE].settings, app)})
+    console, app = request.app[CONSOLE], app_of(request)
+    found: Json = {"app": app, "backups": await backups.listed(console.settings, app)}
+    newest = (load(each.spec).application for each in await history.latest(console.store, app, 1) if each.spec)
+    if database := next(map(server.of, newest), None):
+        archive = await backups.archive(console.settings, app)
+        found["archive"] = {**(archive or _NO_ARCHIVE), "obstacle": _exposure.obstacle(database, archive)}
+    return web.json_response(found)
 
 
 async def take(request: web.Request) -> web.StreamResponse:

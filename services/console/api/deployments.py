@@ -84,7 +84,8 @@ def _details(wanted: Request, plan: Json | None = None) -> Json:
     if wanted.kind.moves_data:
         move = (plan or {}).get("move")
         details["host"] = f"{move['from']} -> {move['to']}" if move else wanted.to
-        details["backup"] = move.get("backup", "") if move else wanted.backup
+        details["backup"] = move.get("backup", "") if move else wanted.backup or wanted.at
+        details |= {"of": wanted.of} if wanted.of else {}
     return details
 
 

@@ -11,6 +11,7 @@ from aiohttp import web
 from services.common.numbers import whole
 from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
+from services.console.data import _exposure
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import (
     _open_calls,
@@ -59,6 +60,8 @@ async def app(request: web.Request) -> web.Response:
         tried = shown_application(request, first_release.settings(name, error.release))
         return web.json_response({**first_release.state(name, error.release), "application": tried})
     spec = await specs.of_app(console, found)
+    if exposure := await _exposure.of(console, spec.application):
+        document = {**document, "could_be_lost": exposure}
     private = {
         "definition": shown_definition(request, document["definition"]),
         "application": shown_application(request, spec.application),

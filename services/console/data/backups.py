@@ -20,10 +20,15 @@ from services.console.records.documents import Json
 from services.console.settings import Settings
 
 SERVICE = "the backup service"
+_FETCH_SECONDS = 15.0  # for which the service may fetch the newest WAL before it answers
 
 
 class _RefusedError(ValueError):
     """The service has answered with an error. The text is its reason."""
+
+    def __init__(self, status: int, document: Json) -> None:
+        super().__init__(document.get("error") or f"status {status}")
+        self.status, self.document = status, document
 
 
 def service(settings: Settings) -> Endpoints:
@@ -40,15 +45,25 @@ def service(settings: Settings) -> Endpoints:
 async def listed(settings: Settings, app: str) -> list[Json]:
     """Return the backups of TEAM/NAME, the newest first. One with a `problem` has no data. Raise ConsoleError."""
     try:
-        async with _request(settings, "GET", app, seconds=agents.patience()) as response:
+        async with _request(settings, "GET", app, "backups", seconds=agents.patience()) as response:
             return list(orjson.loads(await response.read())["backups"])
     except (aiohttp.ClientError, OSError, ValueError) as error:
-        raise unchanged(
-            f"cannot list the backups of {app}",
-            503,
-            "try again in a minute, or ask an operator to run `bootstrap status`",
-            cause=_reason(error),
-        ) from error
+        raise _unlisted(app, error) from error
+
+
+async def archive(settings: Settings, app: str, when: str = "") -> Json | None:
+    """Return the state of a database's archive, or None if the service is too old. Raise ConsoleError.
+
+    With `when` (Unix seconds, or `newest`), return the `backup` for that time, or else the `periods`.
+    """
+    path, seconds = (f"archive/{when}", _FETCH_SECONDS) if when else ("archive", 0.0)
+    try:
+        async with _request(settings, "GET", app, path, seconds=agents.patience() + seconds) as response:
+            return dict(orjson.loads(await response.read()))
+    except (aiohttp.ClientError, OSError, ValueError) as error:
+        if isinstance(error, _RefusedError) and error.status == 404:
+            return error.document if when else None
+        raise _unlisted(app, error) from error
 
 
 async def take(settings: Settings, app: str, by: str) -> AsyncGenerator[Json, None]:
@@ -57,7 +72,7 @@ async def take(settings: Settings, app: str, by: str) -> AsyncGenerator[Json, No
     The backup goes on if the caller stops listening.
     """
     try:
-        async with _request(settings, "POST", app, body={"by": by}) as response:
+        async with _request(settings, "POST", app, "backups", body={"by": by}) as response:
             async for line in response.content:
                 document = orjson.loads(line)
                 if "error" in document:
@@ -78,7 +93,7 @@ async def take(settings: Settings, app: str, by: str) -> AsyncGenerator[Json, No
 async def files(settings: Settings, app: str, name: str) -> AsyncIterator[aiohttp.ClientResponse]:
     """Yield the answer with the stream of a backup. Raise AgentError, also if the stream breaks."""
     try:
-        async with _request(settings, "GET", app, f"/{name}/files") as response:
+        async with _request(settings, "GET", app, f"backups/{name}/files") as response:
             yield response
     except (aiohttp.ClientError, OSError, ValueError) as error:
         raise AgentError(_reason(error)) from error
@@ -88,26 +103,31 @@ async def files(settings: Settings, app: str, name: str) -> AsyncIterator[aiohtt
 
 @asynccontextmanager
 async def _request(
-    settings: Settings, method: str, app: str, path: str = "", *, body: Json | None = None, seconds: float | None = None
+    settings: Settings, method: str, app: str, path: str, *, body: Json | None = None, seconds: float | None = None
 ) -> AsyncIterator[aiohttp.ClientResponse]:
     found = service(settings)
     tls = ssl.create_default_context(cafile=found.ca or None)
     tls.load_cert_chain(settings.certificate, settings.key)
     limits = aiohttp.ClientTimeout(seconds, sock_connect=transfer.CONNECT_SECONDS, sock_read=transfer.SILENT_SECONDS)
-    url = f"{found.urls[0]}/v1/apps/{app}/backups{path}"
+    url = f"{found.urls[0]}/v1/apps/{app}/{path}"
     async with (
         aiohttp.ClientSession(timeout=limits) as session,
         session.request(method, url, json=body, ssl=tls, allow_redirects=False) as response,
     ):
         if response.status != 200:
             document = await response.json() if response.content_type == "application/json" else {}
-            raise _RefusedError(document.get("error") or f"status {response.status}")
+            raise _RefusedError(response.status, document)
         yield response
 
 
 def _reason(error: Exception) -> str:
     broke = isinstance(error, aiohttp.ClientPayloadError)
     return f"{SERVICE}: {'its answer broke off' if broke else agents.reason(error)}"
+
+
+def _unlisted(app: str, error: Exception) -> ConsoleError:
+    step = "try again in a minute, or ask an operator to run `bootstrap status`"
+    return unchanged(f"cannot list the backups of {app}", 503, step, cause=_reason(error))
 
 
 def _unconfirmed(app: str, cause: str) -> ConsoleError:

@@ -25,6 +25,7 @@ from services.console.releases.request import Request
 from services.console.rules import data, image
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.surroundings import Surroundings
+from utopia.databases import server
 from utopia.sizes import byte_size
 
 
@@ -52,7 +53,7 @@ async def make(console: Console, app: str, request: Request) -> Plan:
         )
     agents.access(console.settings, "the data folders")
     size, offers, images = await asyncio.gather(
-        _size(console, app, source),
+        _size(console, app, source, is_database=bool(server.of(before.application))),
         move_target.offers(console, before, source, request.to),
         registries.look_up(console.settings, {before.application.image}),
     )
@@ -86,9 +87,11 @@ async def check(console: Console, facts: Facts, spec: Spec, cause: str) -> None:
         )
 
 
-async def _size(console: Console, app: str, source: str) -> int | None:
+async def _size(console: Console, app: str, source: str, *, is_database: bool) -> int | None:
     """Return the bytes of the folder, or None if counting takes too long for a plan."""
     restore = f"or return to the last backup: utopia data restore -a {app} --to ANOTHER"
+    if is_database:
+        restore = f"or return to the newest saved state: utopia database restore {app} --at latest --to ANOTHER"
     empty = "or start WITHOUT the data: set `place: {only: {host: ANOTHER}}` in utopia.yaml, run `utopia deploy`"
     ways = (restore, empty) if console.settings.backup else (f"{empty}, and restore your backup",)
     try:

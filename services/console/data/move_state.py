@@ -34,6 +34,8 @@ class State:
     backup: str = ""  # the name of the backup or former folder
     sha256: str = ""  # of the backup's stream
     origin: str = ""  # the host of the former folder
+    copy_of: str = ""  # the database (TEAM/NAME) whose saved data a new one gets
+    lacks: str = ""  # in words, the writes that the restored data does not have
     kept: str = ""  # the label of the folder that was set aside last
     undone: bool = False  # after a failure, the replaced folder is back
 

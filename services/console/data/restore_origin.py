@@ -6,11 +6,14 @@ import re
 import time
 from dataclasses import dataclass
 
-from services.console.data import backups, listing
+from services.console.data import backups, claims, listing
 from services.console.errors import unchanged
 from services.console.phrases import count, duration
 from services.console.platform.context import Console
 from services.console.records.documents import Json
+from utopia.databases import _times
+
+LEFT = "left-behind"  # the folder on a host that the application has left
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -24,6 +27,8 @@ class Origin:
     sha256: str = ""
     warnings: tuple[str, ...] = ()
     paths: tuple[str, ...] = ()  # of `data` at that time, the original one first; 0.3.0 stored none
+    lacks: str = ""  # in words, the writes that it does not have
+    app: str = ""  # whose data it is, if not that of the restored application
 
 
 def is_former(name: str) -> bool:
@@ -31,14 +36,22 @@ def is_former(name: str) -> bool:
     return re.fullmatch(r"(before|failed)-[0-9]{8}-[0-9]{6}", name) is not None
 
 
-async def find(console: Console, app: str, name: str) -> Origin:
-    """Return what has this name, or else the newest backup with data. Raise ConsoleError."""
+def way_back(app: str, host: str) -> str:
+    """Return the command that returns to the folder on a host that the application has left."""
+    return f"utopia data restore {LEFT} --to {host} -a {app}"
+
+
+async def find(console: Console, app: str, name: str, host: str = "") -> Origin:
+    """Return what has this name, or else the newest backup with data. `host`: that of LEFT. Raise ConsoleError."""
+    if name == LEFT:
+        return _left(app, host, await listing.folders(console, [app], host))
     if is_former(name):
         return _former(app, name, await listing.folders(console, [app]))
-    return _backup(app, name, await backups.listed(console.settings, app))
+    return of_backup(app, name, await backups.listed(console.settings, app))
 
 
-def _backup(app: str, name: str, found: list[Json]) -> Origin:
+def of_backup(app: str, name: str, found: list[Json]) -> Origin:
+    """Return the listed backup with this name, or else the newest with data. Raise ConsoleError."""
     chosen = next((each for each in found if each["name"] == name or not (name or each.get("problem"))), None)
     if chosen is None or chosen.get("problem"):
         raise unchanged(
@@ -61,13 +74,29 @@ def _backup(app: str, name: str, found: list[Json]) -> Origin:
         sha256=chosen["sha256"],
         warnings=tuple(warnings),
         paths=tuple(chosen.get("paths", ())),
+        lacks=f"the writes since the backup of {_times.text(int(chosen['at']))}",
     )
+
+
+def _left(app: str, host: str, found: Json) -> Origin:
+    left = [each for each in found["folders"] if each["state"] == claims.LEFT]
+    if not (left and host):
+        raise unchanged(
+            f"found no folder that {app} has left behind on {host}" if host else f"{LEFT} needs the host of the folder",
+            503 if host and found["unanswered"] else 404,
+            *(f"add --to {each['host']}" for each in left),
+            f"utopia data list -a {app}",
+            lines=[f"{each['host']}: {each['reason']}" for each in found["unanswered"]],
+        )
+    text, lacks = f"the folder that was left behind on {host}", f"the writes since {app} left {host}"
+    return Origin(name=LEFT, bytes=left[0]["bytes"], text=text, host=host, lacks=lacks)
 
 
 def _former(app: str, name: str, found: Json) -> Origin:
     for each in found["former"]:
         if each["name"] == name and each["state"] == listing.FORMER:
-            return Origin(name=name, bytes=each["bytes"], text=f"{name} on {each['host']}", host=each["host"])
+            text, lacks = f"{name} on {each['host']}", f"the writes since {name} was in use"
+            return Origin(name=name, bytes=each["bytes"], text=text, host=each["host"], lacks=lacks)
     raise unchanged(
         f"found no former folder {name} of {app}",
         503 if found["unanswered"] else 404,

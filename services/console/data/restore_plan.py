@@ -6,7 +6,17 @@ import asyncio
 from dataclasses import replace
 
 from services.console.config import state as config_state
-from services.console.data import agents, backups, move_plan, move_state, move_target, restore_origin, room
+from services.console.data import (
+    _restore_beside,
+    _saved_states,
+    agents,
+    backups,
+    move_plan,
+    move_state,
+    move_target,
+    restore_origin,
+    room,
+)
 from services.console.data.move_target import Offer
 from services.console.data.restore_origin import Origin
 from services.console.data.transfer import Hosts
@@ -24,6 +34,7 @@ from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import data
 from services.console.rules.finding import Finding, refuse
+from utopia.databases import server
 from utopia.sizes import byte_size
 
 # An older console takes an unknown step for the end of a rollback. It then reports this, and restores nothing.
@@ -36,9 +47,10 @@ async def start(console: Console, app: str, request: Request, by: str) -> reques
     first = None
     if origin:
         state = move_state.State(bytes=origin.bytes, backup=origin.name, sha256=origin.sha256, origin=origin.host)
+        state = replace(state, copy_of=origin.app, lacks=origin.lacks)
         first = Journal(id="", step=move_state.PREPARING, failure=_TOO_OLD, move=state.changed())
         # Each version of `utopia releases` shows the reason.
-        request = replace(request, why=request.why or f"restore of {origin.name}")
+        request = replace(request, why=request.why or f"restore of {origin.name}{request.of and ' of '}{request.of}")
     return await requests.launch(console, made, request, by, first)
 
 
@@ -49,10 +61,12 @@ async def make(console: Console, app: str, request: Request) -> Plan:
 
 async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Origin | None]:
     request.check()
-    if not restore_origin.is_former(request.backup):
+    if not _saved_states.is_folder(request.backup):
         backups.service(console.settings)
     facts = await gather(console, app)
     from_processes.refuse_worker(facts)
+    if request.of:
+        return await _restore_beside.make(console, facts, request)
     if facts.running:  # clients show it, and can wait for it
         return Plan(facts=facts, draft=Draft(title="restore"), capacity=plan.UNKNOWN), None
     if request.base is not None and request.base != facts.base:
@@ -60,12 +74,13 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     before = draft.live_spec(facts)
     await move_plan.check(console, facts, before, "add `data` to utopia.yaml, and deploy it before the restore")
     origin, offers, images = await asyncio.gather(
-        restore_origin.find(console, app, request.backup),
-        _offers(console, facts, before, request.to),
+        _saved_states.chosen(console, app, before.application, request),
+        _offers(console, facts, before, request),
         registries.look_up(console.settings, {before.application.image}),
     )
     target = _target(facts, offers, origin.bytes or 0, request.to)
     spec = data_paths.restored(replace(before, host=target), origin.paths)
+    spec = replace(spec, application=_saved_states.patient(spec.application, origin))
     findings = move_plan.findings(before, spec, request.do, images)
     findings += data.fits_backup(spec, origin.paths, origin.name)
     refuse(findings)
@@ -77,9 +92,10 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     return Plan(facts=facts, draft=drafted, capacity=plan.UNKNOWN, warnings=findings, move=move), origin
 
 
-async def _offers(console: Console, facts: Facts, spec: Spec, wanted: str) -> list[Offer]:
+async def _offers(console: Console, facts: Facts, spec: Spec, request: Request) -> list[Offer]:
     """Return the hosts to choose from. Only a person gives up a host that is still part of the platform."""
     source, (known, _) = facts.data_host, agents.access(console.settings, "the data folders")
+    wanted = request.to
     if wanted not in ("", source) or source not in known:
         return await move_target.offers(console, spec, "" if wanted else source, wanted, replaces=True)
     own, (others, _) = await asyncio.gather(
@@ -88,6 +104,9 @@ async def _offers(console: Console, facts: Facts, spec: Spec, wanted: str) -> li
     )
     if own.obstacle:
         steps = [f"add --to {host}    restores onto this host instead" for host in others[:3]]
+        if server.of(spec.application) and not (request.at or request.backup):
+            command = f"utopia database restore {facts.app} --at latest --to"
+            steps = [f"{command} {host}    restores its newest saved state there" for host in others[:3]]
         raise unchanged(
             f"{source}, the host of {facts.app}, cannot take the restored data",
             503,
@@ -124,4 +143,7 @@ def _lines(facts: Facts, spec: Spec, origin: Origin, target: Offer) -> list[Chan
         lines.append(Change("note", f"{facts.app} leaves {source}; its folder stays there until you remove it"))
     if target.has_data:
         lines.append(Change("note", f"the present folder on {target.host} is set aside until you remove it"))
+    if target.has_data or target.host != source:
+        undo = f"`{restore_origin.way_back(facts.app, source)}`" if target.host != source else "the undo at the end"
+        lines.append(Change("set aside", f"{origin.lacks}; {undo} brings them back"))
     return lines

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from services.console.errors import unchanged
 from services.console.records.actions import KINDS, HasKind
+from utopia.databases import _times
 from utopia.definition.previews import name_of
 from utopia.definition.processes import MAIN
 from utopia.definition.values import MOST_INSTANCES, is_image
@@ -45,6 +46,10 @@ class Request(HasKind):
     to: str = ""
     # restore: the name of a backup or of a former folder; without it: the newest backup
     backup: str = ""
+    # restore of a database, instead of `backup`: a time such as 2026-01-31T13:05:09Z, or `latest`
+    at: str = ""
+    # restore into a new database: the name of the team's database whose saved data it gets
+    of: str = ""
     # deploy: the content of each source in `files` of utopia.yaml, in base64
     files: dict[str, str] = field(default_factory=dict, repr=False)
     # deploy and remove: the applications (TEAM/NAME) that the client deploys or removes together with this one
@@ -72,8 +77,8 @@ class Request(HasKind):
             problem = "process: expected the name of a process, for scale or restart"
         elif self.to and (not self.kind.moves_data or not _HOST.fullmatch(self.to)):
             problem = "to: expected the name of a host, for move or restore"
-        elif self.backup and (not self.kind.restores or not _BACKUP.fullmatch(self.backup)):
-            problem = "backup: expected a name from `utopia data backups`, such as 20261226-084015, for restore"
+        elif wrong := self._wrong_origin():
+            problem = wrong
         elif self.kind.reads_file and not self.file:
             problem = "file: is missing"
         elif self.preview and (not self.kind.reads_file or self.preview != name_of(self.preview)):
@@ -86,3 +91,12 @@ class Request(HasKind):
             problem = f"instances: expected 0 to {MOST_INSTANCES}, found {self.instances}"
         if problem:
             raise unchanged("the request is invalid", 400, lines=[problem])
+
+    def _wrong_origin(self) -> str:
+        if self.backup and (not self.kind.restores or not _BACKUP.fullmatch(self.backup)):
+            return "backup: expected a name from `utopia data backups`, such as 20261226-084015, for restore"
+        if self.at and (not self.kind.restores or self.backup or not _times.is_word(self.at)):
+            return "at: expected a time such as 2026-01-31T13:05:09Z, or latest, for restore without `backup`"
+        if self.of and (not self.kind.restores or not is_label(self.of)):
+            return "of: expected the name of a database without its team, for restore"
+        return ""

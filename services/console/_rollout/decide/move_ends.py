@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from services.console._rollout.decide.move import moment
 from services.console.data.move_state import State
+from services.console.data.restore_origin import way_back
 from services.console.errors import Exit
 from services.console.records import documents
 from services.console.records.documents import Job, Json
@@ -22,9 +23,17 @@ def done(job: Job, state: State, now: float) -> Json:
             f"The old copy stays until you remove it: {_removal(job)} --host {job.source}",
         ]
         return {**end, "text": "\n".join(lines)}
+    if state.copy_of:
+        text = (
+            f"{job.app} runs on {job.target} with the data of {state.backup}. Only {state.copy_of} has {state.lacks}."
+        )
+        return {**end, "text": text, "undo": "", "backup": state.backup, "former": "", "of": state.copy_of}
     lines = [f"{job.app} has the data of {state.backup} on {job.target}, with release {job.release}{outage}."]
     undo = f"utopia data restore {state.kept} -a {job.app}" if state.kept and job.source == job.target else ""
+    if state.lacks and (undo or job.source != job.target):
+        lines.append(f"Set aside: {state.lacks}. The undo brings them back while {job.source} has their folder.")
     if job.source != job.target:
+        undo = way_back(job.app, job.source)
         lines.append(f"The old folder stays until you remove it: {_removal(job)} --host {job.source}")
     if state.kept:
         lines.append(f"The replaced folder stays until you remove it: {_removal(job)} --former {state.kept}")

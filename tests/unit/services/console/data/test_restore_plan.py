@@ -34,7 +34,7 @@ def served(tmp_path_factory):
     keys = tmp_path_factory.mktemp("hosts")
     with two_data_hosts.running(keys, "agent-1", "agent-2") as found, scripted_backups.running(keys) as backups:
         backups.add(OLDER, b"older", changed=2)
-        backups.add(NEWER, b"newer")
+        backups.add(NEWER, b"newer", at=1798156800)
         backups.entries.insert(0, {"name": FAILED, "at": 0, "problem": "the command failed", "output": ["no login"]})
         yield *found, backups
 
@@ -97,6 +97,7 @@ def test_the_newest_backup_with_data_goes_to_the_same_host(planning):
     assert lines(document)[1:] == [
         "downtime: shop/cart restarts after the copy is verified",
         "note: the present folder on agent-1 is set aside until you remove it",
+        "set aside: the writes since the backup of 2026-12-25 00:00:00 UTC; the undo at the end brings them back",
         "warning: 1 newer backup failed; see `utopia data backups`",
     ]
     assert lines(plan(planning, backup=OLDER))[-1].startswith("warning: 2 files changed during this backup")

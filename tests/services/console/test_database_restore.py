@@ -1,0 +1,155 @@
+"""`utopia database restore` with the real console, scheduler, agents, backup service and restic.
+
+Containers are simulated, so the tests write the files of each database.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+from harness.free_ports import free_port
+from labs import backup_data
+from labs.backup_site import Site
+from labs.console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleLab, Program, failing
+from real_servers import data_agent
+
+from bootstrap.state.certificates import Authority
+from utopia.cli._deployment import Deployment
+from utopia.databases.server import Server
+from utopia.errors import Exit
+
+pytestmark = pytest.mark.nightly
+HOSTS = ("agent-01", "agent-02")
+
+
+@pytest.fixture(scope="module")
+def lab(tmp_path_factory):
+    keys, folder, port = tmp_path_factory.mktemp("keys"), tmp_path_factory.mktemp("restores"), free_port()
+    with backup_data.running(keys) as platform:
+        hosts, config = dict(zip(HOSTS, platform.agents.values(), strict=True)), platform.config
+        (keys / "agents").write_text(json.dumps({name: agent.url for name, agent in hosts.items()}))
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("UTOPIA_STATE_DIR", str(keys))
+            (keys / "own").write_bytes(b"".join(Authority("test").issue("own", [], [data_agent.CONSOLE, HOST])))
+        settings = dict.fromkeys(("certificate", "key"), str(keys / "own"))
+        settings |= {"agents": config["agents"], "backup": {"urls": [f"https://{HOST}:{port}"], "ca": config["ca"]}}
+        lab = ConsoleLab(folder, agents=2, consoles=1)
+        lab._settings = settings  # `agents` has another meaning as an argument
+        with lab:
+            (folder / "tls").write_bytes((keys / "ca").read_bytes())  # the client trusts this file
+            login = {"login_file": str(folder / "login")}
+            config |= Site(keys / "site", bind=f"{HOST}:{port}", **login).document
+            config["scheduler"] = {"urls": [f"http://{HOST}:{lab.scheduler.port}"], **login}
+            lab.hosts, lab.platform = hosts, platform
+            lab.backups = Program(folder, "services.backup", "backup", port, config)
+            lab.backups.start()
+            try:
+                yield lab
+            finally:
+                lab.backups.end()
+
+
+class Database:
+    def __init__(self, lab, utopia, app):
+        self.lab, self.utopia, self.app = lab, utopia, app
+
+    def deploy(self, engine, version, tag=""):
+        team, name = self.app.split("/")
+        file = Server(team=team, name=name, engine=engine, version=version, memory=256).file()
+        client = self.lab.client()
+        started = client.deploy(self.app, file, image=f"example/{engine}:{tag or version}")
+        assert client.follow(self.app, started["release"])[1]["status"] == 0
+
+    @property
+    def host(self):
+        (task,) = self.lab.marathon(f"/v2/apps/{self.app}?embed=app.tasks")["app"]["tasks"]
+        return task["host"]
+
+    @property
+    def file(self):
+        return self.lab.hosts[self.host].root / self.app / "file"
+
+    def back_up(self):
+        """Save the content `x`, without the command that a running server needs. Then write `later`."""
+        self.lab.hosts[self.host].store(self.app)
+        self.utopia(f"scale 0 -a {self.app}")
+        self.backup = re.search(r"Backup (\S+) of", self.utopia(f"database backup {self.app}"))[1]
+        self.utopia(f"scale 1 -a {self.app}")
+        self.file.write_text("later")
+
+    def restore(self, words, status=0):
+        return " ".join(self.utopia(f"database restore {self.app} {words}", status).split())
+
+
+@pytest.fixture
+def redis(lab, utopia, app):
+    lab.mesos.behaviour = HEALTHY
+    made = Database(lab, utopia, app)
+    made.deploy("redis", "7.0")
+    made.back_up()
+    return made
+
+
+def undo_of(shown):
+    return re.search(r"undo: utopia (.*? -a \S+)", shown)[1] + " --yes"
+
+
+@pytest.mark.parametrize("moves", [False, True])
+def test_undo_returns_the_writes(redis, utopia, moves):
+    home = redis.host
+    target = next(each for each in HOSTS if (each != home) == moves)
+    shown = redis.restore(f"--at latest --to {target} --yes")
+    assert len(re.findall(r"(?i)set aside:? the writes since the backup of", shown)) == 2
+    assert (redis.host, redis.file.read_text()) == (target, "x")
+    redis.file.write_text("after the restore")
+    shown = utopia(undo_of(shown))
+    assert (redis.host, redis.file.read_text()) == (home, "later")
+    utopia(undo_of(shown))
+    assert (redis.host, redis.file.read_text()) == (target, "after the restore")
+
+
+def test_a_new_database_is_finished_by_the_same_command_and_never_overwritten(lab, redis, utopia, monkeypatch):
+    def interrupt(*_, **__):
+        raise KeyboardInterrupt
+
+    new = Database(lab, utopia, f"{redis.app}-copy")
+    words = f"--backup {redis.backup} --into {new.app}"
+    assert "is created, with its own password" in redis.restore(f"{words} --plan")
+    assert new.app not in utopia("database list")
+    with monkeypatch.context() as patch:
+        patch.setattr(Deployment, "start", interrupt)
+        redis.restore(f"{words} --yes", Exit.INTERRUPTED)
+    assert lab.marathon(f"/v2/apps/{new.app}")["app"]["instances"] == 0
+    lab.mesos.behaviour = failing("TASK_FAILED", MISSING_IMAGE)
+    redis.restore(f"{words} --yes", Exit.ROLLED_BACK)
+    lab.mesos.behaviour = HEALTHY
+    with monkeypatch.context() as patch:
+        patch.setattr(Deployment, "followed", interrupt)
+        redis.restore(f"{words} --yes", Exit.INTERRUPTED)
+    assert f"utopia database connect {new.app}" in redis.restore(f"{words} --yes")
+    assert (new.file.read_text(), redis.file.read_text()) == ("x", "later")
+
+    new.file.write_text("its own")
+    assert "Nothing to change" in redis.restore(f"{words} --yes")
+    assert "overwrites none" in redis.restore(f"--at latest --into {new.app} --yes", Exit.INVALID)
+    assert "overwrites none" in new.restore(f"--into {redis.app} --yes", Exit.INVALID)
+    assert (new.file.read_text(), redis.file.read_text()) == ("its own", "later")
+    utopia(f"database remove {new.app} --yes")
+    redis.restore(f"--at latest --into {new.app} --yes")
+    assert new.file.read_text() == "x"
+
+
+def test_a_new_database_needs_the_right_and_the_quota(lab, redis, utopia):
+    request = {"do": "restore", "of": redis.app.partition("/")[2]}
+    for route in ("plan", "deployments"):
+        with pytest.raises(AnswerError, match="HTTP 403"):
+            lab.client(name="dev9", team="blog").ask("POST", f"/v1/apps/shop/second/{route}", request)
+    operator = lab.client(name="ops", operator=True)
+    operator.ask("POST", "/v1/rules", {"text": "team-quota: {teams: {shop: {instances: 1}}}"})
+    try:
+        assert "quota" in redis.restore("--into second --yes", Exit.INVALID)
+        assert "shop/second" not in utopia("database list")
+    finally:
+        operator.ask("POST", "/v1/rules", {"text": "owner-named: off"})
