@@ -82,6 +82,10 @@ body deployments.only: "For `rollback`: `image` keeps the present settings."
 body deployments.instances: "For `scale`: the new number. Default: that in `utopia.yaml`"
 body deployments.process: "For `scale` and `restart`: one process. Default: scale the main one; restart all"
 body deployments.to: "For `move` and `restore`: the host. Default: chosen by the console"
+body deployments.at: For the restore of a database, a time such as `2026-01-31T13:05:09Z`, or `latest`.
+body deployments.of: >-
+  For a restore into a new database, the name of the team's database whose saved data it gets. First start the
+  request that the plan has in `databases`.
 body deployments.backup: "For `restore`: a backup, or a former folder. Default: the newest backup"
 body people.name: The name of the account.
 body people.teams: The person's teams.

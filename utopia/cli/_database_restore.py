@@ -48,8 +48,8 @@ def run(args: argparse.Namespace, screen: Screen, console: Console, row: Json) -
 
 
 def _time(given: str, screen: Screen) -> str:
-    if given == _times.LATEST:
-        return given
+    if given in (_times.LATEST, "newest"):  # the word of `bootstrap restore`
+        return _times.LATEST
     try:
         at, is_local = _times.parse(given, time.time())
     except ValueError as error:

@@ -28,6 +28,8 @@ async def of(console: Console, app: Application) -> Json | None:
         return None
     if not console.settings.has_backups:
         return _report("unsaved", f"all data, because {console.settings.environment} has no destination for backups")
+    if app.preview:
+        return _report("unsaved", "all data, because backups of the platform leave previews out")
     try:
         async with asyncio.timeout(_SECONDS):
             found = await console.shared.get(("archive", app.id), partial(backups.archive, console.settings, app.id))
@@ -36,7 +38,7 @@ async def of(console: Console, app: Application) -> Json | None:
     if found is None:
         return _report("unknown", f"the writes since the newest of `utopia database backups {app.id}`")
     if found["saved"] is None:
-        return _report("unsaved", f"all data, because it has no backup yet; run `utopia database backup {app.id}`")
+        return _report("unsaved", f"all data, because no backup of it is known; run `utopia database backup {app.id}`")
     seconds = max(0, int(found["lag"] if found["state"] == "archiving" else time.time() - found["saved"]))
     text = f"{duration(seconds)} of writes; the newest saved state is of {_times.text(int(found['saved']))}"
     public = {**found, "problem": found["problem"] and f"see `utopia database backups {app.id}`"}  # for all teams
