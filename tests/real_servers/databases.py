@@ -35,10 +35,11 @@ class Database:
         self.server = replace(self.server, **settings)
 
     @contextmanager
-    def running(self, version=None, password="first-password"):
+    def running(self, version=None, password="first-password", mark=""):
         """The end of the block kills the container."""
         wanted = replace(self.server, version=version or self.old)
         app = definition.read(wanted.file(), "", "")
+        app = replace(app, config={**app.config, "UTOPIA_UPGRADE": mark})
         options = local.options(app, {"PASSWORD": password.encode()})
         with container.started(image(self.engine, _tags.of(wanted, self.old)), options) as self.now:
             try:

@@ -96,6 +96,23 @@ def test_an_upgrade_keeps_the_old_data(database):
         assert database.rows() == [TEXT, "new"]
 
 
+def test_the_undo_of_a_rollback_returns_to_the_newer_rows(database):
+    for version, mark, expected in (
+        (database.old, "", ["first"]),
+        (database.new, "2", ["first", "A"]),
+        (database.old, "", ["first", "B"]),
+        (database.new, "2", ["first", "A", "C"]),
+        (database.old, "", ["first", "B", "D"]),
+        (database.new, "6", ["first", "B", "D", "E"]),
+    ):
+        with database.running(version, mark=mark) as running:
+            database.add(expected[-1])
+            assert database.rows() == expected
+            listed = database.exec("database", "list").decode()
+            assert listed.count("set aside") == (expected[-1] in "BCDE"), listed
+            running.stop(120)
+
+
 def test_a_backup_from_before_the_upgrade_is_converted(database):
     with database.running():
         database.add(TEXT)

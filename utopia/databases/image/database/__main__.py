@@ -9,7 +9,7 @@ import signal
 import sys
 from pathlib import Path
 
-from . import _importing, serving
+from . import _importing, _upgrades, serving
 from .engine import Engine, FailedError
 from .folders import Folders, delete, version_of
 from .mariadb import MariaDB
@@ -24,7 +24,7 @@ def _main(words: list[str]) -> None:
     engine, folders = _engine(), Folders(Path("/data"))
     match words:
         case ["serve"]:
-            serving.serve(engine, folders)
+            serving.serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", ""))
         case ["connect", *more]:
             client = engine.client()
             os.execvp(client[0], (*client, *more))  # noqa: S606 - no shell is wanted
@@ -44,7 +44,7 @@ def _main(words: list[str]) -> None:
                 _backup(engine, folders)
         case ["list"]:
             for folder in folders.kept():
-                print(folder.name, "in use" if folder in folders.history()[-1:] else "former")
+                print(folder.name, _upgrades.state(folders, folder))
         case ["use", name]:
             with folders.locked("change"):
                 _use(engine, folders, _former(folders, name))
@@ -73,7 +73,8 @@ def _engine() -> Engine:
 def _use(engine: Engine, folders: Folders, folder: Path) -> None:
     """Switch to a folder, and print the name of the former one."""
     if version_of(folder) != engine.version:
-        raise FailedError(f"{folder.name} is not of version {engine.version}; `utopia rollback N` undoes an upgrade")
+        advice = "only a rollback changes the version, and `utopia releases` shows the release of each"
+        raise FailedError(f"{folder.name} is not of version {engine.version}; {advice}")
     former = folders.history()[-1]
     serving.switch(folder)
     print(former.name)

@@ -9,6 +9,7 @@ import subprocess
 from contextlib import suppress
 from pathlib import Path
 
+from . import _upgrades
 from .engine import LIVE, Engine, FailedError, ending
 from .folders import Folders, version_of
 
@@ -16,16 +17,17 @@ _CONTROL = LIVE / "control"
 _DONE = "done"
 
 
-def serve(engine: Engine, folders: Folders) -> None:
+def serve(engine: Engine, folders: Folders, mark: str = "") -> None:
     """Run until a signal comes. Raise FailedError if the server exits."""
     with folders.locked("server"), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
-        folder = chosen(engine, folders)
+        folder = chosen(engine, folders, mark)
         if folders.history()[-1:] != [folder]:
             folders.use(folder)
         _CONTROL.unlink(missing_ok=True)
         control.bind(str(_CONTROL))
         client, answer = b"", ""
         while True:
+            _upgrades.note_use(folders, folders.history()[-1], mark)
             with engine.running(folders.history()[-1], LIVE) as server:
                 if client:
                     with suppress(ConnectionRefusedError):  # it has left
@@ -43,17 +45,23 @@ def switch(folder: Path) -> None:
             raise FailedError(answer)
 
 
-def chosen(engine: Engine, folders: Folders) -> Path:
+def chosen(engine: Engine, folders: Folders, mark: str = "") -> Path:
     """Return the folder for this version. Create it at the first start, and from the data of an older version."""
     history = folders.history()
     if not history:
         return _first(engine, folders)
     last = version_of(history[-1])
     if _numbers(last) < _numbers(engine.version):
+        if (known := _upgrades.folder_of(folders, mark)) and version_of(known) == engine.version:
+            _upgrades.note_use(folders, history[-1])  # the program of release 0.4.0 may have run on it
+            print(f"Returning to {known.name}. Changes since the rollback stay in {history[-1].name}.", flush=True)
+            return known
         print(f"Upgrading from {last} to {engine.version}. The old data stays as {history[-1].name}.", flush=True)
         with folders.unfinished() as new:
             engine.upgrade(history[-1], last, new)
-            return folders.finish(new, engine.version)
+            converted = folders.finish(new, engine.version)
+        _upgrades.note_copy(folders, history[-1], converted)
+        return converted
     own = [each for each in history if version_of(each) == engine.version]
     if not own or not own[-1].is_dir():
         raise FailedError(f"there is no data of version {engine.version}; the last start was on {history[-1].name}")
