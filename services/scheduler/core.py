@@ -215,6 +215,14 @@ def assemble(
         maximum=settings.max_running_deployments,
         unlocked=engine.supervisor.look_at,
     )
+
+    def definitions(app_id: str) -> list[App]:
+        running = map(deployments.get, deployments.for_app(app_id))
+        changes = (each.plan.changes.apps.get(app_id) for each in running if each)
+        return list(filter(None, (root.apps().get(app_id), *(each.before for each in changes if each))))
+
+    if vault is not None:
+        vault.definitions = definitions
     mover = Mover(
         engine.drains, parts, apps=root.apps, deploying=deployments.is_locked, released=engine.supervisor.look_at
     )

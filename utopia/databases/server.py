@@ -10,9 +10,9 @@ from utopia.definition import Application, file_text
 from utopia.definition._database_options import EXTENSIONS, lacking
 from utopia.definition.application import Database
 from utopia.definition.databases import ENGINES, PASSWORD
+from utopia.definition.labels import DATABASE as _LABEL
 
 SHARED = "base"  # the team whose images all teams may use
-_LABEL = "utopia-database"  # marks the application, as ENGINE:VERSION
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -17,6 +17,7 @@ CANARY = "UTOPIA_CANARY"  # the percentage of the requests to TEAM/NAME that TEA
 CANARY_HOST = "UTOPIA_CANARY_HOST"  # host names, separated by blanks, that lead only to the canary
 PREVIEW = "UTOPIA_PREVIEW"  # its name. Such containers are confined, also in an open environment
 PREVIEW_PORT = "UTOPIA_PREVIEW_PORT"  # the parent's `tcp` port, which callers still dial
+DATABASE = "utopia-database"  # ENGINE:VERSION. Its users get the revision of its password that it has itself
 SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
 AUTOSCALE = "UTOPIA_AUTOSCALE"  # only for the console, which finds the processes with `autoscale` by it
 

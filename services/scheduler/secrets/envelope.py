@@ -80,7 +80,9 @@ def _values(vault: Vault, app: App) -> dict[str, bytes]:
     """Return the values by their names in the definition."""
     if foreign := sorted(source for source in app.secrets.values() if not is_of_team(source, app.id)):
         raise SecretError(f"{app.id} may not use secrets of another team: {', '.join(foreign)}")
-    found = vault.values(set(app.secrets.values()), revisions.named(app))
+    owners = {source.rpartition("/")[0] for source in app.secrets.values()} - {app.id}
+    accepted = revisions.accepted(each for owner in owners for each in vault.definitions(owner))
+    found = vault.values(set(app.secrets.values()), accepted | revisions.named(app))
     values = {name: found[source] for name, source in app.secrets.items()}
     size = sum(len(values[name]) for name in (*app.secret_variables.values(), *app.secret_files.values()))
     if size > MOST_SEALED:

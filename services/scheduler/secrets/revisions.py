@@ -13,7 +13,7 @@ import orjson
 from services.common import secret_revisions
 from services.scheduler.definitions.app import App
 from services.scheduler.secrets.store import Entries, Entry
-from utopia.definition.labels import PROCESS
+from utopia.definition.labels import DATABASE, PROCESS
 
 MOST_FORMER = 10  # values of one secret, unless more are in use
 MOST_STORED = 900_000  # bytes of an application's node; ZooKeeper accepts a little less than 1 MiB
@@ -50,6 +50,12 @@ def named(app: App) -> dict[str, int]:
     return {source: given[name] for source in own if (name := source.rpartition("/")[2]) in given}
 
 
+def accepted(owners: Iterable[App]) -> dict[str, int]:
+    """Return the revisions for the users of databases, by source. A new one counts when its deployment has ended."""
+    found = (each for app in owners if DATABASE in app.labels for each in named(app).items())
+    return dict(sorted(found, reverse=True))  # the oldest revision stays
+
+
 def in_use(app_id: str, entries: Entries, apps: Iterable[App]) -> dict[str, str]:
     """Return a user for the key of each value that a definition asks for."""
     return {
@@ -64,9 +70,11 @@ def in_use(app_id: str, entries: Entries, apps: Iterable[App]) -> dict[str, str]
 def followers(app_id: str, apps: Iterable[App]) -> dict[str, list[str]]:
     """Return for each secret the applications whose new instances always get its newest value."""
     found: dict[str, list[str]] = {}
+    apps = list(apps)
+    held = accepted(app for app in apps if app.id == app_id)
     for app in apps:
         if sources := {each for each in app.secrets.values() if each.rpartition("/")[0] == app_id}:
-            for source in sources - named(app).keys():
+            for source in sources - named(app).keys() - held.keys():
                 found.setdefault(source.rpartition("/")[2], []).append(app.id)
     return found
 

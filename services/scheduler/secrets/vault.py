@@ -40,6 +40,8 @@ class Vault:
         self._key_file = key_file
         self._entries: dict[str, Entries] = {}
         self._order = asyncio.Lock()
+        # Returns the definition of an application, and that to which its deployment may return.
+        self.definitions: Callable[[str], Iterable[App]] = lambda _: ()
 
     async def load(self) -> None:
         """Read what earlier leaders stored. This needs no key."""
