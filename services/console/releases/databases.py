@@ -16,7 +16,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import FAILED, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import _database_images, _database_limits, _earlier
+from services.console.releases import _database_images, _database_limits, _earlier, _preview_databases
 from services.console.rules import house
 from services.console.rules.finding import Finding
 from utopia import definition
@@ -86,7 +86,9 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
         return
     # base/debian has the release of the nodes, and a mirror may have no other.
     release = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
-    new = old.sized(wanted) if old else server.new(app, wanted, release)
+    parent = await _preview_databases.parent(console, app, wanted)
+    new = old.sized(wanted) if old else _preview_databases.new(app, wanted, release, parent)
+    found.findings.extend(_preview_databases.differences(new, parent))
     if not (reason := _reason(facts, old, new)):
         if (state := databases.state(facts)) != "healthy":
             what = f"the database {facts.app} is {state}; see `utopia status -a {facts.app}`"
