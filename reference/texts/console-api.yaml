@@ -186,6 +186,7 @@ GET /v1/calls: >-
   The environment's `mode`, the `silent` hosts, the `calls` in `uses`, and the `refused` ones, each with `text` and `next`.
 PUT /v1/sets/{set}: >-
   The last line is the accepted set, as with `GET`, or `{"error"}`. Without either, repeat the request.
+  The console adds the databases of the members. With `password: TEAM/NAME`, it restarts that database and its users.
 GET /v1/sets/{set}: >-
   Lines of `{"id", "by", "at", "waiting", "stopped_by", "end": {"status", "error"}, "members": [{"app", "do", "user",
   "result", "started", "release", "id"}]}`. A database has its application as `user`. The result is `not started`,

@@ -36,11 +36,12 @@ def run(screen: Screen, console: Console, row: Json, source: str, *, asks: bool)
         screen.lines(_report(content))
     former = _switch(screen, console, app, content.pop("folder"), question if asks else "") if reports else answer
     screen.json({"app": app, "former": former, **content})
-    screen.line(f"{app} has the imported data. Its former data is kept.")
+    screen.line(f"{app} has the imported data. All earlier writes are set aside in {former}.")
+    screen.line("The undo brings them back. It prints the folder that then keeps what is written from now on.")
     screen.line(f"undo: utopia exec -a {app} -- database use {former}")
     steps = [
         f"utopia database connect {app}    check the data",
-        f"utopia exec -a {app} -- database delete {former}    then delete the former data for good",
+        f"utopia exec -a {app} -- database delete {former}    then delete those writes for good",
     ]
     screen.lines(layout.steps("next: ", steps))
 

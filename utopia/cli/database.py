@@ -17,7 +17,7 @@ from utopia.screen.output import Screen
 if TYPE_CHECKING:
     from utopia.console.client import Console
 
-HELP = "List, open, back up, restore, export, import, upgrade or delete databases"
+HELP = "List, open, back up, restore, export, import, upgrade, move or delete databases"
 
 Json = dict[str, Any]
 
@@ -34,6 +34,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "export": (_export, "write a consistent dump"),
         "import": (_import, "replace the data by a dump, and keep the former data"),
         "upgrade": (_upgrade, "change to a newer version, and keep the old data"),
+        "password": (_password, "change the password, and restart all applications that use it"),
+        "move": (_move, "stop it, copy its data to another host, and start it there"),
         "remove": (_remove, "delete a database that no application uses, with its data"),
         "build": (_build, "for operators: build an image for all teams"),
     }
@@ -42,11 +44,11 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for name, each in of.items():
         common(each, below=True)
         each.set_defaults(action=known[name][0])
-    for name in ("connect", "backup", "backups", "restore", "accept", "export", "import", "upgrade"):
+    for name in known.keys() - {"list", "remove", "build"}:
         text = "its name, TEAM/NAME or variable; default: the application's only one"
         of[name].add_argument("name", nargs="?", metavar="NAME", help=text)
     of["remove"].add_argument("name", metavar="NAME", help="its name, or TEAM/NAME")
-    for name in ("restore", "accept", "import", "upgrade", "remove"):
+    for name in ("restore", "accept", "import", "upgrade", "password", "move", "remove"):
         of[name].add_argument("--yes", action="store_true", help="do not ask")
     of["connect"].set_defaults(command=())
     of["restore"].add_argument("--backup", default="", metavar="BACKUP", help="default: the newest")
@@ -62,6 +64,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     of["upgrade"].add_argument("--to", default="", metavar="VERSION", help=text)
     of["upgrade"].add_argument("--patience", type=duration, default=3600, metavar="1h", help="undo it after this time")
     wait_option(of["upgrade"])
+    of["move"].add_argument("--to", default="", metavar="HOST", help="default: a host with room that is not drained")
+    of["move"].add_argument("--plan", action="store_true", help="only show what would happen")
+    wait_option(of["move"])
     of["build"].add_argument("image", metavar="ENGINE:VERSION", help="such as postgres:15, or postgres:17-from-15")
     of["build"].add_argument("--mirror", default="", metavar="URL", help="of Debian; URL-security must exist, too")
 
@@ -161,6 +166,20 @@ def _upgrade(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     if not 0 < args.patience <= 86400:
         raise UsageError("--patience: expected 1s to 24h")
     return _database_changes.upgrade(args, screen, console, _running(args, screen, console))
+
+
+def _password(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import _database_password
+
+    return _database_password.run(screen, console, _running(args, screen, console), asks=not args.yes)
+
+
+def _move(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli import data
+
+    _chosen(args, screen, console)
+    args.name = ""
+    return data._move(args, screen)
 
 
 def _remove(args: argparse.Namespace, screen: Screen, console: Console) -> int:

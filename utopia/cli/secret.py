@@ -203,7 +203,10 @@ def _report(
         screen.warn(f"new instances of {', '.join(followers)} get it at once, without a release or a watch")
     for text in after.get("reminders", ()):
         screen.warn(text)
-    if any(map(_is_behind, rows)):
+    if after.get("database") and any(map(_is_behind, rows)):
+        screen.line("The database and its users keep the present password for now.")
+        steps.append(f"utopia database password {after['app']}    use it, and restart all users")
+    elif any(map(_is_behind, rows)):
         older, waits = max(each["older"] for each in rows), any(each.get("state") == "waiting" for each in rows)
         text = (
             "It is not live until the next restart or deployment." if waits else "New instances get the new revision."

@@ -11,6 +11,7 @@ from dataclasses import asdict, replace
 import orjson
 
 from services.common.zookeeper.documents import MOST_BYTES
+from services.console._sets import password
 from services.console._sets.wanted import MOST_MEMBERS, Entry, Wanted
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform.context import Console
@@ -27,7 +28,9 @@ from utopia.definition._database_options import by_server
 MOST_OPEN = 100  # of one person or token
 
 
-async def accept(console: Console, name: str, wanted: Wanted, by: str, source: str = "") -> Set:
+async def accept(
+    console: Console, name: str, wanted: Wanted, by: str, source: str = "", *, may_restore: bool = False
+) -> Set:
     """Return the stored set. A repetition returns that of the first request. Raise ConsoleError and AwayError."""
     store, digest = console.store, hashlib.sha256(orjson.dumps([by, wanted])).hexdigest()
     if (found := await record.read(store, name)) is None:
@@ -39,7 +42,9 @@ async def accept(console: Console, name: str, wanted: Wanted, by: str, source: s
         else:
             now, members = time.time(), [member for member, _ in listed]
             new = Set(id=name, by=by, at=now, since=now, members=members, source=source, digest=digest)
-            new = replace(new, wait=wanted.wait, verdict=wanted.verdict)
+            new = replace(
+                new, wait=wanted.wait, verdict=wanted.verdict, password=wanted.password, may_restore=may_restore
+            )
             if await record.create(store, new, {member.id: request for member, request in listed}):
                 return new
             found = await record.read(store, name)
@@ -51,6 +56,8 @@ async def accept(console: Console, name: str, wanted: Wanted, by: str, source: s
 async def _listed(console: Console, wanted: Wanted, by: str) -> list[tuple[Member, Json]]:
     """Return all releases in their order, each with what is stored for it."""
     _check_others(await record.unfinished(console.store), wanted, by)
+    if wanted.password:
+        return await password.listed(console, wanted.password)
     plans = await _plans(console, wanted)
     apps = {app: plan.draft.spec.application for app, plan in plans.items() if plan.draft.spec}
     if lines := [*sets.conflicts(apps, console.settings.domain), *_database_conflicts(apps, plans)]:

@@ -5,10 +5,11 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
+from dataclasses import replace
 
 from services.console import audit
 from services.console._sets import members
-from services.console._sets.decide import Effect, decide
+from services.console._sets.decide import Effect, decide, is_renewing
 from services.console.errors import AwayError
 from services.console.platform import recovery
 from services.console.platform.context import Console
@@ -74,6 +75,9 @@ async def _advance(console: Console, found: Set, revision: int) -> bool:
         await members.stop(console, found)
     if isinstance(after, Effect) or after == found:
         return False
+    if is_renewing(after) and not is_renewing(found):
+        for user in after.pending:  # all are locked out now. One that does not start is tried again in its turn
+            await members.start(console, replace(after, members=[user]))
     if await record.save(console.store, after, revision):
         if after.end:
             audit.record(found.by, "set", f"ended with status {after.end['status']}", set=found.id)

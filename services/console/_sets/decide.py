@@ -60,9 +60,14 @@ def decide(found: Set, seen: Snapshot) -> Set | Effect:
     return _before(found, seen)
 
 
+def is_renewing(found: Set) -> bool:
+    """Return whether a database has its new password. Then the set must go on, or users stay locked out."""
+    return bool(found.password) and found.members[0].result in record.GOOD
+
+
 def _before(found: Set, seen: Snapshot) -> Set | Effect:
     member, error = found.pending[0], seen.refusal
-    if found.stopped_by:
+    if found.stopped_by and not is_renewing(found):
         error = _error(f"{found.stopped_by} has stopped the set; {member.app} was not changed", Exit.ROLLED_BACK)
         return _ended(found, record.NOT_STARTED, error["status"], error)
     if seen.unchanged is not None:
@@ -72,15 +77,15 @@ def _before(found: Set, seen: Snapshot) -> Set | Effect:
             return replace(found, waiting=seen.obstacle)
         what = f"another deployment is in progress{', and the time of --wait is over' if found.wait else ''}"
         error = _error(f"{what}; {member.app} was not changed", Exit.IN_PROGRESS, seen.obstacle)
-    return _ended(found, record.FAILED, error["status"], error) if error else Effect.START
+    return _failed(found, seen, error["status"], error) if error else Effect.START
 
 
 def _running(found: Set, seen: Snapshot) -> Set | Effect:
     if seen.end and seen.end["status"]:
-        return _ended(found, record.FAILED, seen.end["status"])
+        return _failed(found, seen, seen.end["status"])
     if seen.end:
         return _live(found, seen, watched=bool(seen.end.get("watch")))
-    if found.stopped_by:
+    if found.stopped_by and not is_renewing(found):
         return Effect.STOP
     # Later members may need the new release, and a canary can wait for days.
     return _ended(found, record.CONTINUES, Exit.CONTINUES) if seen.paused else found
@@ -99,8 +104,19 @@ def _live(found: Set, seen: Snapshot, *, watched: bool) -> Set:
     if watched and found.verdict:
         return _with(found, result=record.WATCHED)
     done = record.REMOVED if member.kind.removes else record.DEPLOYED
-    found = replace(_with(found, result=done if member.started else record.UNCHANGED), since=seen.now)
-    return found if found.pending else replace(found, end={"status": int(Exit.OK), "error": None})
+    return _next(_with(found, result=done if member.started else record.UNCHANGED), seen)
+
+
+def _failed(found: Set, seen: Snapshot, status: int, error: Json | None = None) -> Set:
+    if not is_renewing(found):
+        return _ended(found, record.FAILED, status, error)
+    failure = found.failure or {"status": int(status), "error": error}
+    return _next(replace(_with(found, result=record.FAILED), failure=failure), seen)
+
+
+def _next(found: Set, seen: Snapshot) -> Set:
+    end = None if found.pending else found.failure or {"status": int(Exit.OK), "error": None}
+    return replace(found, since=seen.now, end=end)
 
 
 def _with(found: Set, **fields: Any) -> Set:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from services.console import audit, defects
+from services.console._sets import password
 from services.console._sets.decide import Snapshot
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform import recovery
@@ -71,7 +72,11 @@ async def start(console: Console, found: Set) -> Snapshot:
     try:
         if (request := await _request(console, found)) is None:
             return Snapshot(now=time.time(), unchanged=0)
-        plan, started = await requests.start(console, member.app, request, found.by, job_id=member.id)
+        if member.app == found.password:
+            await password.store(console, member.app, found.by)
+        plan, started = await requests.start(
+            console, member.app, request, found.by, job_id=member.id, may_restore=found.may_restore
+        )
     except AwayError:
         raise
     except Exception as raised:  # also a defect must end the set

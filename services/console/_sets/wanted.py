@@ -28,10 +28,11 @@ class Entry:
 class Wanted:
     """The names are those of the JSON document. `images`: those that the client has built, by database."""
 
-    members: tuple[Entry, ...]
+    members: tuple[Entry, ...] = ()
     images: dict[str, str] = field(default_factory=dict)
     wait: float = 0.0
     verdict: bool = False
+    password: str = ""  # instead of members: the database that gets a new one
 
     def check(self) -> None:
         """Raise ConsoleError for values that no client may send."""
@@ -39,6 +40,10 @@ class Wanted:
             raise unchanged("the request is invalid", 400, lines=problems)
 
     def _problems(self) -> Iterator[str]:
+        if self.password:
+            if self.members or self.verdict or not all(map(is_label, self.password.partition("/")[::2])):
+                yield "password: expected TEAM/NAME of a database, without members and verdict"
+            return
         if not 0 < len(self.members) <= MOST_MEMBERS or len(self.images) > MOST_MEMBERS:
             yield f"expected 1 to {MOST_MEMBERS} members, and at most as many images"
             return

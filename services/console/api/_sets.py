@@ -7,7 +7,7 @@ from collections.abc import AsyncGenerator
 
 from aiohttp import web
 
-from services.common.accounts.people import PREVIEW, PREVIEWS, TEAM, belongs
+from services.common.accounts.people import PREVIEW, PREVIEWS, TEAM, belongs, may
 from services.console._sets import admission
 from services.console._sets.wanted import MOST_BYTES, Wanted
 from services.console.api import streams
@@ -22,10 +22,12 @@ _LOOK_SECONDS = 2.0  # unless ZooKeeper reports a change
 
 
 async def start(request: web.Request) -> web.StreamResponse:
-    """Check and store an ordered list of deployments or removals. The console adds databases, and conducts it."""
+    """Check and store an ordered list of deployments or removals, or the change of a database's password."""
     wanted = await _wanted(request.clone(client_max_size=MOST_BYTES))
     for each in wanted.members:
         permit(request, PREVIEW if each.request.preview else each.request.do, each.app.partition("/")[0])
+    for action in ("secret", "restart") if wanted.password else ():
+        permit(request, action, wanted.password.partition("/")[0])
     return await streams.send(request, _accepted(request, wanted))  # many plans can outlast an ordinary request
 
 
@@ -37,8 +39,12 @@ async def _wanted(request: web.Request) -> Wanted:
 
 async def _accepted(request: web.Request, wanted: Wanted) -> AsyncGenerator[Json, None]:
     name = request.match_info["set"]
-    with audited(request, "set", set=name, apps=[each.app for each in wanted.members]):
-        found = await admission.accept(request.app[CONSOLE], name, wanted, request[PERSON].name, source(request))
+    apps = [each.app for each in wanted.members] or [wanted.password]
+    may_restore = all(may(request[PERSON], "restore", app.partition("/")[0]) for app in apps)
+    with audited(request, "set", set=name, apps=apps):
+        found = await admission.accept(
+            request.app[CONSOLE], name, wanted, request[PERSON].name, source(request), may_restore=may_restore
+        )
     yield found.document()
 
 

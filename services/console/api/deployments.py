@@ -8,7 +8,7 @@ from functools import partial
 
 from aiohttp import web
 
-from services.common.accounts.people import PREVIEW, belongs
+from services.common.accounts.people import PREVIEW, belongs, may
 from services.common.numbers import whole
 from services.console import audit
 from services.console.api import _scope, private_logs, streams
@@ -66,7 +66,8 @@ async def begin(request: web.Request, app: str, wanted: Request) -> requests.Sta
     person = permit(request, PREVIEW if wanted.preview else wanted.do, app.partition("/")[0])
     record = partial(audit.record, person.name, wanted.do, source=source(request), app=app)
     try:
-        launch = _STARTS.get(wanted.do, requests.start)
+        ordinary = partial(requests.start, may_restore=may(person, "restore", app.partition("/")[0]))
+        launch = _STARTS.get(wanted.do, ordinary)
         plan, started = await launch(request.app[CONSOLE], app, wanted, person.name)
     except ConsoleError as error:
         record(audit.refusal(error), **_details(wanted))

@@ -12,10 +12,12 @@ from services.console.platform.context import Console
 from services.console.records import secret_state
 from services.console.records.actions import kind_of
 from services.console.records.changes import Change
+from services.console.records.documents import LIVE
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec, load
 from services.console.rules.finding import Finding
 from utopia import variables
+from utopia.databases import server
 from utopia.definition import previews
 from utopia.definition.reading_secrets import MOST_SECRETS
 from utopia.suggestions import nearest
@@ -100,7 +102,16 @@ def to_revert(facts: Facts, found: Sequence[secrets.Secret], names: Sequence[str
     problems = [
         f"the newest value of {name} is live" for name, each in known.items() if each.live == each.secret.revision
     ]
-    _refuse(problems, "utopia rollback N   return to a release of `utopia releases`, with its values", http=409)
+    steps = (
+        f"utopia rollback {each.release}    return to that release, with its values"
+        for each in facts.releases
+        for name, own in known.items()
+        if each.result == LIVE
+        and secret_state.revision_in(each, name, facts.releases) in set(own.secret.revisions) - {own.live}
+    )
+    is_database = facts.spec and server.of(facts.spec.application)
+    step = f"utopia database password {facts.app}" if is_database else next(steps, f"utopia secret set {names[0]}")
+    _refuse(problems, step, http=409)
     return {name: each.live for name, each in known.items()}
 
 

@@ -12,6 +12,7 @@ from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.newer_secrets import launches
 from services.console.records.secret_state import Standing
+from utopia.databases import server
 from utopia.definition import previews
 
 _UNUSED: Json = {"older": 0, "live": None, "state": "", "release": None}
@@ -50,6 +51,7 @@ def document(facts: Facts, found: list[Secret]) -> Json:
     ]
     missing = sorted(used.keys() - {each.name for each in found})
     result = {"app": facts.app, "exists": facts.live is not None, "secrets": rows, "missing": missing}
+    result |= {"database": True} if facts.spec and server.of(facts.spec.application) else {}
     return result | {"reminders": _job_secrets.warnings(facts.record, known.values())}
 
 

@@ -28,7 +28,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import Journal
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import draft, from_config, from_processes, plan, requests
+from services.console.releases import _switches, draft, from_config, from_processes, plan, requests
 from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
@@ -79,7 +79,7 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
         registries.look_up(console.settings, {before.application.image}),
     )
     target = _target(facts, offers, origin.bytes or 0, request.to)
-    spec = data_paths.restored(replace(before, host=target), origin.paths)
+    spec = data_paths.restored(_switches.restored(replace(before, host=target), facts), origin.paths)
     spec = replace(spec, application=_saved_states.patient(spec.application, origin))
     findings = move_plan.findings(before, spec, request.do, images)
     findings += data.fits_backup(spec, origin.paths, origin.name)

@@ -59,11 +59,14 @@ class Set:
     waiting: str = ""  # why that does not start
     stopped_by: str = ""
     end: Json | None = None
+    may_restore: bool = False  # its author may set aside writes of a database
+    password: str = ""  # the database that gets a new one. The other members are its users
+    failure: Json | None = None  # of a user; it becomes the `end` when all others have had their turn
 
     @property
     def pending(self) -> list[Member]:
         """Return the present member and those after it."""
-        return [] if self.end else [each for each in self.members if each.result not in GOOD]
+        return [] if self.end else [each for each in self.members if each.result not in (*GOOD, FAILED)]
 
     def document(self) -> Json:
         """Return it for the API."""

@@ -101,6 +101,7 @@ class Job(HasKind):
     autoscaled: bool = False  # its numbers may be outdated, until releases/handover.py has checked them
     pauses: bool | None = None  # `scale` of a process with `autoscale`: it pauses that, or resumes it
     last_good: int | None = None  # the newest release that has not failed. `previous` may have
+    notes: list[str] = field(default_factory=list)  # lines for its end, if it succeeds
 
     @property
     def app_id(self) -> str:

@@ -51,7 +51,9 @@ def live(job: Job, seconds: float, requests: str = "", address: str = "", *, job
     if job.previous and job.makes_release and job.undoable:
         undo = f"utopia rollback {job.previous if job.kind.returns else job.last_good or job.previous}"
     url = job.url if job.instances else ""
-    return document(Exit.OK, "\n".join(filter(None, (text, *_new_values(job), requests))), url=url, undo=undo)
+    return document(
+        Exit.OK, "\n".join(filter(None, (text, *_new_values(job), *job.notes, requests))), url=url, undo=undo
+    )
 
 
 def _new_values(job: Job) -> list[str]:

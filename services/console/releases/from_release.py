@@ -11,6 +11,7 @@ from services.console.records import autoscaled, changes, specs, workers
 from services.console.records.documents import LIVE, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
+from services.console.releases import _switches
 from services.console.releases.draft import Draft, counted, existing, live_spec, of_release
 from services.console.releases.request import Request
 from utopia.definition import _projects
@@ -54,6 +55,8 @@ def rollback(request: Request, facts: Facts, release: Release, former: Json | No
 def wanted(request: Request, facts: Facts, release: Release, former: Spec | None) -> Spec:
     """Return the value to return to. `former`: that of the release, if it is known. Raise ConsoleError."""
     if request.only == "image":
+        if former:
+            _switches.check_image(live_spec(facts), former, release.release)
         return live_spec(facts).with_image(former.application.image if former else release.image)
     if former is None:
         advice = (f"utopia rollback {release.release} --only image", "or deploy its utopia.yaml again")

@@ -14,6 +14,8 @@ from services.console.records.secret_state import WAITING, Standing
 from services.console.releases import draft, from_config, from_release
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
+from utopia.databases import server
+from utopia.definition.databases import PASSWORD
 
 _ALL_PROCESSES = "all processes are restarted: they share one release, and so its secrets"
 
@@ -28,6 +30,11 @@ def completed(drafted: Draft, request: Request, facts: Facts, found: Sequence[Se
     live = {name: each.live for name, each in standings.items()}
     revisions = {name: each.revision for name, each in secrets.items()} | live
     lines: list[Change] = []
+    if PASSWORD in standings and _keeps_password(request, facts):
+        del secrets[PASSWORD]
+        if standings.pop(PASSWORD).state == WAITING or request.kind.returns:
+            text = f"the password stays; `utopia database password {facts.app}` changes it, and renews its users"
+            drafted = replace(drafted, changes=[*drafted.changes, Change("note", text)])
     if request.kind.returns:
         if not request.only:
             revisions, lines = _returning(from_release.target(request, facts), facts, secrets, revisions)
@@ -45,6 +52,12 @@ def completed(drafted: Draft, request: Request, facts: Facts, found: Sequence[Se
         )
         drafted = draft.of_release(facts, spec, notes, "restart with new secrets", **from_config.inherited(facts, spec))
     return _naming(drafted, live, revisions | {name: secrets[name].revision for name in due}, lines)
+
+
+def _keeps_password(request: Request, facts: Facts) -> bool:
+    """Return whether another password would be a side effect, which locks out the running users of a database."""
+    has_failed = facts.record and facts.record.result == FAILED
+    return bool(facts.spec and server.of(facts.spec.application)) and not (request.kind.restarts or has_failed)
 
 
 def _due(request: Request, standings: Mapping[str, Standing], *, is_release: bool) -> list[str]:

@@ -26,6 +26,7 @@ from services.console.releases import (
     _database_limits,
     _earlier,
     _owners,
+    _switches,
     _testers,
     canary_plan,
     databases,
@@ -71,6 +72,7 @@ class Plan:
     databases: Sequence[Json] = ()  # the deployments that must come first
     canary: Json | None = None  # of the job, if the release begins as one
     beside: bool = False  # it scales next to a canary, which keeps the lock
+    switch: _switches.Switch = field(default_factory=_switches.Switch)
     outdated_image: bool = False  # of a database
 
 
@@ -123,7 +125,9 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         proposal = replace(proposal, program=await image_programs.read(console.settings, spec.application.image))
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
-    findings += first.findings + await _taken_names(console, facts, spec)
+    findings += (
+        (switch := _switches.of(facts, spec)).findings + first.findings + await _taken_names(console, facts, spec)
+    )
     findings += await secret_checks.findings(
         console, spec, request.do, (*request.expected_secrets, *databases.generated(spec))
     )
@@ -146,7 +150,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     if drafted.changed:
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
-    plan = await _with_canary(console, plan, request, spec)
+    plan = await _with_canary(console, replace(plan, switch=switch), request, spec)
     if request.left is not None and plan.capacity["fits"]:
         left = _earlier.with_use(plan.capacity.get("left", request.left), spec.application)
         plan = replace(plan, capacity={**plan.capacity, "left": left})
@@ -223,6 +227,7 @@ async def _draft(
     if request.kind.restarts:
         return draft.restart(facts), {}, first
     lines: list[Change] = []
+    release = None
     if request.kind.reads_file:
         spec, lines = await previews.wanted(console, request, facts)
         spec = from_config.for_file(request, spec, config)
@@ -238,8 +243,10 @@ async def _draft(
         digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
         _first_host(console, facts, spec, first.left or request.left),
     )
-    drafted = drafting(spec.with_image(image), host)
-    return replace(drafted, changes=[*drafted.changes, *lines]), {image: lookup}, first
+    outdated = bool(databases.generated(spec)) and await _database_images.is_outdated(settings, image)
+    drafted = drafting(_switches.marked(spec.with_image(image), facts, release, outdated=outdated), host)
+    shown = [each for each in drafted.changes if each.key != f"config.{_switches.MARK}"]
+    return replace(drafted, changes=[*shown, *lines]), {image: lookup}, first
 
 
 async def _secrets(console: Console, drafted: Draft) -> list[secrets.Secret]:

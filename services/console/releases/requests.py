@@ -12,14 +12,14 @@ from typing import NamedTuple
 from services.console.config import revisions
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform.context import Console
-from services.console.records import _receipts, autoscaled, history, newer_secrets, running, specs
+from services.console.records import _database_users, _receipts, autoscaled, history, newer_secrets, running, specs
 from services.console.records.addresses import address
 from services.console.records.changes import REVISION, Change
 from services.console.records.documents import LIVE, Job, Journal, Json
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import _acceptance, canary_plan, databases, draft, previews
+from services.console.releases import _acceptance, _switches, canary_plan, databases, draft, previews
 from services.console.releases import plan as planning
 from services.console.releases._first_journal import first_journal
 from services.console.releases.plan import Plan
@@ -27,6 +27,7 @@ from services.console.releases.request import Request
 from services.console.rules import checks, house, way_back
 from services.console.rules.finding import Proposal
 from utopia._target.releases import of_canary
+from utopia.definition.databases import PASSWORD
 from utopia.definition.marathon import rule_routes
 
 
@@ -38,19 +39,41 @@ class Started(NamedTuple):
 
 
 async def start(
-    console: Console, app: str, request: Request, by: str, *, may_stop: bool = True, job_id: str = ""
+    console: Console,
+    app: str,
+    request: Request,
+    by: str,
+    *,
+    may_stop: bool = True,
+    job_id: str = "",
+    may_restore: bool = True,
 ) -> Started:
     """Plan the request and start its deployment, if it changes anything. Raise ConsoleError and AwayError.
 
     `may_stop`: a rollback stops a deployment in progress. `job_id`: see `launch`; such a request stops nothing.
+    `may_restore`: it may set aside writes of a database.
     """
-    work = partial(_start, console, app, request, by, job_id, may_stop=may_stop and not job_id)
+    work = partial(
+        _start,
+        console,
+        app,
+        request,
+        by,
+        job_id,
+        may_stop=may_stop and not job_id,
+        may_restore=may_restore and by != PLATFORM,
+    )
     return await _once(console, app, job_id, work)
 
 
-async def _start(console: Console, app: str, request: Request, by: str, job_id: str, *, may_stop: bool) -> Started:
+async def _start(
+    console: Console, app: str, request: Request, by: str, job_id: str, *, may_stop: bool, may_restore: bool
+) -> Started:
     request = replace(request, expected_secrets=(), left=None)
     plan = await planning.make(console, app, request, automatic=by == PLATFORM)
+    is_preview = plan.draft.spec and plan.draft.spec.application.preview  # a token may even delete its data
+    if plan.switch.aside and not (may_restore or is_preview):
+        raise _switches.refusal(app, f"it sets aside {plan.switch.aside}")
     async with previews.joined(console, plan.draft.spec):
         if request.kind.reads_file and databases.generated(plan.draft.spec):
             _check(console, plan)  # a refused database gets no password
@@ -105,7 +128,7 @@ async def _launch(
             await revisions.add(console.store, app, revision, plan.config.through)
         return Started(planning.document(console, plan), False)
     job = replace(_job(console, plan, request, by, job_id), undoable=await _undoable(console, plan, request))
-    job = _with_workers(job, plan, request)
+    job = await _with_notes(console, _with_workers(job, plan, request), plan)
     first = canary_plan.JOURNAL if plan.canary else first or first_journal(job, plan.draft.spec)
     if plan.move:  # the settings stay, so there is nothing to watch or to roll back to
         job = replace(job, source=plan.move["from"], target=plan.move["to"], watch=0, undoable=False)
@@ -211,6 +234,16 @@ def _job(console: Console, plan: Plan, request: Request, by: str, job_id: str) -
         revisions=drafted.release.get("secrets", {}),
         url=address(console.settings, facts.app, drafted.routes),
     )
+
+
+async def _with_notes(console: Console, job: Job, plan: Plan) -> Job:
+    """Return the job with what its end must say about a database."""
+    notes, undoable = list(plan.switch.notes), job.undoable and plan.switch.undoable
+    if job.kind.restarts and databases.generated(plan.draft.spec) and PASSWORD in job.revisions:
+        users = await _database_users.with_password(console, job.app)
+        notes += [f"Older instances of {user} cannot connect until: utopia restart -a {user}" for user in users]
+        undoable = False  # a rollback keeps the password
+    return replace(job, notes=notes, undoable=undoable)
 
 
 def _with_workers(job: Job, plan: Plan, request: Request) -> Job:

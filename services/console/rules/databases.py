@@ -9,7 +9,7 @@ from utopia.databases import server
 
 
 def keep_server(proposal: Proposal) -> Iterator[Finding]:
-    """Refuse a file that would replace a database. Warn of what another version means for the data."""
+    """Refuse a file that would replace a database. releases/_switches.py warns of other data."""
     old, new = server.of(proposal.before.application) if proposal.before else None, server.of(proposal.spec.application)
     if old is None:
         return
@@ -17,12 +17,6 @@ def keep_server(proposal: Proposal) -> Iterator[Finding]:
         yield Finding("name", f"{old.id} is a database", next_steps=("choose another `name` in utopia.yaml",))
     elif new.is_older(old) and not proposal.kind.returns:
         yield Finding("databases", f"{old.id} runs {old.title}, and {new.title} cannot read its data")
-    elif new.is_older(old):
-        what = f"{new.title} starts on the data from BEFORE the upgrade; all later changes are set aside"
-        yield Finding("data", what, refuses=False)
-    elif old.is_older(new):
-        what = f"{old.id} is down while {new.title} converts a copy of its data; the old data is kept"
-        yield Finding("data", what, refuses=False)
     if new and new.engine == old.engine and (lost := _lost(old, new)):
         steps = () if proposal.kind.returns else ("install the `utopia` that the console offers",)
         what = f"{old.id} would lose its settings for {', '.join(lost)}"
