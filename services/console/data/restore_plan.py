@@ -105,8 +105,8 @@ async def _offers(console: Console, facts: Facts, spec: Spec, request: Request) 
     if own.obstacle:
         steps = [f"add --to {host}    restores onto this host instead" for host in others[:3]]
         if server.of(spec.application) and not (request.at or request.backup):
-            command = f"utopia database restore {facts.app} --at latest --to"
-            steps = [f"{command} {host}    restores its newest saved state there" for host in others[:3]]
+            command = f"utopia database restore {facts.app} --at latest"
+            steps = [f"{command} --to {host}    restores its newest saved state there" for host in others[:3]]
         raise unchanged(
             f"{source}, the host of {facts.app}, cannot take the restored data",
             503,

@@ -34,6 +34,36 @@ transcripts:
     screen: |
       error: there is no such backup
 
+  - title: a console that knows no time restores nothing
+    command: database restore --at '2026-01-31 14:05:09+01' --yes
+    file: *cart
+    console:
+      - *listed
+      - POST /v1/apps/shop/cart-postgres/plan:
+          {http: 400, error: {status: 2, what: the request is invalid, lines: ["at: no such setting"]}}
+    sent: [{do: restore, at: "2026-01-31T13:05:09Z"}]
+    status: 2
+    screen: |
+      error: this console is too old to restore with --at; nothing was changed
+        next:  ask an operator to upgrade the platform
+
+  - title: a time and a backup contradict each other
+    command: database restore --at latest --backup 20261226-084015 --yes
+    file: *cart
+    console: [*listed]
+    status: 2
+    screen: |
+      error: --at cannot be combined with --backup; nothing was changed
+        next:  use one of them
+
+  - title: an empty new name does not mean the live database
+    command: database restore --into "" --yes
+    console: []
+    status: 2
+    screen: |
+      error: --into is empty; nothing was changed
+        next:  give it a value, or leave it out
+
   - title: an empty name does not mean the newest backup
     command: database restore --backup "" --yes
     console: []

@@ -1,0 +1,66 @@
+"""Saved states with a backup service that is missing, away or older, and the time for a recovery."""
+
+import asyncio
+from types import SimpleNamespace
+
+import pytest
+from stand_ins.planning_console import Planning
+
+from services.console.data import _exposure, _saved_states, backups
+from services.console.errors import ConsoleError, unchanged
+from services.console.platform import image_programs
+from services.console.releases.request import Request
+from services.console.settings import Endpoints
+from utopia import definition
+from utopia.databases.server import Server
+
+DATABASE = definition.read(Server(team="shop", name="db", engine="postgres", version="15", memory=256).file(), "", "")
+BACKUP = {"name": "20260101-000000", "at": 1767225600, "bytes": 1, "sha256": "0"}
+AWAY = unchanged("cannot list the backups", 503, cause="no answer")
+
+
+def answering(value):
+    async def answer(*_):
+        if isinstance(value, Exception):
+            raise value
+        return value
+
+    return answer
+
+
+@pytest.fixture
+def console(monkeypatch):
+    monkeypatch.setattr(backups, "listed", answering([BACKUP]))
+    return Planning(backup=Endpoints(("https://127.0.0.1",))).console
+
+
+def chosen(console, at=""):
+    return asyncio.run(_saved_states.chosen(console, DATABASE.id, DATABASE, Request(do="restore", at=at)))
+
+
+@pytest.mark.parametrize(("archive", "cause"), [(None, "too old to archive"), (AWAY, "no answer")])
+def test_without_the_archive_a_backup_works_but_never_replaces_a_time(console, monkeypatch, archive, cause):
+    monkeypatch.setattr(backups, "archive", answering(archive))
+    assert chosen(console).name == BACKUP["name"]
+    with pytest.raises(ConsoleError) as caught:
+        chosen(console, "2026-01-02T00:00:00Z")
+    assert cause in caught.value.cause
+    assert asyncio.run(_exposure.of(console, DATABASE))["state"] == "unknown"
+
+
+def test_an_image_that_cannot_recover_is_refused_before_the_database_stops(console, monkeypatch):
+    monkeypatch.setattr(backups, "archive", answering({"backup": {**BACKUP, "kind": "archive", "base": "first"}}))
+    monkeypatch.setattr(image_programs, "own_labels", answering(()))
+    with pytest.raises(ConsoleError) as caught:
+        chosen(console, "latest")
+    assert caught.value.next_steps[0].startswith("utopia database upgrade shop/db --to 15")
+
+
+def test_without_a_destination_all_data_could_be_lost():
+    found = asyncio.run(_exposure.of(Planning().console, DATABASE))
+    assert (found["state"], found["text"].endswith("has no destination for backups")) == ("unsaved", True)
+
+
+@pytest.mark.parametrize(("size", "seconds"), [(None, 3600), (1 << 30, 3600), (20 << 30, 20480), (1 << 50, 86400)])
+def test_much_data_gets_more_time(size, seconds):
+    assert _saved_states.patient(DATABASE, SimpleNamespace(bytes=size)).health.start == seconds
