@@ -93,6 +93,9 @@ def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
         screen.line("Found no databases. Add `databases: {DATABASE_URL: postgres}` to utopia.yaml, and deploy.")
         return Exit.OK
     screen.lines(layout.table([("database", "server", "state", "host", "used by"), *rows]))
+    for each in found["databases"]:
+        if (health := each.get("health")) and (health["text"] or not health["probed"]):
+            screen.warn(f"{each['app']}: {health['text'] or 'no commit is tried'}. Next: utopia why -a {each['app']}")
     if not found["backups"]:
         screen.warn(f"{found['environment']} has no destination for backups")
     return Exit.OK

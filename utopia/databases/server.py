@@ -13,6 +13,7 @@ from utopia.definition.databases import ENGINES, PASSWORD
 from utopia.definition.labels import DATABASE as _LABEL
 
 SHARED = "base"  # the team whose images all teams may use
+_SPARED = "test -e /dev/shm/database-spared"  # the image's mark of a full disk or of used-up connections
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -79,7 +80,7 @@ class Server:
             "port": engine.port,
             "private": True,
             # A restart only prolongs the recovery from a crash, and helps no busy server.
-            "health": {"command": engine.health, "start": f"{max(patience, 3600)}s", "failures": 60},
+            "health": {"command": f"{_SPARED} || {engine.health}", "start": f"{max(patience, 3600)}s", "failures": 60},
             "memory": self.memory,
             "cpu": self.cpu,
             "place": {"only": dict(self.only)} if self.only else None,
@@ -115,6 +116,11 @@ def of(app: Application) -> Server | None:
         sort=app.config.get("SORT", ""),
         evict=app.config.get("EVICT") != "never",
     )
+
+
+def is_labelled(labels: Mapping[str, str]) -> bool:
+    """Return whether an application with these labels may be a database."""
+    return _LABEL in labels
 
 
 def repository(team: str, engine: str) -> str:

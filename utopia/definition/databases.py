@@ -48,7 +48,7 @@ ENGINES = {
         packages=("mariadb-server-core", "mariadb-server", "mariadb-client-core", "mariadb-client", "mariadb-backup"),
         port=3306,
         url="mysql://app:{password}@{address}/app",
-        health="timeout 9 mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 ping",
+        health="timeout 9 mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 --skip-ssl ping",
         memory=512,
         least_memory=384,
     ),
@@ -58,7 +58,8 @@ ENGINES = {
         packages=("redis-server", "redis-tools"),
         port=6379,
         url="redis://default:{password}@{address}/0",
-        health="REDISCLI_AUTH=$PASSWORD timeout 9 redis-cli -e ping",
+        # PING fails on a full disk. Used-up connections have no code of their own.
+        health="REDISCLI_AUTH=$PASSWORD timeout 9 redis-cli dbsize 2>&1 | grep -E '^[0-9]|max number of clients'",
         memory=128,
         least_memory=64,
     ),

@@ -30,7 +30,13 @@ def healthy(app: Json) -> str:
 
 
 def _health(app: Json) -> str:
+    if (database := app.get("database")) and database["text"]:
+        return f"no: {database['text']}" if database["cause"] else "unknown"
     return f"no: {app['failing']}" if app.get("failing") else healthy(app)
+
+
+def _of_database(health: Json) -> str:
+    return ": ".join(filter(None, ("not healthy" if health["cause"] else health["state"], health["text"])))
 
 
 def _release(app: Json, width: int) -> str:
@@ -62,12 +68,15 @@ def one_app(environment: str, app: Json) -> list[str]:
     state = f"{healthy(app)} {'running' if app.get('failing') else 'healthy'}"
     if remark := app.get("failing") or (app["healthy"] == app["instances"] and app["problem"]):
         state += f", {remark}"
+    if (database := app.get("database")) and database["text"]:
+        state = _of_database(database)
     title = layout.heading(name, environment, app.get("failure") or state)
     lines = [f"{title}      {app['url'] or app.get('address', '')}".rstrip()]
     if app["release"]:
         why = f": {app['why']}" if app["why"] else ""
         lines.append(f"release {app['release']} by {app['by']}, {app.get('release_age') or app['age']} ago{why}")
     lines += [f"{name}: {text}" for name, text in app.get("routing", {}).items()]
+    lines += [f"database {each['app']} is {_of_database(each)}" for each in app.get("databases", ())]
     if app["deploying"]:
         lines.append("deploying")
     if canary := app.get("canary"):

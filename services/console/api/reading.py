@@ -24,6 +24,7 @@ from services.console.explain import (
     serving,
     situation,
 )
+from services.console.explain._databases import documents as databases
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
@@ -73,6 +74,7 @@ async def app(request: web.Request) -> web.Response:
         reminders = [*reminders, f"{serving.outcome(failed)} Next: utopia why"]
     if spec.application.uses or spec.application.databases:
         reminders += await refused_calls.reminders(console, name)
+    reminders += await databases.reminders(console, name)
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]
     reminders += [f"{each.text} Next: utopia why" for each in await _open_calls.risks(console, spec.application)]

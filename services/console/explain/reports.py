@@ -27,6 +27,7 @@ from services.console.explain import (
     usage,
     why,
 )
+from services.console.explain._databases import documents as databases
 from services.console.explain.routing import summary
 from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
@@ -76,7 +77,7 @@ async def _rows(console: Console) -> list[Json]:
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
     rows = [row | steady.get(f"{row['team']}/{row['name']}", {}) for row in rows]
     rows = sorted([*rows, *await first_release.rows(console, rows)], key=lambda row: f"{row['team']}/{row['name']}")
-    return await jobs.in_rows(console, rows)
+    return await jobs.in_rows(console, await databases.in_rows(console, rows, documents))
 
 
 def _failed(releases: Sequence[Release], deployments: Collection[str]) -> bool:
@@ -110,7 +111,8 @@ async def state(console: Console, name: str) -> Json:
     found, failed, scalings = await asyncio.gather(
         _with_workers(console, name, _state), jobs.failed(console, name), autoscaling.read(console, name)
     )
-    return autoscaling.in_state(jobs.in_state(in_state(*found), failed), scalings)
+    document = await databases.in_state(console, name, in_state(*found))
+    return autoscaling.in_state(jobs.in_state(document, failed), scalings)
 
 
 async def _with_workers(
@@ -171,6 +173,7 @@ async def explanation(console: Console, name: str) -> Json:
     document = jobs.in_explanation(canary.in_explanation(document, active), failed)
     document = autoscaling.in_explanation(document, scalings)
     document = await refused_calls.in_explanation(console, name, document)
+    document = await databases.in_explanation(console, name, document)
     document["risks"] = [*await changed_secrets.risks(console, name), *document["risks"]]
     if document["problems"]:
         document["notes"] = [*document["notes"], *await changed_secrets.notes(console, name)]

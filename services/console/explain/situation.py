@@ -9,16 +9,16 @@ from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import evidence, lost_data, risks, serving, usage
+from services.console.explain._databases import advice
 from services.console.explain.why import Situation
 from services.console.logs.attribution import Attribution
 from services.console.platform import drains, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import _sets, journals, recent, running, specs, unreleased
-from services.console.records.changes import Change, differences
+from services.console.records.changes import differences
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
-from services.console.records.spec import Spec
 from services.console.records.watches import PLATFORM
 from services.console.rules import way_back
 
@@ -75,6 +75,7 @@ async def gather(console: Console, name: str) -> Situation:
     spec = await specs.live(console, app, live)
     # With `replaced`, other registries are not queried: pages request this every second.
     obstacles = await way_back.obstacles_from(console, spec, [previous], replaced=spec) if previous else {}
+    before = await _optional(specs.of_release(console, spec.application.id, previous)) if previous else None
     asked = next((each for each in releases if each.by != PLATFORM), None)
     undone = asked if asked and asked.result == ROLLED_BACK else None
     failed = live and live.result == FAILED and not job
@@ -83,7 +84,7 @@ async def gather(console: Console, name: str) -> Situation:
         undone = serving.last_failed(releases)
     return Situation(
         failure=failure,
-        may_return=not obstacles,
+        may_return=not obstacles and not advice.switches_data(spec, before),
         undone=undone,
         undone_cause=await _cause(console, name, undone) if undone else "",
         app=app,
@@ -93,7 +94,7 @@ async def gather(console: Console, name: str) -> Situation:
         agents=await _optional(mesos.usable(console, app.definition)) if queue else await _agents(console, app),
         release=live,
         previous=previous,
-        changes=await _changes(console, spec, previous) if previous else (),
+        changes=differences(before, spec) if before else (),
         deploying=job.release if job else None,
         starts=starts,
         failing=failing.get(name),
@@ -129,11 +130,6 @@ async def _cause(console: Console, name: str, release: Release) -> str:
     if end is None and (journal := await journals.of_release(console.store, name, release.release)):
         end = journal.end
     return str(((end or {}).get("error") or {}).get("cause", ""))
-
-
-async def _changes(console: Console, live: Spec, previous: Release) -> list[Change]:
-    before = await _optional(specs.of_release(console, live.application.id, previous))
-    return differences(before, live) if before else []
 
 
 async def _optional(answer: Awaitable[T]) -> T | None:

@@ -10,6 +10,7 @@ from typing import Any
 
 from services.common import no_contact
 from services.console.explain import drained, failing_hosts, lost_data, restarts, risks, routing, status
+from services.console.explain._databases import advice
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.explain.serving import outcome
@@ -21,6 +22,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import Release
 from services.console.records.failures import LISTEN
 from services.console.records.progress import serves, still_starting
+from utopia.databases import server
 from utopia.definition import Application
 
 Json = dict[str, Any]
@@ -235,6 +237,8 @@ def _ended(situation: Situation) -> list[Problem]:
     if cause.out_of_memory:
         settings = situation.settings or specs.unrecorded(app).application
         facts.insert(0, ("limit", f"{settings.memory} MiB"))
+        if database := server.of(settings):
+            cause = replace(cause, advice=advice.more_memory(database))
     if (situation.starts or 0) > app.wanted:
         facts.append(("starts", f"{situation.starts} in the last hour"))
     left = (situation.queue or {}).get("delay", {}).get("timeLeftSeconds", 0)

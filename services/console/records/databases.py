@@ -51,7 +51,7 @@ async def _row(console: Console, app: str, apps: Sequence[Json]) -> Json | None:
 
 
 def state(facts: Facts) -> str:
-    """Return one word for people."""
+    """Return the scheduler's view in one word. explain/_databases/health.py knows whether clients can commit."""
     if facts.running:
         return "deploying"
     if facts.live is None or not facts.live.wanted:

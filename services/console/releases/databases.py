@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from secrets import token_hex
 
 from services.console.config import state as config_state
+from services.console.explain._databases import health
 from services.console.explain.capacity import capacity
 from services.console.platform import secrets
 from services.console.platform.context import Console
@@ -90,7 +91,8 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     new = old.sized(wanted) if old else _preview_databases.new(app, wanted, release, parent)
     found.findings.extend(_preview_databases.differences(new, parent))
     if not (reason := _reason(facts, old, new)):
-        if (state := databases.state(facts)) != "healthy":
+        known = None if facts.running else (await health.of(console, [facts.live])).get(facts.app)
+        if (state := known.state if known else databases.state(facts)) != "healthy":
             what = f"the database {facts.app} is {state}; see `utopia status -a {facts.app}`"
             found.findings.append(Finding(_KEY, what, refuses=False))
         return

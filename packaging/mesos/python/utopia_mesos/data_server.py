@@ -6,6 +6,7 @@
     /v1/moves/TEAM/NAME/...              see data_moves.py
     /v1/backups/TEAM/NAME/...            see data_backups.py; only for the backup service
     GET /v1/cpu?task=ID&task=ID          {"tasks": {ID: {"seconds", "at"}}}, for autoscaling
+    GET /v1/databases?of=TEAM/NAME:TASK  {"databases": {...}}; see _database_reports.py
     POST /v1/exec                        101 and a session (exec_session.py, forward_session.py), or {"reason", "error"}
 
 A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
@@ -30,7 +31,17 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs
 
-from . import data_backups, data_folders, data_loss, data_moves, docker_cpu, exec_docker, exec_request, forward_session
+from . import (
+    _database_reports,
+    data_backups,
+    data_folders,
+    data_loss,
+    data_moves,
+    docker_cpu,
+    exec_docker,
+    exec_request,
+    forward_session,
+)
 from ._data_tickets import HEADER, VOID, Tickets, VoidError
 from .data_folders import Folder
 from .docker_client import Daemon
@@ -127,6 +138,10 @@ class _Handler(BaseHTTPRequestHandler):
         path, _, query = self.path.partition("?")
         if path == "/v1/cpu":
             self._answer(200, {"tasks": docker_cpu.used(self._settings.docker_socket, parse_qs(query).get("task", ()))})
+            return
+        if path == _database_reports.PATH:
+            root, docker = Path(self._settings.root), self._settings.docker_socket
+            self._answer(200, {"databases": _database_reports.read(root, docker, parse_qs(query).get("of", ()))})
             return
         if path != PATH:
             self._answer(400, {"error": f"expected {PATH}"})

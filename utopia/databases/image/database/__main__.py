@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 from . import _importing, _upgrades, serving
+from ._health import commands as health
 from .engine import Engine, FailedError
 from .folders import Folders, delete, version_of
 from .mariadb import MariaDB
@@ -24,7 +25,9 @@ def _main(words: list[str]) -> None:
     engine, folders = _engine(), Folders(Path("/data"))
     match words:
         case ["serve"]:
-            serving.serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", ""))
+            health.watched(lambda: serving.serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", "")), engine, folders)
+        case ["disconnect" | "writable" as word]:
+            health.repair(engine, word)
         case ["connect", *more]:
             client = engine.client()
             os.execvp(client[0], (*client, *more))  # noqa: S606 - no shell is wanted

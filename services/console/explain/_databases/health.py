@@ -1,0 +1,102 @@
+"""Decide whether a client can connect to a database and commit now. No restart and no link depends on this."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from services.console.explain import lost_data
+from services.console.explain._databases import asking
+from services.console.explain._databases.report import Report
+from services.console.phrases import duration, short_duration
+from services.console.platform import marathon_lists
+from services.console.platform.context import Console
+from services.console.platform.marathon import App
+from services.console.records import specs
+from services.console.records.progress import serves
+from utopia.databases import server
+
+HEALTHY, UNHEALTHY, UNKNOWN, STOPPED = "healthy", "unhealthy", "unknown", "stopped"
+LOST, DOWN = "lost", "down"  # the causes that no probe reports
+OLDEST = 30.0  # s of a report that describes the present
+_LEAST_FREE = 32 << 20  # as in the image
+_KILL_SECONDS = 300
+_AT_ONCE = 40  # databases in one request
+_CAUSES = {
+    "disk-full": "its disk is full",
+    "disk-fails": "it cannot write to its disk",
+    "connections": "its connections are used up",
+    "read-only": "it is read-only",
+    "password": "it rejects the applications' password",
+    "recovery": "it is starting or recovering",
+    "hangs": "its server does not answer",
+    "memory-full": "its memory is full",
+    "refused": "it refuses clients",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Health:
+    """`cause`: a word for programs, if it is unhealthy. `text`: the same for people, or why the state is unknown."""
+
+    server: server.Server
+    host: str
+    report: Report
+    state: str
+    cause: str = ""
+    text: str = ""
+
+    @property
+    def kill(self) -> str:
+        """Return that a process was recently killed for lack of memory, or an empty text."""
+        ago = self.report.killed_ago
+        return f"it ran out of memory {short_duration(ago)} ago" if ago is not None and ago < _KILL_SECONDS else ""
+
+
+async def of(console: Console, apps: Iterable[App | None]) -> dict[str, Health]:
+    """Return the health of those applications that are databases, by TEAM/NAME."""
+    labelled = (app for app in apps if app and server.is_labelled(app.labels))
+    found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
+    reports, lost = await asyncio.gather(
+        _reports(console, [app for app, _ in found]),
+        asyncio.gather(*(lost_data.host(console, app) for app, _ in found)),
+    )
+    result = {}
+    for (app, own), lost_on in zip(found, lost, strict=True):
+        report = reports.get(name := app.id.strip("/"), Report())
+        host = lost_on or next((each.host for each in app.instances), "")
+        verdict = (UNHEALTHY, LOST, lost_data.SHORT) if lost_on else _verdict(app, report)
+        result[name] = Health(own, host, report, *verdict)
+    return result
+
+
+async def named(console: Console, names: Iterable[str]) -> dict[str, Health]:
+    """Return `of` these TEAM/NAME. Raise AwayError."""
+    return await of(console, await asyncio.gather(*(marathon_lists.app(console, f"/{name}") for name in names)))
+
+
+def _verdict(app: App, report: Report) -> tuple[str, str, str]:
+    if not app.wanted:
+        return STOPPED, "", ""
+    unknown = report.unknown or (f"its last report is {duration(report.age)} old" if report.age > OLDEST else "")
+    cause = "" if unknown else report.cause
+    if report.free is not None and report.free < _LEAST_FREE:
+        cause = "disk-full"
+    if cause:
+        cause = cause if cause in _CAUSES else "refused"  # a later image may know more causes
+        return UNHEALTHY, cause, _CAUSES[cause]
+    if not any(serves(app, each) for each in app.instances):
+        return UNHEALTHY, DOWN, "it has no healthy instance"
+    return (UNKNOWN if unknown else HEALTHY), "", unknown
+
+
+async def _reports(console: Console, apps: Iterable[App]) -> dict[str, Report]:
+    hosts = defaultdict(list)
+    for app in sorted(apps, key=lambda each: each.id):
+        if instance := next((each for each in app.instances if each.running), None):
+            hosts[instance.host].append(f"{app.id.strip('/')}:{instance.id}")
+    parts = [(host, own[at : at + _AT_ONCE]) for host, own in hosts.items() for at in range(0, len(own), _AT_ONCE)]
+    answers = await asyncio.gather(*(asking.reports(console, host, tuple(own)) for host, own in parts))
+    return {name.partition(":")[0]: report for answer in answers for name, report in answer.items()}

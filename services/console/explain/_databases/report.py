@@ -1,0 +1,74 @@
+"""Read an agent's answer about a database. Its team can write anything into the report. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+from typing import Any
+
+import orjson
+
+from services.console.records.documents import Json
+
+_MOST = 20  # entries of a list
+_FOLDER = re.compile(r"[0-9][0-9.]{0,8}_[0-9x-]{1,30}")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Report:
+    """`unknown`: why there is no answer. `outdated`: `image` or `platform`, if that has no probe. Ages are seconds."""
+
+    unknown: str = ""
+    outdated: str = ""
+    age: float = 0
+    cause: str = ""
+    code: str = ""
+    killed_ago: float | None = None
+    bytes: float | None = None
+    free: float | None = None
+    connections: float | None = None
+    most_connections: float | None = None
+    former: tuple[str, ...] = ()
+    slow: tuple[Json, ...] = ()
+
+
+def parse(answer: Json) -> Report:
+    """Return the report in one entry of the answer."""
+    base = Report(free=answer.get("free"))
+    if "error" in answer:
+        return replace(base, unknown=str(answer["error"]))
+    if not answer["report"]:
+        return replace(base, outdated="image")
+    try:
+        given, now = orjson.loads(answer["report"]), answer["now"]
+        keys = ("bytes", "connections", "most_connections")
+        numbers: Json = {key: _number(given[key]) for key in keys if given.get(key) is not None}
+        return replace(
+            base,
+            age=abs(now - _number(given["at"])),
+            cause=_word(given["cause"]),
+            code=_word(given["code"]),
+            killed_ago=max(0, now - _number(given["killed_at"])) if "killed_at" in given else None,
+            former=tuple(filter(_FOLDER.fullmatch, given.get("former", ())[:_MOST])),
+            slow=tuple(_slow(each, now) for each in given.get("slow", ())[:_MOST]),
+            **numbers,
+        )
+    except (ValueError, LookupError, TypeError, AttributeError):
+        return replace(base, unknown="its report is invalid")
+
+
+def _slow(given: Json, now: float) -> Json:
+    query = "".join(filter(str.isprintable, given["query"][:300]))
+    return {"query": query, "seconds": _number(given["seconds"]), "ago": max(0, now - _number(given["at"]))}
+
+
+def _number(value: float) -> float:
+    if not 0 <= value < 1 << 63:
+        raise ValueError(value)
+    return value
+
+
+def _word(value: Any) -> str:
+    if not re.fullmatch(r"[A-Za-z0-9-]{0,30}", value):
+        raise ValueError(value)
+    return str(value)
