@@ -17,7 +17,7 @@ from services.console.explain.situation import StartingError
 from services.console.explain.trends import HOUR, PERIODS, Period
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
-from services.console.pages import buttons, charts, standing
+from services.console.pages import _database, buttons, charts, standing
 from services.console.pages.paging import cut
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
@@ -67,6 +67,7 @@ async def _application(request: web.Request) -> web.Response:
         team=request.match_info["team"],
         top=top,
         app=top.app,
+        database=await _database.read(request) if "database" in (top.app.data or {}) else None,
         use=use,
         graphs=graphs,
         measured=console.metrics is not None,

@@ -14,6 +14,7 @@ from aiohttp import web
 from services.common.accounts.people import may
 from services.console import phrases
 from services.console.api.requests import CONSOLE, PERSON, app_of
+from services.console.explain._databases import advice
 from services.console.pages import session
 from utopia._target import Target, hints
 from utopia.screen import layout
@@ -63,6 +64,7 @@ _environment = jinja2.Environment(
     auto_reload=False,
 )
 _environment.filters.update(clock=clock, day=day, minute=minute, span=layout.clock, short=short)
+_environment.filters.update(size=advice.size, brief=phrases.short_duration)
 _environment.globals.update(count=phrases.count, now=time.time, aimed=str)  # without a request, there is no target
 
 

@@ -46,8 +46,13 @@ async def _row(console: Console, app: str, apps: Sequence[Json]) -> Json | None:
     return {
         **storing.plain(found),
         **row,
-        "users": await _database_users.coming(console.store, app) | _users(app, apps),
+        "users": await users(console, app, apps),
     }
+
+
+async def users(console: Console, app: str, apps: Sequence[Json]) -> dict[str, list[str]]:
+    """Return the present and the coming users of a database, with their variables. Raise AwayError."""
+    return await _database_users.coming(console.store, app) | _users(app, apps)
 
 
 def state(facts: Facts) -> str:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from services.console.explain._databases.health import UNKNOWN, Health
+from services.console.explain import lost_data
+from services.console.explain._databases.health import LOST, UNKNOWN, Health
 from services.console.explain.problem import Problem
 from services.console.records.spec import Spec
 from utopia.databases import server
+from utopia.sizes import byte_size
 
 _RECOVERS = "Writes resume by themselves when there is enough space. A restart does not help."
 _PROTECTED = "Until then, sessions are read-only. To drop a table, first run: SET default_transaction_read_only = off"
@@ -14,6 +16,8 @@ _RESET = "BEGIN READ WRITE; ALTER DATABASE app RESET {0}; ALTER ROLE app RESET {
 
 def problem(health: Health, *, has_exec: bool) -> Problem:
     """Explain why it is unhealthy."""
+    if health.cause == LOST:
+        return lost_data.explained(health.app, health.host)[0]
     report, lines = health.report, []
     facts = [("error code", report.code)] if report.code else []
     if health.cause == "disk-full":
@@ -29,7 +33,8 @@ def _steps(health: Health, *, has_exec: bool) -> list[str]:
     name, engine = health.server.id, health.server.engine
     inside, restart = f"utopia exec -a {name} -- database", f"utopia restart -a {name}"
     logs = f"utopia logs -a {name}    show what the server logs"
-    former = [f"{inside} delete {each}    delete this former copy for good" for each in health.report.former]
+    former = [f"{inside} list    show the former data of imports and upgrades"] if health.report.former else []
+    former += [f"{inside} delete {each}    only if you need none of its rows" for each in health.report.former]
     writable = f"{restart}    return to the platform's settings"
     if engine == "postgres":  # its settings outlast a restart
         writable = f"in any client, run: {_RESET.format('default_transaction_read_only')}"
@@ -99,6 +104,4 @@ def switches_data(live: Spec, before: Spec | None) -> bool:
 
 def size(number: float | None) -> str:
     """Return bytes for people."""
-    if number is None:
-        return "unknown"
-    return f"{number / (1 << 30):,.1f} GiB" if number >= 1 << 30 else f"{number / (1 << 20):.1f} MiB"
+    return "unknown" if number is None else byte_size(int(number))

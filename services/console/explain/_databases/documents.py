@@ -32,7 +32,7 @@ async def listed(console: Console, teams: Collection[str] | None) -> list[Json]:
 async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json]) -> list[Json]:
     """Return the rows of all applications. `apps`: Marathon's documents. Raise AwayError."""
     names = [each["id"].strip("/") for each in apps if server.is_labelled(each.get("labels") or {})]
-    known = await health.named(console, names)
+    known = await health.named(console, names, brief=True)
     return [_in_row(row, known.get(f"{row['team']}/{row['name']}")) for row in rows]
 
 

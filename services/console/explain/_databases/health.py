@@ -22,7 +22,7 @@ HEALTHY, UNHEALTHY, UNKNOWN, STOPPED = "healthy", "unhealthy", "unknown", "stopp
 LOST, DOWN = "lost", "down"  # the causes that no probe reports
 OLDEST = 30.0  # s of a report that describes the present
 _LEAST_FREE = 32 << 20  # as in the image
-_KILL_SECONDS = 300
+_KILL_SECONDS, _BRIEF = 300, 0.7
 _AT_ONCE = 40  # databases in one request
 _CAUSES = {
     "disk-full": "its disk is full",
@@ -41,6 +41,7 @@ _CAUSES = {
 class Health:
     """`cause`: a word for programs, if it is unhealthy. `text`: the same for people, or why the state is unknown."""
 
+    app: App
     server: server.Server
     host: str
     report: Report
@@ -55,33 +56,40 @@ class Health:
         return f"it ran out of memory {short_duration(ago)} ago" if ago is not None and ago < _KILL_SECONDS else ""
 
 
-async def of(console: Console, apps: Iterable[App | None]) -> dict[str, Health]:
-    """Return the health of those applications that are databases, by TEAM/NAME."""
+async def of(console: Console, apps: Iterable[App | None], *, brief: bool = False) -> dict[str, Health]:
+    """Return the health of those applications that are databases, by TEAM/NAME. `brief`: for a list of all."""
     labelled = (app for app in apps if app and server.is_labelled(app.labels))
     found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
-    reports, lost = await asyncio.gather(
-        _reports(console, [app for app, _ in found]),
-        asyncio.gather(*(lost_data.host(console, app) for app, _ in found)),
-    )
+    reports = await _reports(console, [app for app, _ in found])
+    lost = await asyncio.gather(*(_lost_on(console, app, reports.get(app.id[1:]), brief=brief) for app, _ in found))
     result = {}
     for (app, own), lost_on in zip(found, lost, strict=True):
         report = reports.get(name := app.id.strip("/"), Report())
         host = lost_on or next((each.host for each in app.instances), "")
         verdict = (UNHEALTHY, LOST, lost_data.SHORT) if lost_on else _verdict(app, report)
-        result[name] = Health(own, host, report, *verdict)
+        result[name] = Health(app, own, host, report, *verdict)
     return result
 
 
-async def named(console: Console, names: Iterable[str]) -> dict[str, Health]:
+async def named(console: Console, names: Iterable[str], *, brief: bool = False) -> dict[str, Health]:
     """Return `of` these TEAM/NAME. Raise AwayError."""
-    return await of(console, await asyncio.gather(*(marathon_lists.app(console, f"/{name}") for name in names)))
+    apps = await asyncio.gather(*(marathon_lists.app(console, f"/{name}") for name in names))
+    return await of(console, apps, brief=brief)
+
+
+async def _lost_on(console: Console, app: App, report: Report | None, *, brief: bool) -> str:
+    """Keep a dead host from delaying a list. Without a report, its database is not called healthy anyway."""
+    try:
+        async with asyncio.timeout(_BRIEF if brief and (report is None or report.unknown) else None):
+            return await lost_data.host(console, app)
+    except TimeoutError:
+        return ""
 
 
 def _verdict(app: App, report: Report) -> tuple[str, str, str]:
     if not app.wanted:
         return STOPPED, "", ""
-    unknown = report.unknown or (f"its last report is {duration(report.age)} old" if report.age > OLDEST else "")
-    cause = "" if unknown else report.cause
+    unknown, cause = report.unknown, report.cause
     if report.free is not None and report.free < _LEAST_FREE:
         cause = "disk-full"
     if cause:
@@ -99,4 +107,10 @@ async def _reports(console: Console, apps: Iterable[App]) -> dict[str, Report]:
             hosts[instance.host].append(f"{app.id.strip('/')}:{instance.id}")
     parts = [(host, own[at : at + _AT_ONCE]) for host, own in hosts.items() for at in range(0, len(own), _AT_ONCE)]
     answers = await asyncio.gather(*(asking.reports(console, host, tuple(own)) for host, own in parts))
-    return {name.partition(":")[0]: report for answer in answers for name, report in answer.items()}
+    return {name.partition(":")[0]: _fresh(report) for answer in answers for name, report in answer.items()}
+
+
+def _fresh(report: Report) -> Report:
+    if report.age <= OLDEST:
+        return report
+    return Report(unknown=f"its last report is {duration(report.age)} old", free=report.free)
