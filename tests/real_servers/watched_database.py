@@ -20,7 +20,7 @@ from services.console.platform.shared import Shared
 from utopia import definition
 from utopia.machine import container, docker, local
 
-DISK = 320  # MiB
+DISK = 360  # MiB
 CLIENTS = {  # by TCP, and statements follow
     "postgres": "env PGPASSWORD=$PASSWORD /usr/lib/postgresql/$VERSION/bin/psql -h $HOSTNAME -U app -qAtc",
     "mariadb": "env MYSQL_PWD=$PASSWORD mariadb -h $HOSTNAME -u app app -Ne",
@@ -55,7 +55,7 @@ class Watched(Database):
                     self.exec(*words)
                 case ["utopia", "restart", "-a", self.server.id]:
                     self.restart()
-                case ["in any client, ", sql]:
+                case [_, sql]:
                     assert self.client(sql).returncode == 0
         return steps
 
@@ -75,6 +75,10 @@ class Watched(Database):
     def passes_check(self):
         """Return whether the scheduler would keep it running, and in the links."""
         return self.shell('sh -c "$1"', self.app.health.command).returncode == 0
+
+    def fill_nearly(self):
+        script = "head -c $(($(df -m --output=avail /data | tail -1) - 30))M /dev/zero >>/data/filler"
+        docker.run(["exec", self.holder.id, "sh", "-c", script], what="the disk is not filled")
 
     def fill(self):
         words = ["exec", self.holder.id, "sh", "-c", f"head -c {DISK}M /dev/zero >>/data/filler"]

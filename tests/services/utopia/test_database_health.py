@@ -36,21 +36,33 @@ def reads(database):
     return "first" in database.client(*words).stdout
 
 
+def has_mark(database, name):
+    return database.shell(f"test -e /dev/shm/{name}").returncode == 0
+
+
 def confirmed(database):
     return set(database.shell("cat /dev/shm/confirmed").stdout.split())
 
 
 class EachEngine:
-    def test_a_full_disk_keeps_readers_and_confirmed_rows(self, database):
-        database.ask(self.table, "del", "w")
+    @pytest.mark.parametrize("sudden", [False, True])
+    def test_a_full_disk_keeps_readers_and_confirmed_rows(self, database, sudden):
+        database.ask(f"DROP TABLE IF EXISTS w; {self.table}; CREATE TABLE NAME (i int)", "del", "w")
+        database.shell("cd /dev/shm; rm -f confirmed failed stop stopped")
+        database.background(f"{CLIENTS[self.engine]} {self.waiting}; touch /dev/shm/cut-off")
         write = f"{CLIENTS[self.engine]} {WRITES[self.engine]} && echo $i >>confirmed || touch failed"
         database.background(f"cd /dev/shm; until test -e stop; do ((i++)); {write}; sleep 0.5; done; touch stopped")
         database.wait(lambda: len(confirmed(database)) > 2)
         database.exec("mkdir", "/data/1_20200101-000000")
+        if not sudden:
+            database.fill_nearly()
+            database.wait(lambda: self.engine == "redis" or has_mark(database, "failed"))
         database.fill()
         database.becomes("disk-full")
-        database.wait(lambda: database.shell("test -e /dev/shm/failed").returncode == 0)
-        assert (database.passes_check(), reads(database)) == (True, True)
+        database.wait(lambda: has_mark(database, "failed"))
+        assert database.passes_check()
+        database.wait(lambda: reads(database))
+        assert sudden or not has_mark(database, "cut-off")  # a sudden lack of space can crash the server once
         database.wait(lambda: report(database)["former"])
         database.follow_advice()
         assert b"former" not in database.exec("database", "list")
@@ -143,7 +155,6 @@ class TestPostgres(EachEngine):
         assert database.passes_check()
         database.wait(lambda: reads(database))
         assert (database.state()["cause"], "before the panic" in database.rows()) == ("disk-full", True)
-        assert not database.client("SET default_transaction_read_only = off", "-c", "DROP TABLE IF EXISTS w").returncode
         database.free()
         database.becomes("")
 
@@ -163,6 +174,20 @@ class TestMariaDB(EachEngine):
     other_password = "SET PASSWORD = PASSWORD('other')"
     process = "cat /run/database/pid"
     slow = ('SELECT SLEEP(8),\n"private"', "SELECT SLEEP(?), ?")
+
+    def test_readers_return_after_a_crash_while_the_disk_is_still_full(self, database):
+        database.ask("CREATE TABLE flood (a longtext)")
+        database.fill()
+        database.becomes("disk-full")
+        flood = "INSERT INTO flood VALUES (repeat('x', 1000000))"
+        assert database.shell('mariadb -S /run/database/socket app -e "$1"', flood).returncode
+        database.shell(f"kill -KILL $({self.process})")  # not each failed write ends it
+        assert database.passes_check()
+        database.wait(lambda: reads(database))
+        assert "ERROR 1290" in database.client(flood).stderr
+        database.free()
+        database.becomes("")
+        assert database.client(flood).returncode == 0
 
 
 class TestRedis(EachEngine):

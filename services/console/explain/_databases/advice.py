@@ -10,7 +10,6 @@ from utopia.databases import server
 from utopia.sizes import byte_size
 
 _RECOVERS = "Writes resume by themselves when there is enough space. A restart does not help."
-_PROTECTED = "Until then, sessions are read-only. To drop a table, first run: SET default_transaction_read_only = off"
 _RESET = "BEGIN READ WRITE; ALTER DATABASE app RESET {0}; ALTER ROLE app RESET {0}; COMMIT"
 
 
@@ -22,7 +21,7 @@ def problem(health: Health, *, has_exec: bool) -> Problem:
     facts = [("error code", report.code)] if report.code else []
     if health.cause == "disk-full":
         facts = [("free space", f"{size(report.free)} on {health.host}")]
-        lines = [_RECOVERS, *([_PROTECTED] if health.server.engine == "postgres" and not report.outdated else [])]
+        lines = [_RECOVERS]
     if health.cause == "connections" and report.connections is not None:
         facts = [("connections", f"{report.connections} of {report.most_connections}")]
     text = f"The database {health.server.id} is not healthy: {health.text}."
@@ -38,11 +37,17 @@ def _steps(health: Health, *, has_exec: bool) -> list[str]:
     writable = f"{restart}    return to the platform's settings"
     if engine == "postgres":  # its settings outlast a restart
         writable = f"in any client, run: {_RESET.format('default_transaction_read_only')}"
+    drop = []  # the image has made the server read-only
+    if engine == "postgres":
+        drop = ["to drop a table, run: BEGIN READ WRITE; DROP TABLE NAME; COMMIT"]
+    elif engine == "mariadb" and has_exec:
+        drop = [f"utopia exec -a {name} -- mariadb -S /run/database/socket app -e 'DROP TABLE NAME'    drop a table"]
     steps = {
         "disk-full": [
             *(former if has_exec else ()),
             f"utopia data list -a {name}    show its folders, also those that restores have set aside",
             f"ask an operator to free space on {health.host}, or to move the database",
+            *drop,
         ],
         "disk-fails": [logs, f"ask an operator to check the disk of {health.host}"],
         "connections": [

@@ -11,6 +11,7 @@ from typing import BinaryIO
 
 from ._content import Content
 from ._dumps.mariadb_sql import COMMITTED, MariaDBSql
+from ._health.probe import PROTECTED
 from .engine import LIVE, Engine, FailedError, Words, answers, ends, output_of, reply, run
 
 _ADMIN = "database"  # the container's user
@@ -46,6 +47,7 @@ class MariaDB(Engine):
             *(f"--pid-file={place}/pid", f"--init-file={place}/start.sql", "--character-set-server=utf8mb4"),
             *("--key-buffer-size=8M", "--aria-pagecache-buffer-size=16M"),
             f"--innodb-buffer-pool-size={self.memory // 4 if place == LIVE else 32}M",
+            f"--read-only={int(place == LIVE and PROTECTED.exists())}",
             "--port=3306" if place == LIVE else "--skip-networking",
         ]
 

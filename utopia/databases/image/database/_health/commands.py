@@ -19,14 +19,14 @@ _LATELY = 10.0  # s. A server that fails deletes its temporary files, so the dis
 _LONGEST_PAUSE = 60.0
 
 
-def watched(serve: Callable[[Engine, Folders], None], engine: Engine, folders: Folders) -> None:
+def watched(serve: Callable[[], None], engine: Engine, folders: Folders) -> None:
     """Call `serve`, and again whenever a full disk ends it. A first start or an upgrade fails instead."""
     watch, pause = Watch(_probe(engine), folders), 0.0
     watch.start()
     while True:
         begun = time.monotonic()
         try:
-            return serve(engine, folders)
+            return serve()
         except (FailedError, OSError) as error:
             was_full = watch.disk.is_full() or time.monotonic() - watch.full_at < _LATELY
             if not was_full or [version_of(each) for each in folders.history()[-1:]] != [engine.version]:

@@ -1,4 +1,4 @@
-"""Probe MariaDB."""
+"""Probe MariaDB, and stop its writes before a table cannot grow: that can crash the server."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import ClassVar
 from ..engine import LIVE, Words
 from ..mariadb import _admin
 from . import queries
-from .probe import PATIENCE, SLOW, Cause, Probe, RefusedError, Sample
+from .probe import PATIENCE, PROTECTED, SLOW, Cause, Probe, RefusedError, Sample
 
 # With TLS, the client hides the code of an error that comes before the handshake.
 _APPLICATION = ("mariadb", f"--defaults-file={LIVE}/app.cnf", "--host=127.0.0.1", "--skip-ssl", "--database=app")
@@ -33,7 +33,7 @@ class MariaDBProbe(Probe):
         "1045": Cause.PASSWORD,
         _READ_ONLY: Cause.READ_ONLY,
     }
-    reserve = 32 << 20
+    reserve = 80 << 20  # one step of the system's tablespace, and the temporary one
 
     def sample(self) -> Sample:
         [most], *sessions = _rows(_ADMIN, f"SELECT @@max_connections; {_SESSIONS}")
@@ -45,9 +45,14 @@ class MariaDBProbe(Probe):
         return Sample(len(sessions) - 1, int(most), slow)
 
     def connect(self) -> None:
+        PROTECTED.touch()
+        _rows(_ADMIN, "SET GLOBAL read_only = 1")
         _rows(_APPLICATION, "SELECT 1")
 
     def commit(self) -> None:
+        if PROTECTED.exists():
+            _rows(_ADMIN, "SET GLOBAL read_only = 0")
+            PROTECTED.unlink()
         if _rows(_APPLICATION, "SELECT @@tx_read_only; START TRANSACTION READ WRITE; COMMIT") != [["0"]]:
             raise RefusedError(_READ_ONLY)
         try:
@@ -62,6 +67,11 @@ class MariaDBProbe(Probe):
 
     def allow_writes(self) -> None:
         _rows(_ADMIN, "SET GLOBAL read_only = 0, GLOBAL tx_read_only = 0")
+
+    def protect(self, *, full: bool) -> None:
+        """The next probe changes the server that runs."""
+        if full:
+            PROTECTED.touch()
 
 
 def _rows(client: Words, sql: str) -> list[list[str]]:
