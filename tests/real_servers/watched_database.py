@@ -112,6 +112,7 @@ def running(engine, version, folder):
         agents, settings = stack.enter_context(two_data_hosts.running(folder, "agent-1", "agent-2"))
         address = docker.run(["context", "inspect", "--format={{.Endpoints.docker.Host}}"], what="no Docker")
         agents["agent-1"].docker_socket = Path(address.strip().removeprefix("unix://"))
+        agents["agent-1"].store(made.server.id)  # not the small disk, so only the probe sees that one
         patch = stack.enter_context(pytest.MonkeyPatch.context())
         patch.setattr("services.console.explain._databases.asking._SECONDS", 60.0)  # for a busy machine
         made.console = database_console.console(made.server, **settings)

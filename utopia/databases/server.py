@@ -118,11 +118,6 @@ def of(app: Application) -> Server | None:
     )
 
 
-def is_labelled(labels: Mapping[str, str]) -> bool:
-    """Return whether an application with these labels may be a database."""
-    return _LABEL in labels
-
-
 def repository(team: str, engine: str) -> str:
     """Return the name of an image in the registry. No application can have this name."""
     return f"{team}/databases/{engine}"

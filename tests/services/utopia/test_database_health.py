@@ -205,3 +205,15 @@ class TestRedis(EachEngine):
         database.follow_advice()
         database.ask("", "del", "big")
         database.becomes("")
+
+    @pytest.mark.parametrize(
+        ("script", "state"),
+        [("true", "healthy"), ("mkfifo $1", "unknown"), ("ln -s /dev/zero $1", "unknown"), ("mkdir $1", "unknown")],
+    )
+    def test_the_agent_ends_any_report_and_takes_none_for_the_image_of_0_4_0(self, database, script, state):
+        program = f"$(cut -d' ' -f4 /proc/$({self.process})/stat)"
+        assert not database.shell(f"kill -STOP {program}; rm $1; {script}", "/dev/shm/database-health").returncode
+        found, passes = database.state(), database.passes_check()
+        database.shell(f"rm -r /dev/shm/database-health; kill -CONT {program}")
+        assert (found["state"], found["probed"], found["free"] > 0, passes) == (state, state == "unknown", True, True)
+        database.becomes("")

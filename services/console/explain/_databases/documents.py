@@ -11,7 +11,7 @@ from services.console.explain._databases.health import DOWN, HEALTHY, LOST, UNHE
 from services.console.platform.context import Console
 from services.console.records import databases, recent, specs
 from services.console.records.documents import Json
-from utopia.databases import server
+from utopia.definition.labels import DATABASE
 
 
 def summary(found: Health) -> Json:
@@ -31,7 +31,7 @@ async def listed(console: Console, teams: Collection[str] | None) -> list[Json]:
 
 async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json]) -> list[Json]:
     """Return the rows of all applications. `apps`: Marathon's documents. Raise AwayError."""
-    names = [each["id"].strip("/") for each in apps if server.is_labelled(each.get("labels") or {})]
+    names = [each["id"].strip("/") for each in apps if DATABASE in (each.get("labels") or {})]
     known = await health.named(console, names, brief=True)
     return [_in_row(row, known.get(f"{row['team']}/{row['name']}")) for row in rows]
 

@@ -17,6 +17,7 @@ from services.console.platform.marathon import App
 from services.console.records import specs
 from services.console.records.progress import serves
 from utopia.databases import server
+from utopia.definition.labels import DATABASE
 
 HEALTHY, UNHEALTHY, UNKNOWN, STOPPED = "healthy", "unhealthy", "unknown", "stopped"
 LOST, DOWN = "lost", "down"  # the causes that no probe reports
@@ -58,7 +59,7 @@ class Health:
 
 async def of(console: Console, apps: Iterable[App | None], *, brief: bool = False) -> dict[str, Health]:
     """Return the health of those applications that are databases, by TEAM/NAME. `brief`: for a list of all."""
-    labelled = (app for app in apps if app and server.is_labelled(app.labels))
+    labelled = (app for app in apps if app and DATABASE in app.labels)
     found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
     reports = await _reports(console, [app for app, _ in found])
     lost = await asyncio.gather(*(_lost_on(console, app, reports.get(app.id[1:]), brief=brief) for app, _ in found))

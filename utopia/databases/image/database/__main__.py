@@ -25,7 +25,9 @@ def _main(words: list[str]) -> None:
     engine, folders = _engine(), Folders(Path("/data"))
     match words:
         case ["serve"]:
-            health.watched(lambda: serving.serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", "")), engine, folders)
+            health.watched(
+                lambda: serving.serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", "")), engine, folders
+            )
         case ["disconnect" | "writable" as word]:
             health.repair(engine, word)
         case ["connect", *more]:

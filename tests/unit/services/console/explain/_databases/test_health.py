@@ -54,7 +54,11 @@ def check_everywhere(console, state, cause):
     assert (listed["state"], one["healthy"], row["healthy"]) == (state, well, well)
     for problem in (one["problem"], row["problem"], why(console)["problems"], why(console, "shop/cart")["problems"]):
         assert bool(problem) == bool(cause)
-    for shown in (screen.one_app("local", one)[0], why(console)["title"], ask(console, "/apps/shop/db", token=token).text):
+    for shown in (
+        screen.one_app("local", one)[0],
+        why(console)["title"],
+        ask(console, "/apps/shop/db", token=token).text,
+    ):
         assert ("1 of 1 healthy" in shown, text in shown) == (well, True)
     assert ("1 of 1" in screen.apps([row])[1], "are healthy" in ask(console, "/", token=token).text) == (well, well)
     assert text in ask(console, "/apps/shop/cart", token=token).text.partition("Databases shop/db PostgreSQL 17")[2]
