@@ -92,13 +92,14 @@ class Watched(Database):
 def running(engine, version, folder):
     """Yield a healthy database. Its agent has `exec` switched off."""
     made, built = Watched(engine), image(engine, version)
-    made.set(team="shop", version=version, memory=128 if engine == "redis" else 640)  # its files count as memory
+    made.set(team="shop", version=version)
     made.app = definition.read(made.server.file(), "", "")
     volume, task = local.volume(made.app), database_console.task_of(made.server.id)
     options = local.options(made.app, {"PASSWORD": b"first-password"})
     options = replace(
         options,
         ports={},
+        memory=640,  # its files count as memory
         variables={**options.variables, "MARATHON_APP_ID": f"/{made.server.id}", "MESOS_TASK_ID": task},
         more=[*options.more, f"--name=mesos-{made.server.name}", f"--label=MESOS_TASK_ID={task}"],
     )

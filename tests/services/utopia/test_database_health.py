@@ -161,7 +161,7 @@ class TestPostgres(EachEngine):
     def test_a_kill_for_lack_of_memory(self, database):
         assert database.client("SELECT length(repeat(repeat('x', 1000), 900000))").returncode
         database.wait(lambda: "ran out of memory" in database.why()["title"])
-        assert "`memory: 1280`" in database.why()["problems"][0]["next"][0]
+        assert "`memory: 256`" in database.why()["problems"][0]["next"][0]
         database.becomes("")
 
 
@@ -174,6 +174,13 @@ class TestMariaDB(EachEngine):
     other_password = "SET PASSWORD = PASSWORD('other')"
     process = "cat /run/database/pid"
     slow = ('SELECT SLEEP(8),\n"private"', "SELECT SLEEP(?), ?")
+
+    def test_a_backup_that_fills_the_disk_frees_it_again(self, database):
+        database.fill_nearly()
+        database.exec("database", "backup", fails=True)
+        assert b"backup" not in database.exec("ls", "/data").split()
+        database.free()
+        database.becomes("")
 
     def test_readers_return_after_a_crash_while_the_disk_is_still_full(self, database):
         database.ask("CREATE TABLE flood (a longtext)")

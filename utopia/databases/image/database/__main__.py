@@ -1,4 +1,7 @@
-"""Usage: database serve | connect [WORD...] | export | import | load | backup | list | use FOLDER | delete FOLDER"""
+"""Usage: database serve | connect [WORD...] | export | import | load | backup | list | use FOLDER | delete FOLDER
+
+For repairs: database disconnect | writable
+"""
 
 from __future__ import annotations
 
@@ -48,8 +51,7 @@ def _main(words: list[str]) -> None:
             with folders.locked("backup"):
                 _backup(engine, folders)
         case ["list"]:
-            for folder in folders.kept():
-                print(folder.name, _upgrades.state(folders, folder))
+            sys.stdout.writelines(f"{each.name} {_upgrades.state(folders, each)}\n" for each in folders.kept())
         case ["use", name]:
             with folders.locked("change"):
                 _use(engine, folders, _former(folders, name))
@@ -89,8 +91,12 @@ def _backup(engine: Engine, folders: Folders) -> None:
     saved = Folders(folders.root / "backup")
     delete(saved.root)
     saved.root.mkdir()
-    engine.copy(folder := saved.root / folders.history()[-1].name)
-    saved.use(folder)
+    try:
+        engine.copy(folder := saved.root / folders.history()[-1].name)
+        saved.use(folder)
+    except (FailedError, OSError):  # half a copy would keep the disk full
+        delete(saved.root)
+        raise
 
 
 def _former(folders: Folders, name: str) -> Path:
