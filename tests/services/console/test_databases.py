@@ -266,6 +266,6 @@ def test_a_preview_gets_the_server_of_its_parent(lab, utopia):
     utopia("database password shop/parent-preview--after --yes")
     accepted(lab, "shop/parent-preview--after", "shop/n-preview--after")
     load = "exec -a shop/parent-preview--after -- database load"
-    of_a_person = utopia(load, Exit.INVALID)  # it is permitted, but these agents run no commands
+    of_a_person = utopia(load, Exit.UNREACHABLE)  # it is permitted, but these agents run no commands
     with as_token(lab, "previews"):
-        assert utopia(load, Exit.INVALID) == of_a_person
+        assert utopia(load, Exit.UNREACHABLE) == of_a_person
