@@ -48,7 +48,7 @@ ENGINES = {
         packages=("mariadb-server-core", "mariadb-server", "mariadb-client-core", "mariadb-client", "mariadb-backup"),
         port=3306,
         url="mysql://app:{password}@{address}/app",
-        health="timeout 9 mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 --skip-ssl ping",
+        health="timeout -s KILL 9 mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 --skip-ssl ping",
         memory=512,
         least_memory=384,
     ),

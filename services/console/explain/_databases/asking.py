@@ -41,6 +41,8 @@ async def reports(console: Console, host: str, instances: tuple[str, ...]) -> di
     with suppress(TimeoutError):
         async with asyncio.timeout(_BRIEF if last.reports and time.monotonic() - last.at < _RECENT else None):
             found = await console.shared.get(("database reports", instances), renew, KEPT_SECONDS)
+            if any(each.cause == "recovery" for each in found.reports.values()):
+                console.shared.drop(("database reports", instances))  # `status` often follows a start at once
     return {name: replace(each, age=each.age + time.monotonic() - found.at) for name, each in found.reports.items()}
 
 
