@@ -149,6 +149,7 @@ bench: programs  ## what a run, a launch and a route cost
 	@$(BIN)/python tests/bench/bench_logs.py
 	@$(BIN)/python tests/bench/bench_certificates.py
 	@$(BIN)/python tests/bench/bench_backup_memory.py
+	@$(BIN)/python tests/bench/bench_archive.py
 	@$(BIN)/python tests/bench/bench_restore.py
 
 bench-nomad: .venv/ready  ## deployments and memory against Nomad, on the environment small; ARGS=--help lists options

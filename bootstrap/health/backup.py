@@ -16,6 +16,7 @@ from bootstrap.topology.backup import COMPONENT, LOGIN, ROLE
 SECRET = LOGIN["secret"]
 _OF_A_TEAM = "data "  # the start of a gap that names one application
 _NAMED = 3
+_AT_WORK = {"waiting": "a base is being taken"}
 
 
 def check(view: View) -> list[Health]:
@@ -49,7 +50,21 @@ def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list
     gaps = [gap for gap in newest.get("missing", ()) if _is_only_old(gap, newest)]
     warnings = [f"the newest backup lacks {_some(gaps)}"] if gaps else []
     warnings += [f"old backups were not removed: {status['retention']}"] if status["retention"] else []
+    warnings += _of_archives(status.get("archives", {}))
     return rows + [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
+
+
+def _of_archives(archives: Mapping[str, Any]) -> Iterator[str]:
+    """Yield warnings, not problems: the cause may be one team's database."""
+    late = [
+        f"{app} by {_age(each['lag'])} ({each['problem'] or _AT_WORK.get(each['state'], 'its WAL is being uploaded')})"
+        for app, each in archives.items()
+        if each["late"]
+    ]
+    if late:
+        yield f"the archive lags behind {_some(late)}"
+    if gaps := [app for app, each in archives.items() if each["gap"]]:
+        yield f"WAL was lost in the last hour, so some times cannot be recovered: {_some(gaps)}"
 
 
 def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[tuple[str, str]]:

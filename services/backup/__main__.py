@@ -65,6 +65,7 @@ def _parser() -> argparse.ArgumentParser:
     one = add("load", help="put a part of a backup into its service")
     one.add_argument("name", type=_name)
     one.add_argument("part", type=partial(_part, parts.LOADABLE))
+    one.add_argument("--newest", action="store_true", help="give each database its newest saved state")
     compare = add("compare", help="compare the services with a backup")
     compare.add_argument("name", type=_name)
     compare.add_argument("parts", type=partial(_part, parts.LOADABLE), nargs="*", help="default: all")
@@ -117,7 +118,7 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         "verify": lambda: commands.verify(settings, options.name, options.parts, _say),
         "state": lambda: commands.state(settings, options.name),
         "remove": remove,
-        "load": lambda: commands.load(settings, options.name, options.part, _say),
+        "load": lambda: commands.load(settings, options.name, options.part, _say, newest=options.newest),
         "compare": lambda: commands.compare(settings, options.name, options.parts, _say),
     }
     return work[options.command]()

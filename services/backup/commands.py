@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from services.backup import parts, store
+from services.backup._archive import places, restoring
 from services.backup.parts import Contents, Part, Say, Stored
 from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError, NoRepositoryError
@@ -34,10 +35,12 @@ def listing(settings: Settings) -> dict[str, Any]:
 
 def verify(settings: Settings, name: str, only: Sequence[str], say: Say) -> dict[str, Any]:
     """Read a backup, or `only` these parts, from the destination. Return its manifest. A cache would hide damage."""
-    with store.reading(settings, cached=False) as catalogue:
+    with places.steady(settings), store.reading(settings, cached=False) as catalogue:
         backup = catalogue.manifest(_find(settings, catalogue, name))
         streams = tuple(each for each in backup.streams if not only or each.part in only)
         catalogue.verify(replace(backup, streams=streams), say)
+        if not only:
+            restoring.verify(catalogue, backup, say)
         if not (only or backup.compared) and backup.of("zookeeper"):
             backup = _compared(settings, catalogue, backup)
     return backup.as_json()
@@ -67,15 +70,26 @@ def state(settings: Settings, name: str) -> dict[str, Any]:
 
 
 def load(
-    settings: Settings, name: str, part: str, say: Say, named: Callable[[str], Part] = parts.named
+    settings: Settings,
+    name: str,
+    part: str,
+    say: Say,
+    named: Callable[[str], Part] = parts.named,
+    *,
+    newest: bool = False,
 ) -> dict[str, Any]:
     """Put one part of a backup into its service. One at a time: the load of a killed restore goes on without it."""
-    with store.lock(settings, store.LOAD, seconds=0), store.reading(settings) as catalogue:
+    if newest and part != "data":
+        raise InvalidError(f"--newest is for the part data, not for {part}")
+    with store.lock(settings, store.LOAD, seconds=0), places.steady(settings), store.reading(settings) as catalogue:
         backup = _of_platform(settings, catalogue, name)
         streams = stored(catalogue, backup, part)
         if streams and not parts.is_loadable(settings, part):
             raise InvalidError(f"backup {name} has the part {part}, but this environment has no service for it")
-        facts = named(part).load(settings, streams, say) if streams else {}
+        facts = {}
+        if newest:
+            streams, facts["states"] = restoring.newest(catalogue, backup, streams)
+        facts |= named(part).load(settings, streams, say) if streams else {}
     return {"name": backup.name, "part": part, "facts": facts}
 
 

@@ -3,6 +3,7 @@
     GET  /v1/apps/TEAM/NAME/backups               {"backups": [the newest first]}
     POST /v1/apps/TEAM/NAME/backups {"by"}        lines of {"progress"} or {}, then {"result"} or {"error", "output"}
     GET  /v1/apps/TEAM/NAME/backups/BACKUP/files  the stream. After a failure, the connection breaks
+    GET  /v1/apps/TEAM/NAME/archive[/WHEN]        see the README
 
 Long work has its own threads, so that no team can use up those of the others, or of the status.
 """
@@ -14,11 +15,14 @@ import contextlib
 import json
 import logging
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from aiohttp import web
 
+from services.backup._archive import restoring, summaries
+from services.backup._archive.archiver import Archiver
 from services.backup.data import history
 from services.backup.data.agents import Json
 from services.backup.data.preparing import OF_A_TEAM
@@ -32,6 +36,7 @@ log = logging.getLogger(__name__)
 BEAT_SECONDS = 10.0
 LISTS_AT_ONCE = 4
 _BACKUPS = "/v1/apps/{team}/{name}/backups"
+_ARCHIVE = "/v1/apps/{team}/{name}/archive"
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,17 +44,20 @@ class _Wanted:
     by: str
 
 
-def add(application: web.Application, settings: Settings) -> None:
+def add(application: web.Application, settings: Settings, archiver: Archiver | None = None) -> None:
     """Add the routes."""
-    api = _Api(settings)
+    api = _Api(settings, archiver or Archiver(settings))
+    application.router.add_get(_ARCHIVE, api.archive)
+    application.router.add_get(_ARCHIVE + "/{when:newest|-?[0-9]{1,12}}", api.state)
     application.router.add_get(_BACKUPS, api.listed)
     application.router.add_post(_BACKUPS, api.take)
     application.router.add_get(_BACKUPS + "/{backup}/files", api.files, allow_head=False)
 
 
 class _Api:
-    def __init__(self, settings: Settings) -> None:
-        self._settings = settings
+    def __init__(self, settings: Settings, archiver: Archiver) -> None:
+        self._settings, self._archiver = settings, archiver
+        self._states = ThreadPoolExecutor(LISTS_AT_ONCE)
         self._lists = ThreadPoolExecutor(LISTS_AT_ONCE)
         self._taking: set[str] = set()
 
@@ -60,6 +68,24 @@ class _Api:
         except (BackupError, OSError) as error:
             raise _refusal(web.HTTPServiceUnavailable, str(error)) from error
         return web.json_response({"backups": found})
+
+    async def archive(self, request: web.Request) -> web.Response:
+        app = self._app(request)
+        return web.json_response(await asyncio.to_thread(summaries.one, self._settings, app, time.time()))
+
+    async def state(self, request: web.Request) -> web.Response:
+        app, when = self._app(request), request.match_info["when"]
+        second = None if when == "newest" else int(when)
+
+        def choose() -> Json:
+            self._archiver.hurry(app, second)
+            return restoring.choose(self._settings, app, second)
+
+        try:
+            found = await asyncio.wrap_future(self._states.submit(choose))
+        except (BackupError, OSError) as error:
+            raise _refusal(web.HTTPServiceUnavailable, str(error)) from error
+        return web.json_response(found, status=404 if "error" in found else 200)
 
     async def take(self, request: web.Request) -> web.StreamResponse:
         """The backup goes on if the console stops listening."""
@@ -85,7 +111,9 @@ class _Api:
         return response
 
     async def files(self, request: web.Request) -> web.StreamResponse:
-        blocks = history.content(self._settings, self._app(request), request.match_info["backup"])
+        name = request.match_info["backup"]
+        content = restoring.content if restoring.is_virtual(name) else history.content
+        blocks = content(self._settings, self._app(request), name)
         thread, response = ThreadPoolExecutor(1), web.StreamResponse()
         try:
             while block := await asyncio.wrap_future(thread.submit(next, blocks, b"")):

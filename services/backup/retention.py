@@ -6,30 +6,32 @@ import time
 from collections.abc import Collection, Iterable
 
 from services.backup import status, store
+from services.backup._archive import places
+from services.backup._archive.expiry import Expiry
 from services.backup.parts import Say
 from services.backup.repository.catalogue import DRAFT, MANIFEST, STREAM, Catalogue, Entry
-from services.backup.repository.errors import DamagedError, NewerFormatError
+from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError
 from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, name_at
 from services.backup.settings import Keep, Settings
 
 _SPARED_SECONDS = 86400  # for the restore that follows a safety backup, and for repeating it
 _WAIT_SECONDS = 2.0  # for somebody who lists the backups
-_AT_ONCE = 1000  # snapshots on one command line
 _PERIODS = {"last": "%Y%m%d-%H%M%S", "daily": "%Y%m%d", "weekly": "%G%V", "monthly": "%Y%m"}
 
 
 def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the whole policy after the backup `taken`, and free the space."""
-    with store.removing(settings, _WAIT_SECONDS) as catalogue:
-        kept = {*_of_platform(settings, catalogue), *_of_applications(settings, catalogue), taken}
-        return _keep(settings, catalogue, kept, say, prune=True)
+    with store.lock(settings, places.MERGE), store.removing(settings, _WAIT_SECONDS) as catalogue:
+        archive = Expiry(settings, catalogue)
+        kept = {*_of_platform(settings, catalogue), *_of_applications(settings, catalogue, archive), taken}
+        return _keep(settings, catalogue, kept, say, prune=True, archive=archive)
 
 
 def after_application(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the limit for applications. The next backup of the platform frees the space."""
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
         platform = (each.name for each in catalogue.entries(kind=PLATFORM))
-        kept = {*platform, *_of_applications(settings, catalogue), taken}
+        kept = {*platform, *_of_applications(settings, catalogue, Expiry(settings, catalogue)), taken}
         return _keep(settings, catalogue, kept, say, prune=False)
 
 
@@ -43,7 +45,14 @@ def remove(settings: Settings, name: str, say: Say) -> None:
     """Remove one backup. Its streams stay as long as they stand in for gaps of later backups."""
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
         catalogue.find(name, lineage=settings.lineage)
-        _keep(settings, catalogue, {each.name for each in catalogue.entries()} - {name}, say, prune=True)
+        archive = Expiry(settings, catalogue)
+        if apps := archive.only_base_of(name):
+            raise InvalidError(
+                f"backup {name} stays: without it, the newest state of {', '.join(apps)} cannot be recovered",
+                "remove another backup, or take a new one first",
+            )
+        kept = {each.name for each in catalogue.entries()} - {name}
+        _keep(settings, catalogue, kept, say, prune=True, archive=archive)
         status.refresh(settings, catalogue.again())
 
 
@@ -90,14 +99,15 @@ def _last_without_gap(catalogue: Catalogue, entries: list[Entry]) -> set[str]:
     return found
 
 
-def _of_applications(settings: Settings, catalogue: Catalogue) -> set[str]:
-    """Return the newest backups of each application, and those that are being restored."""
+def _of_applications(settings: Settings, catalogue: Catalogue, archive: Expiry) -> set[str]:
+    """Return the newest backups of each application, those that are being restored, and the archive's bases."""
     by_application: dict[str, list[Entry]] = {}
     for entry in catalogue.entries(kind=APPLICATION, lineage=settings.lineage):
-        by_application.setdefault(entry.application, []).append(entry)
+        if entry.name not in archive.own:  # these push out none that a developer took
+            by_application.setdefault(entry.application, []).append(entry)
     kept = [entry for entries in by_application.values() for entry in entries[-settings.keep.application :]]
     recent = name_at(time.time() - _SPARED_SECONDS)
-    return {each.name for each in kept} | {each.spares for each in kept if each.name >= recent}
+    return {each.name for each in kept} | {each.spares for each in kept if each.name >= recent} | archive.bases()
 
 
 def _readable(catalogue: Catalogue, entry: Entry) -> Manifest:
@@ -110,7 +120,15 @@ def _readable(catalogue: Catalogue, entry: Entry) -> Manifest:
         ) from None
 
 
-def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say: Say, *, prune: bool) -> list[str]:
+def _keep(
+    settings: Settings,
+    catalogue: Catalogue,
+    names: Collection[str],
+    say: Say,
+    *,
+    prune: bool,
+    archive: Expiry | None = None,
+) -> list[str]:
     """Remove all of our snapshots that the backups with these names do not need. Return the removed backups."""
     if catalogue.unreadable:
         raise DamagedError(
@@ -125,18 +143,15 @@ def _keep(settings: Settings, catalogue: Catalogue, names: Collection[str], say:
         say(f"removing backup {', '.join(expired)}")
     # In this order, an interruption leaves no backup without its streams, and brings no draft back.
     for role in (DRAFT, MANIFEST, STREAM):
-        _forget(catalogue, (each for each in others if each.role == role))
+        catalogue.restic.forget([each.snapshot for each in others if each.role == role])
+    if archive:
+        catalogue.restic.forget(list(archive.expired(needed)))
+    store.note_change(settings)
     listed = {each.snapshot for each in catalogue.snapshots} - {each.snapshot for each in others}
     for copy in (store.records(settings) / "manifests").iterdir():
         if copy.name not in listed:
-            copy.unlink()
+            copy.unlink(missing_ok=True)
     if prune:
         say("freeing the space that no backup needs")
         catalogue.restic.prune()
     return expired
-
-
-def _forget(catalogue: Catalogue, entries: Iterable[Entry]) -> None:
-    ids = [each.snapshot for each in entries]
-    for start in range(0, len(ids), _AT_ONCE):
-        catalogue.restic.run("forget", "--quiet", *ids[start : start + _AT_ONCE])

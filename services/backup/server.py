@@ -12,11 +12,16 @@ from aiohttp import web
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from services.backup import console_api, schedule, status
+from services.backup._archive.archiver import Archiver
 from services.backup.settings import Settings
 from services.common import daemon, http_server, logins
 from services.common.settings import SettingsError, address
 
 _NEEDED = ("bind", "certificate", "key", "ca", "login_file")
+_OF_ARCHIVES = (
+    ("lag_seconds", "lag", "For how long the writes of a PostgreSQL have not reached the destination"),
+    ("gap", "gap", "1 = WAL was lost in the last hour"),
+)
 
 
 def check(settings: Settings, config: str) -> tuple[ssl.SSLContext, logins.Logins]:
@@ -36,11 +41,13 @@ def check(settings: Settings, config: str) -> tuple[ssl.SSLContext, logins.Login
 async def serve(settings: Settings, config: str) -> None:
     """Serve until SIGTERM or SIGINT. Raise SettingsError or OSError."""
     tls, readers = check(settings, config)
-    async with http_server.listening(application(settings, readers), *address(settings.bind), tls=tls):
-        await daemon.until_signal(schedule.keep(settings, config))
+    archiver = Archiver(settings)
+    async with http_server.listening(application(settings, readers, archiver), *address(settings.bind), tls=tls):
+        with archiver.running():
+            await daemon.until_signal(schedule.keep(settings, config))
 
 
-def application(settings: Settings, readers: Mapping[str, str]) -> web.Application:
+def application(settings: Settings, readers: Mapping[str, str], archiver: Archiver | None = None) -> web.Application:
     """Return the routes."""
 
     async def current(request: web.Request) -> dict[str, Any]:
@@ -59,7 +66,7 @@ def application(settings: Settings, readers: Mapping[str, str]) -> web.Applicati
 
     made = web.Application()
     made.add_routes([web.get("/health", health), web.get("/v1/status", as_json), web.get("/metrics", as_metrics)])
-    console_api.add(made, settings)
+    console_api.add(made, settings, archiver)
     return made
 
 
@@ -81,4 +88,8 @@ def metrics(now: Mapping[str, Any]) -> str:
     registry = CollectorRegistry()
     for name, text, value in gauges:
         Gauge(f"utopia_backup_{name}", text, registry=registry).set(value)
+    for name, key, text in _OF_ARCHIVES:
+        gauge = Gauge(f"utopia_backup_archive_{name}", text, ["database"], registry=registry)
+        for database, archive in now.get("archives", {}).items():
+            gauge.labels(database).set(archive[key] or 0)
     return generate_latest(registry).decode()

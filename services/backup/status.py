@@ -8,6 +8,7 @@ import time
 from typing import Any
 
 from services.backup import store
+from services.backup._archive import summaries
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BackupError
 from services.backup.repository.manifest import PLATFORM, Manifest
@@ -82,6 +83,7 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "newest": newest,
         "failure": failure,
         "retention": last_retention(settings)["retention"],
+        "archives": summaries.every(settings, now),
     }
 
 

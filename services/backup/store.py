@@ -10,6 +10,7 @@ import contextlib
 import fcntl
 import hashlib
 import time
+import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -21,7 +22,7 @@ from services.backup.settings import Settings
 from utopia import atomic
 
 TAKE, LOAD, _USE = "take.lock", "load.lock", "use.lock"
-_SEEN = "repository"
+_SEEN, _REVISION = "repository", "revision"
 
 
 def records(settings: Settings) -> Path:
@@ -40,6 +41,18 @@ def is_held(settings: Settings) -> bool:
 def had_repository(settings: Settings) -> bool:
     """Return whether we have ever seen a repository at this destination."""
     return (records(settings) / _SEEN).exists()
+
+
+def note_change(settings: Settings) -> None:
+    """Tell the running service that backups were added or removed."""
+    atomic.write(records(settings) / _REVISION, uuid.uuid4().hex, durable=False)
+
+
+def revision(settings: Settings) -> str:
+    """Return a text that differs after each `note_change`."""
+    with contextlib.suppress(FileNotFoundError):
+        return (records(settings) / _REVISION).read_text()
+    return ""
 
 
 def refuse_if_held(settings: Settings) -> None:
@@ -103,6 +116,23 @@ def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
         yield catalogue
 
 
+@contextlib.contextmanager
+def adding(settings: Settings) -> Iterator[Restic]:
+    """Give restic, for a snapshot that needs no listing. Raise BusyError during a removal."""
+    with lock(settings, _USE, shared=True, seconds=0) as held:
+        yield restic(settings, held)
+
+
+def glance(settings: Settings) -> Catalogue:
+    """Return the backups without waiting for a removal. So some of them may be gone soon."""
+    return _catalogue(settings)
+
+
+def restic(settings: Settings, *locks: int) -> Restic:
+    """Return restic with our cache."""
+    return Restic(settings.access, records(settings) / "restic-cache", locks)
+
+
 def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
     try:
         catalogue = _catalogue(settings, held)
@@ -120,7 +150,7 @@ def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
 
 def _catalogue(settings: Settings, *locks: int) -> Catalogue:
     folder = records(settings)
-    catalogue = Catalogue(Restic(settings.access, folder / "restic-cache", locks), folder / "manifests")
+    catalogue = Catalogue(restic(settings, *locks), folder / "manifests")
     if not had_repository(settings):
         atomic.write(folder / _SEEN, f"{settings.destination}\n")
     return catalogue

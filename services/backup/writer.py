@@ -90,6 +90,7 @@ class Writer:
             elsewhere=completeness.elsewhere(self.contents, registry),
         )
         self._catalogue.restic.store_whole(json.dumps(backup.as_json()).encode(), entry.tags(), self._taken)
+        store.note_change(self._settings)
         return backup
 
     def _with_whole_id(self, stream: Stream) -> Stream:

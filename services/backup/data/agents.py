@@ -25,9 +25,9 @@ BLOCK = 1 << 18
 class AgentError(PartError):
     """An agent does not answer, or reports a failure. `output`: of the application's command, only for its team."""
 
-    def __init__(self, host: str, reason: str, output: str = "") -> None:
+    def __init__(self, host: str, reason: str, output: str = "", status: int = 0) -> None:
         super().__init__(f"{host}: {reason}")
-        self.output = output
+        self.output, self.status = output, status
 
 
 class Agents:
@@ -67,7 +67,7 @@ class Agents:
                 connection.request(method, path, body)
                 with connection.getresponse() as response:
                     if response.status != http.HTTPStatus.OK:
-                        raise AgentError(host, _refusal(response))
+                        raise AgentError(host, _refusal(response), status=response.status)
                     while block := response.read1(BLOCK):
                         if self.stop.is_set():
                             raise AgentError(host, "the backup was stopped")

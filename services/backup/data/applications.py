@@ -22,6 +22,7 @@ from utopia.definition import labels
 from utopia.names import data_folder
 
 SECONDS = 30.0
+_DATABASE = "utopia-database"  # the label of utopia/databases/server.py
 _BINDING = ("IS", "CLUSTER")  # operators of a constraint that names one host
 
 
@@ -38,11 +39,21 @@ class Application:
     has_command: bool
     serving: frozenset[str]
     paths: tuple[str, ...] = ()
+    database: str = ""  # ENGINE:VERSION, for one of ours
 
 
 def every(settings: Settings) -> list[Application]:
     """Return all applications with `data`, except previews. Raise PartError."""
-    found = _get(settings, "/v2/apps?embed=apps.tasks")
+    return _listed(settings, "")
+
+
+def databases(settings: Settings) -> list[Application]:
+    """Return those of `every` that are our databases. Raise PartError."""
+    return [each for each in _listed(settings, f"&label={_DATABASE}") if each.database]
+
+
+def _listed(settings: Settings, only: str) -> list[Application]:
+    found = _get(settings, f"/v2/apps?embed=apps.tasks{only}")
     if found is None:
         raise PartError("the scheduler has no list of applications")
     lasting = (each for each in found["apps"] if labels.PREVIEW not in (each.get("labels") or {}))
@@ -78,6 +89,7 @@ def _parse(document: dict[str, Any]) -> Application | None:
         has_command=labels.BACKUP in (document.get("labels") or {}),
         serving=frozenset(each["id"] for each in healthy),
         paths=_paths(document, next(each for each in volumes if each.get("hostPath") == data_folder(app))),
+        database=(document.get("labels") or {}).get(_DATABASE, "")[:40],
     )
 
 

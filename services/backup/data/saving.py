@@ -26,6 +26,7 @@ def source(agents: Agents, outcome: Outcome) -> Source | Missing:
         return Missing(PART, app.id, str(outcome.error), {"host": app.host, "output": lines})
     facts = {"host": app.host, "command": outcome.prepared, "folder": outcome.folder}
     facts |= {"paths": list(app.paths)} if app.paths else {}
+    facts |= {"database": app.database} if app.database else {}
     return Source(app.id, _blocks(agents, outcome, facts), facts, Contents(folders={app.id}))
 
 
@@ -41,6 +42,8 @@ def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:
     if end["changed"] and app.has_command and not outcome.prepared:
         raise AgentError(app.host, "the application was started while its files were read without the backup command")
     facts.update({key: end[key] for key in ("entries", "changed", "checksum")})
+    if app.database and "archive" in end:
+        facts["archive"] = end["archive"]
 
 
 def _last_line(host: str, tail: bytes) -> Json:

@@ -2,6 +2,7 @@
 
 Facts of a stream: `host`, `command` (the backup command has run), `folder` (the subfolder that stands for the whole),
 `entries`, `changed` (entries that changed while they were read) and `checksum`. A gap has `host` and `output`.
+Our databases add `database` (ENGINE:VERSION), and a base for WAL has `archive`.
 """
 
 from __future__ import annotations
@@ -104,6 +105,8 @@ def _load(agents: Agents, stored: Stored, say: Say) -> str:
     stream, host = stored.stream, host_of(stored)
     ask, path = agents.ask, f"/v1/moves/{stream.key}"
     restore = f"utopia data restore {stream.backup} -a {stream.key}"
+    if "recovery" in stream.facts:
+        restore = f"utopia database restore {stream.key} --at latest"
     if host not in agents.urls:
         return f"not restored, because its host {host} is no agent of this environment; run `{restore} --to HOST`"
     if ask("GET", host, f"{path}/room")["exists"]:
@@ -124,5 +127,7 @@ def _load(agents: Agents, stored: Stored, say: Say) -> str:
 
 
 def _is_the_same(agents: Agents, stored: Stored) -> bool:
+    if state := stored.stream.facts.get("recovery"):
+        return bool(agents.ask("GET", host_of(stored), f"/v1/backups/{stored.stream.key}/recovery")["name"] == state)
     found = agents.ask("GET", host_of(stored), f"/v1/backups/{stored.stream.key}/summary")
     return bool(found["checksum"] == stored.stream.facts["checksum"])

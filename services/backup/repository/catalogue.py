@@ -48,14 +48,18 @@ _TAGS = ("name", "kind", "env", "lineage", "application", "spares")
 class Catalogue:
     """The backups that a destination had when this was made. All methods raise BackupError.
 
-    `snapshots`: all of ours. `unreadable`: restic's warnings about damaged ones, which may have been backups.
+    `snapshots`: those of our backups. `unreadable`: restic's warnings about damaged ones, which may have been backups.
     `manifests`: a folder for copies of manifests. Each one that is read from the destination costs a run of restic.
     """
 
     def __init__(self, restic: Restic, manifests: Path | None = None) -> None:
         self.restic, self._manifests = restic, manifests
         output, warnings = restic.run("snapshots", "--json", "--no-lock")
-        self.snapshots = [entry for each in json.loads(output) or () if (entry := _entry(each))]
+        self.tags: dict[str, dict[str, str]] = {  # of every snapshot
+            each["id"]: dict(tag.partition("=")[::2] for tag in each.get("tags") or ())
+            for each in json.loads(output) or ()
+        }
+        self.snapshots = [entry for each in self.tags.items() if (entry := _entry(*each))]
         self.unreadable = [line for line in warnings if re.search(r"could not load snapshot|^Ignoring ", line)]
 
     def again(self) -> Catalogue:
@@ -101,7 +105,7 @@ class Catalogue:
 
         What the caller leaves unread is checked at the end of the context.
         """
-        if all(each.snapshot != stream.snapshot for each in self.snapshots):
+        if stream.snapshot not in self.tags:
             raise DamagedError(f"backup {stream.backup} is damaged: the snapshot of {stream.label} is gone")
         with self.restic.start("dump", "--no-lock", stream.snapshot, f"/{FILE}") as run:
             checked = _Checked(run, stream)
@@ -155,9 +159,8 @@ class _Checked(io.RawIOBase):
         return len(block)
 
 
-def _entry(snapshot: Mapping[str, Any]) -> Entry | None:
-    """Return None for a snapshot that is not ours."""
-    tags = dict(tag.partition("=")[::2] for tag in snapshot.get("tags") or ())
+def _entry(snapshot: str, tags: Mapping[str, str]) -> Entry | None:
+    """Return None for a snapshot that is no part of a backup."""
     if tags.get("utopia") not in (STREAM, MANIFEST, DRAFT) or not manifest.is_name(tags.get("name", "")):
         return None
-    return Entry(snapshot["id"], tags["utopia"], **{key: tags.get(key, "") for key in _TAGS})
+    return Entry(snapshot, tags["utopia"], **{key: tags.get(key, "") for key in _TAGS})

@@ -25,6 +25,7 @@ FILE = "stream"  # the only file of each snapshot
 _INHERITED = ("PATH", "HOME", "TMPDIR", "SSH_AUTH_SOCK", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy")
 _READ_RETRY_SECONDS = 5.0  # restic itself repeats a request for up to 15 minutes, also if the data is damaged
 _RETRY_SECONDS = 120.0
+_AT_ONCE = 1000  # snapshots on one command line
 _END_SECONDS = 10.0  # to remove its lock
 _SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
@@ -164,8 +165,18 @@ class Restic:
         """Store a small file with a Unix time. If we are killed, restic stores all or nothing, unlike with a pipe."""
         with tempfile.TemporaryFile() as file:
             file.write(content)
-            file.seek(0)
-            self.run(*_backup(tags), time.strftime("--time=%Y-%m-%d %H:%M:%S", time.gmtime(moment)), stdin=file)
+            self.store_file(file, tags, time.strftime("--time=%Y-%m-%d %H:%M:%S", time.gmtime(moment)))
+
+    def store_file(self, file: IO[bytes], tags: Sequence[str], *options: str) -> None:
+        """Store all of an open file, or nothing."""
+        file.flush()
+        os.lseek(file.fileno(), 0, os.SEEK_SET)  # `seek` may only move within Python's buffer
+        self.run(*_backup(tags), *options, stdin=file)
+
+    def forget(self, snapshots: Sequence[str]) -> None:
+        """Remove snapshots. Their data stays until a prune."""
+        for start in range(0, len(snapshots), _AT_ONCE):
+            self.run("forget", "--quiet", *snapshots[start : start + _AT_ONCE])
 
     def prune(self) -> None:
         """Free the space that no snapshot needs. In a folder, also remove the half-written files of a killed restic."""

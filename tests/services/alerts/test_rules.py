@@ -218,6 +218,11 @@ CASES: dict[str, tuple[Series, Series]] = {
     "BackupIncomplete": gauge("utopia_backup_missing"),
     "BackupHeld": gauge("utopia_backup_held"),
     "BackupsPileUp": gauge("utopia_backup_retention_failed"),
+    "DatabaseArchiveLags": (
+        {'utopia_backup_archive_lag_seconds{database="shop/db"}': "0+60x120"},
+        {'utopia_backup_archive_lag_seconds{database="shop/db"}': "65x50 9000 9060 65x68"},  # a start after a stop
+    ),
+    "DatabaseArchiveGap": gauge('utopia_backup_archive_gap{database="shop/db"}'),
 }
 
 

@@ -15,6 +15,8 @@ NOW = 1_800_000_000.0
 NEWEST = {"name": "20270115-070000", "taken": NOW - 3600, "missing": []}
 WELL = {"every": "6h", "every_seconds": 21600, "newest": NEWEST, "failure": None, "retention": ""}
 WELL |= dict.fromkeys(("running", "hold", "old"), False)
+ARCHIVE = {"state": "archiving", "lag": 50, "late": False, "gap": False, "problem": ""}
+LATE = ARCHIVE | {"lag": 300, "late": True}
 
 
 @pytest.mark.parametrize(
@@ -31,6 +33,10 @@ WELL |= dict.fromkeys(("running", "hold", "old"), False)
         ({"newest": NEWEST | {"missing": [f"data shop/{n}: exit 1" for n in "abcde"]}}, False, "c: exit 1; and 2 more"),
         ({"newest": NEWEST | dict.fromkeys(("missing", "without_copy"), ("data a/b: gone",))}, True, "lacks data a/b"),
         ({"retention": "locked"}, False, "old backups were not removed: locked"),
+        ({"archives": {"a/b": ARCHIVE}}, False, "every 6h"),
+        ({"archives": {"a/b": LATE | {"problem": "no answer"}}}, False, "lags behind a/b by 5 minutes (no answer)"),
+        ({"archives": {"a/b": LATE | {"state": "waiting"}}}, False, "(a base is being taken)"),
+        ({"archives": {"a/b": ARCHIVE | {"gap": True}}}, False, "some times cannot be recovered: a/b"),
     ],
 )
 def test_rows(tmp_path: Path, differs: dict[str, Any], wrong: bool, text: str) -> None:

@@ -4,6 +4,8 @@
     GET  /files                 the stream (data_live.py), also while containers write
     GET  /prepared?folder=PATH  the same, if the last command has succeeded. PATH: a subfolder, or empty
     GET  /summary               the last line of /files
+    POST /wal?after=ID&flush=1  confirms a database's WAL up to ID, and sends the next (_data_archive.py)
+    GET  /recovery              {"name"} of the archived state that the folder has yet to recover
 
 Answers are chunked, so that the service notices a broken connection. As in data_moves.py, slow work sends spaces, and
 ends with 200 and {"error"} if it fails.
@@ -13,14 +15,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import closing
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import parse_qs
 
-from . import data_folders, data_layout, data_live, data_loss, data_moves, data_prepare
+from . import _data_archive, data_folders, data_layout, data_live, data_loss, data_moves, data_prepare
 
 PATH = "/v1/backups"
 SILENT_SECONDS = 600.0  # the service reads no faster than its destination takes the bytes
@@ -34,13 +36,20 @@ def may(method: str, path: str) -> bool:
     return is_list or path.startswith(f"{PATH}/") or bool(_OF_A_RESTORE.fullmatch(path))
 
 
-def answer(http: BaseHTTPRequestHandler, root: Path, docker_socket: str, locks: Path) -> bool:
+def answer(
+    http: BaseHTTPRequestHandler,
+    root: Path,
+    docker_socket: str,
+    locks: Path,
+    used: Callable[[data_folders.Folder], bool] = lambda _folder: False,
+) -> bool:
     """Answer the request. Return False if it is none of the above. Raise OSError."""
     found = _REQUEST.fullmatch(http.path)
     folder = data_folders.named(root, found[1]) if found else None
     if found is None or folder is None:
         return False
-    inside = [name for name in parse_qs(found[3] or "").get("folder", [""])[0].split("/") if name]
+    query = {key: values[0] for key, values in parse_qs(found[3] or "").items()}
+    inside = [name for name in query.get("folder", "").split("/") if name]
     if any(name in (".", "..") or "\0" in name for name in inside):
         return False
     http.connection.settimeout(SILENT_SECONDS)
@@ -53,7 +62,13 @@ def answer(http: BaseHTTPRequestHandler, root: Path, docker_socket: str, locks: 
             if inside and data_layout.is_divided(folder):
                 inside.insert(0, data_layout.ORIGINAL)
             with data_prepare.prepared(folder, locks):
-                _send(http, data_loss.unless_lost(folder, data_live.pack(folder.path, inside)), gathered=1 << 16)
+                stream = data_live.pack(folder.path, inside, _data_archive.base(folder.path, inside))
+                _send(http, data_loss.unless_lost(folder, stream), gathered=1 << 16)
+        case "POST", "wal":
+            after, flush = query.get("after", ""), query.get("flush") == "1"
+            _send(http, _data_archive.visit(folder, after, is_used=used(folder), flush=flush), gathered=1 << 16)
+        case "GET", "recovery":
+            _send(http, _data_archive.recovery(folder), gathered=1)
         case "GET", "summary":
             _send(http, _summary(folder.path), gathered=1)
         case _:

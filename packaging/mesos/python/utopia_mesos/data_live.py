@@ -30,8 +30,11 @@ _FILE = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY | os.O_NOATIME
 _REPLACED = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP, errno.ENXIO, errno.EINVAL)  # gone, or of another type now
 
 
-def pack(top: Path, inside: Sequence[str] = ()) -> Generator[bytes, None, None]:
-    """Yield the stream. With `inside`, the content of this subfolder takes the place of the folder's content."""
+def pack(top: Path, inside: Sequence[str] = (), more: Json | None = None) -> Generator[bytes, None, None]:
+    """Yield the stream. With `inside`, the content of this subfolder takes the place of the folder's content.
+
+    `more` is added to the last line.
+    """
     reading = _Reading()
     try:
         with ExitStack() as stack:
@@ -48,7 +51,7 @@ def pack(top: Path, inside: Sequence[str] = ()) -> Generator[bytes, None, None]:
     except OSError as error:
         yield line({"error": str(error)})
     else:
-        yield line({"end": True, **reading.summary()})
+        yield line({"end": True, **reading.summary(), **(more or {})})
 
 
 def summary(top: Path) -> Json:

@@ -192,16 +192,18 @@ class _Handler(BaseHTTPRequestHandler):
     def _tickets(self) -> Tickets:
         return Tickets(Path(self._settings.locks), self.headers.get(HEADER))
 
-    def _move(self) -> None:
-        def used(folder: Folder) -> bool:
-            return _used(folder, _mounted(self._settings.docker_socket))
+    def _in_use(self, folder: Folder) -> bool:
+        return _used(folder, _mounted(self._settings.docker_socket))
 
-        if not data_moves.Moves(self, Path(self._settings.root), used, WORK_SECONDS, self._tickets()).answer():
+    def _move(self) -> None:
+        if not data_moves.Moves(self, Path(self._settings.root), self._in_use, WORK_SECONDS, self._tickets()).answer():
             self._answer(400, {"error": f"expected a request below {data_moves.PATH}/TEAM/NAME"})
 
     def _backup(self) -> None:
         settings = self._settings
-        if not data_backups.answer(self, Path(settings.root), settings.docker_socket, Path(settings.locks)):
+        if not data_backups.answer(
+            self, Path(settings.root), settings.docker_socket, Path(settings.locks), self._in_use
+        ):
             self._answer(400, {"error": f"expected a request below {data_backups.PATH}/TEAM/NAME"})
 
     def _exec(self) -> None:

@@ -45,7 +45,7 @@ def _main(words: list[str]) -> None:
             with folders.locked("change"):
                 folder, found = _importing.loaded(engine, folders, sys.stdin.buffer)
             print(json.dumps({"folder": folder.name, "tables": found.tables, "keys": found.keys, "notes": found.notes}))
-        case ["can", "load"]:  # fails in an image of release 0.4.0
+        case ["can", "load" | "recover"]:  # fails in an image of release 0.4.0
             pass
         case ["backup"]:
             with folders.locked("backup"):

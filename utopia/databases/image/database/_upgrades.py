@@ -9,7 +9,8 @@ import json
 import sys
 from pathlib import Path
 
-from .folders import Folders, _sync
+from ._archive.spool import sync
+from .folders import Folders
 
 _Record = dict[str, dict[str, str]]
 
@@ -60,8 +61,8 @@ def _write(folders: Folders, record: _Record) -> None:
     draft = folders.root / "upgrades.new"
     try:
         draft.write_text(json.dumps(record), encoding="ascii")
-        _sync(draft)
+        sync(draft)
         draft.replace(folders.root / "upgrades")
-        _sync(folders.root)
+        sync(folders.root)
     except OSError as error:  # a full disk must not keep applications from their data
         print(f"warning: cannot record the folder of this upgrade: {error}", file=sys.stderr)

@@ -6,14 +6,16 @@ An import or an upgrade fills `unfinished`, and then adds a line. So an interrup
 from __future__ import annotations
 
 import fcntl
-import os
 import shutil
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from ._archive.spool import sync
 from .engine import FailedError
+
+UNFINISHED = "unfinished"
 
 
 def version_of(folder: Path) -> str:
@@ -47,14 +49,14 @@ class Folders:
         draft = self.root / "history.new"
         names = [*(each.name for each in self.history() if each != folder), folder.name]
         draft.write_text("".join(f"{name}\n" for name in names), encoding="ascii")
-        _sync(draft)
+        sync(draft)
         draft.replace(self.root / "history")
-        _sync(self.root)
+        sync(self.root)
 
     @contextmanager
     def unfinished(self) -> Iterator[Path]:
         """Yield the path for a new folder. It is deleted unless the block calls `finish`."""
-        folder = self.root / "unfinished"
+        folder = self.root / UNFINISHED
         delete(folder)
         try:
             yield folder
@@ -64,7 +66,7 @@ class Folders:
     def finish(self, folder: Path, version: str) -> Path:
         """Write a new folder to the disk, and return it under its lasting name."""
         for path in (*folder.rglob("*"), folder):
-            _sync(path)
+            sync(path)
         name = f"{version}_{time.strftime('%Y%m%d-%H%M%S', time.gmtime())}"
         while (self.root / name).exists():
             name += "x"
@@ -79,11 +81,3 @@ class Folders:
             except BlockingIOError:
                 raise FailedError(f"another {work} is running on this data") from None
             yield
-
-
-def _sync(path: Path) -> None:
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

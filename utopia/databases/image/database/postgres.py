@@ -6,14 +6,18 @@ import signal
 import subprocess
 import tempfile
 from collections.abc import Collection, Iterable, Iterator
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import BinaryIO
 
+from ._archive import flushing, recovery
 from ._content import Content
 from ._dumps import postgres_archive
 from ._dumps.postgres_sql import END_ROLE, PostgresSql
 from .engine import LIVE, Engine, FailedError, Words, answers, ending, reply, run
+from .folders import UNFINISHED
 
 _ACCESS = "local all all trust\nlocal replication all trust\nhost all all all scram-sha-256\n"
 _STRICT = ("--quiet", "--no-psqlrc", "--set=ON_ERROR_STOP=1")
@@ -39,7 +43,7 @@ class Postgres(Engine):
         # After a kill, these name a process id that another program may have now. Our own lock guards the folder.
         for stale in (folder / "postmaster.pid", place / ".s.PGSQL.5432.lock"):
             stale.unlink(missing_ok=True)
-        words: Words = [self._program("postgres"), "-D", folder, "-k", place, "--jit=off"]
+        words: Words = [self._program("postgres"), "-D", folder, "-k", place, "--jit=off", _archive_mode(folder)]
         if place != LIVE:
             return [
                 *words,
@@ -55,7 +59,13 @@ class Postgres(Engine):
                 self._add_extensions(own, self.extensions)
         # Docker's /dev/shm has 64 MiB, which is too little for parallel queries.
         memory = [f"--shared_buffers={self.memory // 4}MB", "--dynamic_shared_memory_type=sysv"]
-        return [*words, "--listen_addresses=*", *memory]
+        return [*words, "--listen_addresses=*", *memory, f"--archive_command={recovery.command('spool', '%p')}"]
+
+    @contextmanager
+    def running(self, folder: Path, place: Path, log: BinaryIO | None = None) -> Iterator[subprocess.Popen[bytes]]:
+        archive = flushing.answering(folder, partial(self._ask, place), self._program("pg_waldump"))
+        with super().running(folder, place, log) as server, archive if place == LIVE else nullcontext():
+            yield server
 
     def is_ready(self, place: Path) -> bool:
         return answers(self._as("postgres", "pg_isready", place), b"accepting")
@@ -92,7 +102,8 @@ class Postgres(Engine):
         return self._ask(place, _TABLES, database)
 
     def copy(self, folder: Path) -> None:
-        run([*self._as("postgres", "pg_basebackup", LIVE), "--checkpoint=fast", "--no-sync", "-D", folder])
+        with flushing.as_base(folder, partial(self._ask, LIVE)):
+            run([*self._as("postgres", "pg_basebackup", LIVE), "--checkpoint=fast", "--no-sync", "-D", folder])
 
     def upgrade(self, old: Path, version: str, folder: Path, /) -> None:
         """Load a dump. Unlike pg_upgrade, this builds each index with the new system's order of texts."""
@@ -165,6 +176,7 @@ class Postgres(Engine):
         """Run one statement per line without a server. None is logged."""
         quiet = ["--log_min_messages=fatal", "--log_min_error_statement=panic"]
         options = ["--exit_on_error=on", "--default_transaction_read_only=off", "--shared_buffers=16MB", *quiet]
+        options.append(_archive_mode(folder))
         run([self._program("postgres"), "--single", "-D", folder, *options, "postgres"], [statements.encode()])
 
     def _as(self, user: str, name: str, place: Path) -> Words:
@@ -172,6 +184,14 @@ class Postgres(Engine):
 
     def _program(self, name: str) -> Path:
         return Path("/usr/lib/postgresql", self.version, "bin", name)
+
+
+def _archive_mode(folder: Path) -> str:
+    """Return the option with which no process deletes a segment that the live server has not archived yet.
+
+    In the configuration file, it would outlast a rollback to an image without the command, and fill the disk.
+    """
+    return f"--archive_mode={'off' if folder.name == UNFINISHED else 'on'}"
 
 
 def _without_superuser(dump: Iterable[bytes]) -> Iterator[bytes]:

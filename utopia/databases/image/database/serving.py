@@ -10,6 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from . import _upgrades
+from ._archive import recovery
 from .engine import LIVE, Engine, FailedError, ending
 from .folders import Folders, version_of
 
@@ -20,6 +21,7 @@ _DONE = "done"
 def serve(engine: Engine, folders: Folders, mark: str = "") -> None:
     """Run until a signal comes. Raise FailedError if the server exits."""
     with folders.locked("server"), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
+        recovery.finish(folders, engine.memory)
         folder = chosen(engine, folders, mark)
         if folders.history()[-1:] != [folder]:
             folders.use(folder)
