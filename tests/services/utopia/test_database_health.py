@@ -176,6 +176,7 @@ class TestMariaDB(EachEngine):
     slow = ('SELECT SLEEP(8),\n"private"', "SELECT SLEEP(?), ?")
 
     def test_a_backup_that_fills_the_disk_frees_it_again(self, database):
+        database.ask("CREATE TABLE large AS SELECT repeat('x', 1000000) a FROM seq_1_to_30")
         database.fill_nearly()
         database.exec("database", "backup", fails=True)
         assert b"backup" not in database.exec("ls", "/data").split()
