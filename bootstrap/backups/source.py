@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
-from bootstrap.backups import Log, service, via_host
+from bootstrap.backups import Log, _databases, service, via_host
 from bootstrap.base import engine
 from bootstrap.base.errors import BackupError, EngineError, UsageError
 from bootstrap.state import shared_files
@@ -88,11 +88,13 @@ class Source:
             saved = shared_files.unpack(folder.decode(errors="replace"), where)
             return Contents(chosen, saved, release, topology.unpack(files))
 
-    def verify(self, chosen: Manifest, parts: Collection[str]) -> None:
-        """Read these parts to their end, and compare their checksums."""
+    def verify(self, chosen: Manifest, parts: Collection[str], *, newest: bool = False) -> None:
+        """Read these parts to their end, and compare their checksums. `newest`: also those states of databases."""
         streams = tuple(stream for stream in chosen.streams if stream.part in parts)
         with _translated():
             self._catalogue.verify(replace(chosen, streams=streams), self._log)
+            if newest:
+                _databases.verify(self._catalogue, chosen, self._log)
 
     def data_hosts(self, chosen: Manifest) -> dict[str, str]:
         """Return TEAM/NAME -> the agent that gets its data."""
@@ -103,6 +105,11 @@ class Source:
         own = self._catalogue.entries(kind=APPLICATION, lineage=chosen.lineage)
         # One that spares another was taken for safety before a restore, so it has the unwanted data.
         return {each.application: each.name for each in own if each.name > chosen.name and not each.spares}
+
+    def databases(self, chosen: Manifest) -> list[_databases.Saved]:
+        """Return the saved states of the databases in this backup, and of those that were created later."""
+        with _translated():
+            return _databases.saved(self._catalogue, chosen)
 
     def _refuse_doubt(self, env: str, lineage: str) -> None:
         entries = self._catalogue.entries(kind=PLATFORM, env=env, lineage=lineage)

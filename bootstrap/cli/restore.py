@@ -36,6 +36,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--part", choices=["topology", "state", "admin", *_BY_ADMIN], help="only this; the rest of the platform stays"
     )
+    parser.add_argument(
+        "--newest", action="store_true", help="give each database its newest saved state, not that of the backup"
+    )
     _operation.add_arguments(parser)
     place = parser.add_argument_group("the destination, if the topology or the state folder is lost")
     place.add_argument("--from", dest="source", metavar="DESTINATION", help="a folder, sftp:... or s3:...")
@@ -60,7 +63,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Restore what the options and the environment's destination mean."""
     of_destination = _given(args, _OF_DESTINATION)
-    of_platform = [*of_destination, *_given(args, {"part": "--part", "plan": "--plan"})]
+    newest = _given(args, {"newest": "--newest"})
+    of_platform = [*of_destination, *_given(args, {"part": "--part", "plan": "--plan"}), *newest]
     of_index = _given(args, _OF_INDEX)
     _refuse_together(of_index, of_platform, "the snapshots of the log index are no part of a backup at a destination")
     if of_index or not (of_platform or _has_destination(args.env)):
@@ -68,6 +72,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.cli import _platform_restore
 
     _refuse_together(_given(args, {"list": "--list"}), _given(args, {"part": "--part", "plan": "--plan"}), "")
+    _refuse_together(newest, _given(args, {"part": "--part", "list": "--list"}), "only a whole restore loads databases")
     if args.part in _BY_ADMIN:
         _refuse_together([f"--part {args.part}"], of_destination, "the admin node reads from its own destination")
         return _platform_restore.by_admin(args, report)

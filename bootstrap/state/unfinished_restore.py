@@ -19,6 +19,7 @@ class Record:
     backup: str
     mark: str
     done: tuple[str, ...] = ()
+    newest: bool = False  # databases get their newest saved state
 
 
 def read(env: str) -> Record | None:
@@ -26,7 +27,7 @@ def read(env: str) -> Record | None:
     path = paths.state_path(env) / FILE
     try:
         found = json.loads(path.read_text(encoding="utf-8"))
-        return Record(str(found["backup"]), str(found["mark"]), tuple(found["done"]))
+        return Record(str(found["backup"]), str(found["mark"]), tuple(found["done"]), bool(found.get("newest")))
     except FileNotFoundError:
         return None
     except (ValueError, TypeError, KeyError):
@@ -66,5 +67,6 @@ def refuse(env: str) -> None:
             f"the restore of backup {record.backup} is not complete; no node was changed",
             where=f"environment {env}",
             cause="another run would start services before they have their data",
-            next_step=f"repeat its command, which continues it: bootstrap restore {record.backup}",
+            next_step=f"repeat its command, which continues it: bootstrap restore {record.backup}"
+            + (" --newest" if record.newest else ""),
         )

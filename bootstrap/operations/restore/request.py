@@ -46,6 +46,7 @@ class Options:
     region: str | None = None
     bucket_lookup: str | None = None
     via: str | None = None
+    newest: bool = False
 
 
 class Request:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from bootstrap.backups import service
@@ -24,6 +25,7 @@ class Restoration(Context):
     """The context of a whole restore. `given`: secrets that opened the backup, by name; they may be newer than it."""
 
     restores = True
+    newest = False  # databases get their newest saved state
 
     def __init__(
         self, plan: Plan, progress: Callable[..., None], contents: Contents, given: Mapping[str, bytes]
@@ -34,6 +36,8 @@ class Restoration(Context):
 
 def _state(context: Restoration, phase: RestorePhase) -> PhaseResult:
     cluster, env = context.cluster, context.cluster.env
+    if (record := unfinished_restore.read(env)) and "load-data" not in record.done:
+        unfinished_restore.keep(env, replace(record, newest=context.newest))
     if unfinished_restore.is_done(env, phase.name):
         restored_folder.give(env, context.given)
         return PhaseResult()
@@ -60,7 +64,9 @@ def _load(context: Context, phase: RestorePhase) -> PhaseResult:
     env = context.cluster.env
     if unfinished_restore.is_done(env, phase.name):
         return PhaseResult(notes=("an earlier attempt has loaded it",))
-    facts = _in_turn(context, phase, "load", phase.backup, phase.name.removeprefix("load-"))["facts"]
+    part, record = phase.name.removeprefix("load-"), unfinished_restore.read(env)
+    more = ["--newest"] if part == "data" and record and record.newest else []
+    facts = _in_turn(context, phase, "load", phase.backup, part, *more)["facts"]
     unfinished_restore.note(env, phase.name)
     return PhaseResult(changes={phase.nodes[0]: 1}, warnings=tuple(facts.get("notes", ())))
 

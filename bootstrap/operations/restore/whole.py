@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
+from bootstrap.backups._databases import Saved
 from bootstrap.backups.source import Contents
+from bootstrap.base.errors import BackupError
 from bootstrap.base.events import amount, brief
 from bootstrap.health.mesos import AGENT
 from bootstrap.operations import _new_hosts
-from bootstrap.operations.restore import plans, survivors
+from bootstrap.operations.restore import _databases, plans, survivors
 from bootstrap.operations.restore.proposal import Proposal
 from bootstrap.operations.restore.request import Request
 from bootstrap.operations.restore.steps import Restoration
@@ -31,11 +33,22 @@ class Whole(Proposal):
         self._parts = [part for part in plans.PARTS if contents.manifest.of(part)]
         self.cluster, self.backup = request.cluster(contents, contents.release_anew), contents.manifest.name
         self.action = "continues the restore of the whole platform" if begun else "restores the whole platform"
-        self.effects = _effects(request, contents, self.cluster, begun.done if begun else ())
-        self.newer = [
+        is_loaded = begun is not None and "load-data" in begun.done
+        newest = begun.newest if begun and is_loaded else request.args.newest
+        if request.args.newest and not newest:
+            request.report.warning("--newest has no effect, because an earlier attempt has loaded the data")
+        databases = {each.app: each for each in _saved(request, contents, needed=newest and not is_loaded)}
+        self.effects = _effects(request, contents, self.cluster, begun.done if begun else (), databases)
+        agents = {node.name for node in self.cluster.with_role(AGENT)}
+        hosts = request.source.data_hosts(contents.manifest)
+        placed = [each for app, each in databases.items() if app not in hosts or hosts[app] in agents]
+        self.effects += [_databases.taken(each, newest=newest) for each in placed]
+        self.newer = [line for each in placed if (line := _databases.left_out(each, request.env, newest=newest))]
+        self.newer += [
             f"{app} has a newer backup of its own, which this restore leaves out. "
             f"To load it afterwards: utopia data restore {name} -a {app} -e {request.env}"
             for app, name in request.source.newer_data(contents.manifest).items()
+            if app not in databases
         ]
         self.effects += self.newer
         self.done, self.failed = f"restored backup {self.backup}", "not restored"
@@ -53,17 +66,32 @@ class Whole(Proposal):
     def run(self) -> Outcome:
         """Verify the backup, write a missing topology, and run the phases."""
         request, contents, report = self._request, self._contents, self._request.report
-        request.source.verify(contents.manifest, self._parts)
+        request.source.verify(contents.manifest, self._parts, newest=request.args.newest)
         written = request.written(contents, contents.release_anew)
         self.cluster = _new_hosts.record(written, report, anew=contents.release_anew)
         context = Restoration(plan.make(self.cluster), report.progress, contents, request.given(self.cluster))
+        context.newest = request.args.newest
         outcome = run_operation(context, self.phases(), report)
         if unfinished_restore.read(request.env):
             self.failed = "not restored yet; the same command continues"
         return outcome
 
 
-def _effects(request: Request, contents: Contents, cluster: Cluster, done: Sequence[str]) -> list[str]:
+def _saved(request: Request, contents: Contents, *, needed: bool) -> list[Saved]:
+    """Return the states of the databases. A damaged archive must not prevent the restore of a backup."""
+    try:
+        return request.source.databases(contents.manifest)
+    except BackupError as error:
+        if needed:
+            error.next_step = "repair the destination; or leave out --newest, so that no archive is read"
+            raise
+        request.report.warning(f"databases may have newer states than this backup: {error.what}")
+        return []
+
+
+def _effects(
+    request: Request, contents: Contents, cluster: Cluster, done: Sequence[str], databases: Collection[str]
+) -> list[str]:
     """Return what the operator must know before saying yes."""
     chosen, names = contents.manifest, [node.name for node in cluster.nodes]
     lines = [*request.describe(chosen), request.about_topology()]
@@ -80,7 +108,9 @@ def _effects(request: Request, contents: Contents, cluster: Cluster, done: Seque
     agents = {node.name for node in cluster.with_role(AGENT)}
     lines += [
         f"leaves out the data of {app}, which stays down: the topology has no agent {host}. Give an agent that name, "
-        f"or afterwards: utopia data restore {chosen.name} -a {app} --to HOST"
+        "or afterwards: utopia "
+        + (f"database restore {app} --at latest" if app in databases else f"data restore {chosen.name} -a {app}")
+        + " --to HOST"
         for app, host in request.source.data_hosts(chosen).items()
         if host not in agents
     ]

@@ -26,7 +26,10 @@ class SavedCopies:
         command = f"utopia data restore -a {key} --to HOST" if key else f"bootstrap restore --part {part}"
         if isinstance(self._listed, str):
             return f"the backups cannot be listed ({self._listed}); if one has a copy, `{command}` restores it"
-        names = [stream.backup for each in self._listed for stream in each.of(part) if key in ("", stream.key)]
+        streams = [stream for each in self._listed for stream in each.of(part) if key in ("", stream.key)]
+        names = [each.backup for each in streams]
+        if key and any(each.facts.get("database") for each in streams):
+            command = f"utopia database restore {key} --at latest --to HOST"
         return f"backup {max(names)} has a copy, which `{command}` restores" if names else "no backup has a copy"
 
     @cached_property

@@ -85,7 +85,7 @@ def _of_stream(backup: Manifest, stream: Stream) -> Json:
         "bytes": stream.bytes,
         "sha256": stream.sha256,
         **{key: stream.facts[key] for key in ("host", "command", "changed")},
-        **({"paths": stream.facts["paths"]} if "paths" in stream.facts else {}),
+        **{key: stream.facts[key] for key in ("paths", "database") if key in stream.facts},
     }
 
 

@@ -35,13 +35,19 @@ async def of(console: Console, app: Application) -> Json | None:
             found = await console.shared.get(("archive", app.id), partial(backups.archive, console.settings, app.id))
     except (ConsoleError, TimeoutError):
         return _report("unknown", "unknown, because the backup service does not answer")
+    return _judged(database, found)
+
+
+def _judged(database: Server, found: Json | None) -> Json:
     if found is None:
-        return _report("unknown", f"the writes since the newest of `utopia database backups {app.id}`")
+        return _report("unknown", f"the writes since the newest of `utopia database backups {database.id}`")
     if found["saved"] is None:
-        return _report("unsaved", f"all data, because no backup of it is known; run `utopia database backup {app.id}`")
+        return _report(
+            "unsaved", f"all data, because no backup of it is known; run `utopia database backup {database.id}`"
+        )
     seconds = max(0, int(found["lag"] if found["state"] == "archiving" else time.time() - found["saved"]))
     text = f"{duration(seconds)} of writes; the newest saved state is of {_times.text(int(found['saved']))}"
-    public = {**found, "problem": found["problem"] and f"see `utopia database backups {app.id}`"}  # for all teams
+    public = {**found, "problem": found["problem"] and f"see `utopia database backups {database.id}`"}  # for all teams
     if database.engine == "postgres" and (reason := obstacle(database, public)):
         text += f"; {reason}"
     return _report("saved", text, found["saved"], seconds)

@@ -51,6 +51,8 @@ async def make(console: Console, facts: Facts, request: Request) -> tuple[Plan, 
     settings = databases.last_settings(await gather(console, source))
     if settings is None or (old := server.of(settings)) is None:
         raise unchanged(f"there is no database {source}", 404, "utopia database list")
+    if settings.preview:
+        raise unchanged(f"{source} belongs to a preview, which a new database would outlive", 409, "leave out --into")
     file = _file(old, facts.app)
     empty = facts.spec or Spec(application=definition.read(file, facts.app, "")).with_image(settings.image)
     origin = await _saved_states.chosen(console, source, empty.application, request)

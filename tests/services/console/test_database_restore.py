@@ -7,16 +7,22 @@ from __future__ import annotations
 
 import json
 import re
+import time
+from pathlib import Path
 
 import pytest
 from harness.free_ports import free_port
+from harness.waiting import eventually
 from labs import backup_data
 from labs.backup_site import Site
 from labs.console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleLab, Program, failing
 from real_servers import data_agent
+from samples import archived_database
 
 from bootstrap.state.certificates import Authority
+from services.backup import take
 from utopia.cli._deployment import Deployment
+from utopia.databases import _times
 from utopia.databases.server import Server
 from utopia.errors import Exit
 
@@ -153,3 +159,53 @@ def test_a_new_database_needs_the_right_and_the_quota(lab, redis, utopia):
         assert "shop/second" not in utopia("database list")
     finally:
         operator.ask("POST", "/v1/rules", {"text": "owner-named: off"})
+
+
+def test_without_an_archive_status_counts_from_the_last_backup(redis, utopia):
+    def exposure():
+        return json.JSONDecoder().raw_decode(utopia(f"status -a {redis.app} --json"))[0]["could_be_lost"]
+
+    eventually(lambda: exposure()["saved"] == _times.parse(redis.backup, 0)[0], 60, exposure)
+    assert re.search(r"could be lost: \d+ \w+ of writes", utopia(f"status -a {redis.app}"))
+    assert "Redis 7.0 has only backups" in utopia(f"database backups {redis.app}")
+    assert "Redis 7.0 has only backups" in redis.restore("--at '1s ago' --yes", Exit.INVALID)
+
+
+def test_postgres_returns_to_a_second(lab, utopia, app):
+    def at(seconds):
+        return f"--at {_times.word(now + seconds)}"
+
+    def target(database):
+        return json.loads((database.file.parent / "recovery/plan.json").read_text())["target"]
+
+    live, now, settings = Database(lab, utopia, app), int(time.time()), lab.platform.settings
+    for version, start, end in ((15, now - 400, now - 300), (17, now - 200, now + 900)):
+        take.application(settings, archived_database.source(app, f"postgres:{version}", HOSTS[0], start), print)
+        archived_database.store_wal(settings, app, start, end)
+    live.deploy("postgres", "15")
+    lab.hosts[live.host].store(app)
+    gap = rf"GAP +{_times.text(now - 300)} +{_times.text(now - 200)}"
+    eventually(lambda: re.search(gap, utopia(f"database backups {app}")), 90, lab.backups.log.read_text)
+    for seconds, cause, nearest in ((-401, "begins", [-400]), (-250, "gap", [-300, -200]), (9999, "future", [900])):
+        shown = live.restore(f"{at(seconds)} --yes", Exit.INVALID)
+        assert (cause in shown, re.findall(r"use (--at \S+Z)", shown)) == (True, list(map(at, nearest))), shown
+    assert f"utopia database upgrade {app} --to 17" in live.restore("--at latest --yes", Exit.INVALID)
+    assert re.search("cannot open .* a newer state is saved", live.restore("--plan"))
+
+    live.deploy("postgres", "17", "17-from-15")
+    assert "the start converts it" in live.restore(f"{at(-300)} --into beside --yes")
+    assert target(Database(lab, utopia, "shop/beside")) == now - 300
+    shown = live.restore(f"--at {now - 199.1} --yes")
+    assert (target(live), f"Set aside: the writes after {_times.text(now - 200)}" in shown) == (now - 200, True)
+    utopia(undo_of(shown))
+    assert live.file.read_text() == "x"
+
+    file, dead = Path(settings.agents.file), live.host
+    before = file.read_text()
+    file.write_text(json.dumps({**json.loads(before), dead: f"https://{HOST}:{free_port()}"}))
+    try:
+        advice = re.search(r"--at latest --to \S+", live.restore("--yes", Exit.UNREACHABLE))[0]
+        assert f"the state of {_times.text(now + 900)}" in live.restore(f"{advice} --yes")
+        assert (live.host != dead, target(live)) == (True, None)
+    finally:
+        file.write_text(before)

@@ -2,11 +2,13 @@
 
 import json
 import shutil
+import time
 from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 from labs.backup_site import quick_repository
+from samples import archived_database
 
 from bootstrap import cli
 from bootstrap.base import engine, paths, terminal
@@ -19,7 +21,10 @@ from bootstrap.state import shared_files
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
 from services.backup import parts, take
+from services.backup.repository import _batches
+from services.backup.repository.restic import Restic
 from services.backup.settings import Agents, Endpoints, Settings
+from utopia.databases import _times
 
 TOPOLOGY = """\
 driver: {name: ssh}
@@ -113,6 +118,49 @@ def test_it_names_the_newer_backups_of_teams_but_no_copy_from_before_a_restore(l
     laptop.capsys.readouterr()
     [line] = [each for each in laptop.restore("--plan")["effects"] if "newer backup" in each]
     assert line.endswith(f"utopia data restore {newer.name} -a shop/db -e live")
+
+
+def test_the_plan_names_the_state_of_each_database_and_the_way_to_a_newer_one(laptop, tmp_path):
+    def source(name, database, start=0, host="admin-1"):
+        return archived_database.source(f"shop/{name}", database, host, start)
+
+    def about(name, lines):
+        return "\n".join(each for each in lines if f"shop/{name}" in each)
+
+    laptop.copy_destination(tmp_path / "copy")
+    laptop.topology.parent.mkdir()
+    roles = "[admin, zookeeper, mesos-master, docker, mesos-agent], zookeeper_id: 1"
+    laptop.topology.write_text(TOPOLOGY.replace("[admin]", roles) % laptop.settings.destination)
+    settings, now = replace(laptop.settings, folder=str(tmp_path)), int(time.time())
+    own = [source("orders", "postgres:15", now), source("cache", "redis:7.0"), source("wiki", "mariadb:10.11")]
+    own += [source("idle", "redis:7.0"), source("homeless", "redis:7.0", host="agent-9")]
+    data = SimpleNamespace(save=lambda *_: iter(own))
+    whole = take.platform(settings, print, named=lambda name: data if name == "data" else parts.named(name)).name
+    later = (source("cache", "redis:7.0"), source("wiki", "mariadb:11.8"), source("young", "postgres:17", now + 50))
+    cache, wiki, _ = (take.application(settings, each, print).name for each in later)
+    archived_database.store_wal(settings, "shop/orders", now, now + 100)
+    archived_database.store_wal(settings, "shop/young", now + 50, now + 100)
+    laptop.capsys.readouterr()
+    plain, newest = (laptop.restore("--plan", *more)["effects"] for more in ((), ("--newest",)))
+
+    end, at = _times.text(now + 100), f"--at {_times.word(now + 100)} -e live"
+    assert f"from backup {whole}; --newest gives it that of {end}" in about("orders", plain)
+    assert about("orders", plain).endswith(f"afterwards: utopia database restore shop/orders {at}")
+    assert about("orders", newest) == f"database shop/orders gets the state of {end}, from the archive"
+    assert about("cache", newest).endswith(f"from backup {cache}")
+    for lines in (plain, newest):
+        assert about("idle", lines).endswith(f"from backup {whole}")
+        assert f"--to 11.8 -e live, and then: utopia database restore shop/wiki --backup {wiki}" in about("wiki", lines)
+        assert about("young", lines).endswith(f"name: young}}`, and then: utopia database restore shop/young {at}")
+        assert about("homeless", lines).endswith("utopia database restore shop/homeless --at latest --to HOST")
+    assert "cannot be used with" in laptop.restore("--newest", "--part", "admin", status=ExitStatus.USAGE)["what"]
+
+    batch = _batches.Batch("shop/orders", now * 1000, 3, 3, now + 200, "tail")
+    with (tmp_path / "wal").open("w+b") as file:
+        file.write(b"no WAL")
+        _batches.store(Restic(settings.access), settings.lineage, batch, file)
+    assert "leave out --newest" in laptop.restore("--newest", "--yes", "live", status=ExitStatus.BACKUP)["next"]
+    assert laptop.files() == [laptop.topology]
 
 
 def test_a_wrong_password_changes_nothing(laptop, tmp_path):

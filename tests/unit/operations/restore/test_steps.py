@@ -40,3 +40,16 @@ def test_a_restore_that_another_operator_has_completed_stops_before_its_loads(ru
     with pytest.raises(RefusedError) as refused:
         run("hold")
     assert refused.value.lines == ("another run has completed the restore",)
+
+
+def test_only_the_load_of_data_gets_the_newest_states(run, monkeypatch):
+    calls = []
+    monkeypatch.setattr(service, "call", lambda _context, *words, **_: calls.append(words[2:]) or {"facts": {}})
+    monkeypatch.setattr(steps.Restoration, "newest", True)
+    unfinished_restore.keep("small", unfinished_restore.Record(BACKUP, "mark", ("state",)))
+    for name in ("state", "load-images", "load-data"):
+        run(name)
+    assert calls == [("images",), ("data", "--newest")]
+    with pytest.raises(RefusedError) as refused:
+        unfinished_restore.refuse("small")
+    assert refused.value.next_step.endswith(f"bootstrap restore {BACKUP} --newest")
