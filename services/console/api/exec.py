@@ -15,7 +15,7 @@ import orjson
 from aiohttp import WSCloseCode, hdrs, web
 
 from services.common.accounts import tokens
-from services.common.accounts.people import PREVIEWS, may
+from services.common.accounts.people import may
 from services.console import audit, defects
 from services.console.api import _scope, limits, streams
 from services.console.api import runs as runs_api
@@ -28,8 +28,6 @@ from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import Instance, short_id
 from services.console.records import recent, unreleased
-from services.console.records.facts import gather
-from services.console.releases import _switches, databases
 from utopia.console import exec_messages as messages
 
 log = logging.getLogger(__name__)
@@ -38,7 +36,6 @@ ACTION = "exec"  # a CI token has it only on request
 _FORWARD = "forward"  # in the audit. It needs the permission for ACTION
 PLACES = web.AppKey("exec places", Places)
 RECHECK_SECONDS = 30.0
-_SWITCHING = {("database", word) for word in ("import", "load", "use", "delete")}
 
 
 class _Trail:
@@ -113,7 +110,6 @@ async def _run(request: web.Request, client: web.WebSocketResponse, trail: _Trai
     trail.facts |= {"command": f"(input of {wanted.run})"} if wanted.run else {}
     action = runs_api.ACTION if wanted.run else ACTION
     person = permit(request, action, request.match_info["team"])
-    await _permit_switch(request, wanted)
     async with contextlib.AsyncExitStack() as stack:
         stack.enter_context(request.app[PLACES].taken(person))
         if wanted.run:
@@ -133,15 +129,6 @@ async def _run(request: web.Request, client: web.WebSocketResponse, trail: _Trai
         if wanted.port and not wanted.instance:
             guards.append(leaving.announce(console, marathon_id(app, wanted), link.instance.id, client))
         return await relay.run(client, link, *guards)
-
-
-async def _permit_switch(request: web.Request, wanted: Wanted) -> None:
-    """Refuse a token that would replace the data of a live database. This prevents mistakes: a shell can do more."""
-    if tuple(wanted.command[:2]) not in _SWITCHING or _scope.of(request) == PREVIEWS:
-        return
-    app, is_allowed = app_of(request), may(request[PERSON], "restore", request.match_info["team"])
-    if not is_allowed and databases.generated((await gather(request.app[CONSOLE], app)).spec):
-        raise _switches.refusal(app, "it replaces or deletes data")
 
 
 async def _instance(console: Console, app: str, wanted: Wanted) -> Instance:
