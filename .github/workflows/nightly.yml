@@ -37,6 +37,7 @@ jobs:
           - nightly-others-backup
           - nightly-others-rehearsal
           - nightly-others-data
+          - nightly-others-rows
           - nightly-others-loss
           - nightly-others-growth
           - nightly-others-moves
