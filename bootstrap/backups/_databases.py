@@ -6,11 +6,10 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
+from services.backup.repository import _states
 from services.backup.repository._batches import Batches
 from services.backup.repository._chains import chains
 from services.backup.repository._states import State
-
-from services.backup.repository import _states
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import DamagedError
 from services.backup.repository.manifest import Manifest

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from services.backup.repository._states import State
-
 from bootstrap.backups._databases import Saved
+from services.backup.repository._states import State
 from utopia.databases import _times
 
 

@@ -24,6 +24,7 @@ from services.console.records.failures import LISTEN
 from services.console.records.progress import serves, still_starting
 from utopia.databases import server
 from utopia.definition import Application
+from utopia.definition.labels import DATABASE
 
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
@@ -282,6 +283,9 @@ def _lost(situation: Situation) -> list[Problem]:
         return []
     hosts = joined(sorted({instance.host for instance in lost}))
     text = f"The platform has no contact with {hosts}: the state of {count(len(lost), 'instance')} there is unknown."
+    if DATABASE in situation.app.labels:  # it gets no replacement
+        restore = f"utopia database restore {situation.app.id[1:]} --at latest --to HOST    if the host stays dead"
+        return [Problem(text, next=["ask an operator about the host", *([restore] if situation.has_backups else [])])]
     return [Problem(text, next=["wait for a replacement, or ask an operator about the host"])]
 
 

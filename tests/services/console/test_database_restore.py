@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import re
 import time
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -203,9 +204,14 @@ def test_postgres_returns_to_a_second(lab, utopia, app):
     file, dead = Path(settings.agents.file), live.host
     before = file.read_text()
     file.write_text(json.dumps({**json.loads(before), dead: f"https://{HOST}:{free_port()}"}))
+    (agent,) = (each.id for each in lab.mesos.agents.values() if each.hostname == dead)
+    lab.do(lambda: lab.mesos.lose_agent(agent))
     try:
+        why = partial(lab.client().ask, "GET", f"/v1/apps/{app}/why")
+        eventually(lambda: f"restore {app} --at latest --to HOST" in str(why()), 30, why)
         advice = re.search(r"--at latest --to \S+", live.restore("--yes", Exit.UNREACHABLE))[0]
         assert f"the state of {_times.text(now + 900)}" in live.restore(f"{advice} --yes")
         assert (live.host != dead, target(live)) == (True, None)
     finally:
         file.write_text(before)
+        lab.do(lambda: lab.mesos.return_agent(agent))
