@@ -188,8 +188,9 @@ def test_a_token_sets_no_writes_aside(lab, utopia):
         Path("moved.yaml").write_text(moved.file())
         Path("set/db").mkdir(parents=True)
         Path("set/db/utopia.yaml").write_text(moved.file())
-        for command in (back, "deploy -f moved.yaml", "exec -a shop/guarded -- database use 17_1"):
+        for command in (back, "deploy -f moved.yaml"):
             assert "needs the right to restore shop/guarded" in utopia(command, Exit.NO_PERMISSION)
+        utopia("exec -a shop/guarded -- database load", Exit.UNREACHABLE)  # as in 0.4.0; these agents run no commands
         utopia("config set VERSION=15 -a shop/guarded", Exit.INVALID)
         utopia("database password --yes", Exit.NO_PERMISSION)
         utopia("database move --yes", Exit.NO_PERMISSION)
@@ -265,7 +266,3 @@ def test_a_preview_gets_the_server_of_its_parent(lab, utopia):
     assert [own[name] for name in ("VERSION", "SORT", "FURTHER")] == ["17", "de", "queue"]
     utopia("database password shop/parent-preview--after --yes")
     accepted(lab, "shop/parent-preview--after", "shop/n-preview--after")
-    load = "exec -a shop/parent-preview--after -- database load"
-    of_a_person = utopia(load, Exit.UNREACHABLE)  # it is permitted, but these agents run no commands
-    with as_token(lab, "previews"):
-        assert utopia(load, Exit.UNREACHABLE) == of_a_person
