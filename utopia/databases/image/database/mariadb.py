@@ -25,8 +25,13 @@ WHERE table_schema = DATABASE() AND table_type IN ('BASE TABLE', 'SYSTEM VERSION
 class MariaDB(Engine):
     """See Engine."""
 
+    @property
+    def _shared(self) -> tuple[str, ...]:
+        # Newer servers reserve 8 TiB of addresses by default, and fail to start where the kernel refuses that.
+        return (*_SHARED, f"--loose-innodb-buffer-pool-size-max={self.memory}M")
+
     def create(self, folder: Path) -> None:
-        options = [f"--datadir={folder}", f"--auth-root-socket-user={_ADMIN}", "--skip-test-db", *_SHARED]
+        options = [f"--datadir={folder}", f"--auth-root-socket-user={_ADMIN}", "--skip-test-db", *self._shared]
         output_of(["mariadb-install-db", "--no-defaults", *options, "--innodb-buffer-pool-size=16M"])
 
     def server(self, folder: Path, place: Path) -> Words:
@@ -43,7 +48,7 @@ class MariaDB(Engine):
         (place / "start.sql").write_text(statements, encoding="ascii")
         (place / "app.cnf").write_text(f"[client]\nuser=app\npassword={self.password}\n", encoding="ascii")
         return [
-            *("mariadbd", "--no-defaults", f"--datadir={folder}", f"--socket={place}/socket", *_SHARED, _PACKET),
+            *("mariadbd", "--no-defaults", f"--datadir={folder}", f"--socket={place}/socket", *self._shared, _PACKET),
             *(f"--pid-file={place}/pid", f"--init-file={place}/start.sql", "--character-set-server=utf8mb4"),
             *("--key-buffer-size=8M", "--aria-pagecache-buffer-size=16M"),
             f"--innodb-buffer-pool-size={self.memory // 4 if place == LIVE else 32}M",
