@@ -53,6 +53,11 @@ def note_retention(settings: Settings, removed: list[str], problem: str) -> None
     _write(settings, "retention", {"removed": removed, "retention": problem})
 
 
+def note_merge(settings: Settings, problem: str) -> None:
+    """Record why the recent WAL was not merged, or that it was."""
+    _write(settings, "merge", {"problem": problem and f"the recent WAL was not merged: {problem}"})
+
+
 def last_retention(settings: Settings) -> dict[str, Any]:
     """Return `removed` and `retention`, the problem, for the last backup of the platform."""
     return {"removed": [], "retention": "", **_read(settings, "retention")}
@@ -82,7 +87,7 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "old": is_old,
         "newest": newest,
         "failure": failure,
-        "retention": last_retention(settings)["retention"],
+        "retention": last_retention(settings)["retention"] or _read(settings, "merge").get("problem", ""),
         "archives": summaries.every(settings, now),
     }
 

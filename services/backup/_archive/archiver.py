@@ -8,7 +8,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
-from services.backup import store
+from services.backup import status, store
 from services.backup._archive import merging, summaries
 from services.backup._archive.follower import Follower, Shared
 from services.backup._archive.index import Index
@@ -51,7 +51,13 @@ class Archiver:
 
     def merge(self) -> None:
         """Merge now. Raise BackupError."""
-        for app in merging.merge(self._settings, self._shared.places):
+        try:
+            damaged = merging.merge(self._settings, self._shared.places)
+        except (BackupError, OSError) as error:
+            status.note_merge(self._settings, str(error))
+            raise
+        status.note_merge(self._settings, "")
+        for app in damaged:
             if follower := self._followers.get(app):
                 follower.damaged = time.time()
 

@@ -6,19 +6,21 @@ import os
 import shutil
 import subprocess
 from contextlib import contextmanager
+from dataclasses import replace
 
 import pytest
 from harness.waiting import eventually
 from labs import archive_lab
 from labs.archive_lab import SECONDS, docker, next_second
 from labs.backup_site import quick_repository
+from real_servers import databases
 
 from services.backup import commands, retention, server, status, store, take
 from services.backup.repository import _states
 from services.backup.repository._batches import Batches
 from services.backup.repository.errors import DamagedError, InvalidError
 
-pytestmark = pytest.mark.services
+pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(1800)]
 
 
 @pytest.fixture
@@ -54,7 +56,7 @@ def without_destination(lab):
     away.rename(lab.site.destination)
 
 
-@pytest.mark.parametrize("version", ["15", pytest.param("17", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("version", ["15", "17"])
 def test_a_dropped_table_returns_although_the_server_was_killed(new_lab, version):
     db = new_lab.postgres(version=version).start()
     db.add("early")
@@ -86,7 +88,6 @@ def test_a_dropped_table_returns_although_the_server_was_killed(new_lab, version
         assert db.archive(found["periods"][0]["from"] - 1).keys() == {"error", "periods"}
 
 
-@pytest.mark.nightly
 def test_histories_never_mix_and_outlast_merging_and_retention(lab):
     db, expected = lab.postgres().start(), {}
 
@@ -122,7 +123,6 @@ def test_histories_never_mix_and_outlast_merging_and_retention(lab):
         assert {second: rows_at(lab, db, second) for second in expected} == expected
 
 
-@pytest.mark.nightly
 def test_the_destination_alone_has_the_newest_state(lab):
     db = lab.postgres().start()
     with lab.serving():
@@ -157,7 +157,6 @@ def test_the_destination_alone_has_the_newest_state(lab):
         commands.verify(lab.settings, backup.name, (), print)
 
 
-@pytest.mark.nightly
 def test_an_absent_destination_ends_in_a_gap_and_a_new_base(lab):
     db = lab.postgres()
     (spool := db.folder / "wal").parent.mkdir(parents=True)
@@ -187,7 +186,6 @@ def test_an_absent_destination_ends_in_a_gap_and_a_new_base(lab):
         subprocess.run(["umount", "--lazy", spool], check=True)
 
 
-@pytest.mark.nightly
 def test_a_recovery_fails_at_a_hole_and_continues_after_an_interruption(lab):
     db = lab.postgres().start()
     with lab.serving():
@@ -231,3 +229,31 @@ def test_a_recovery_fails_at_a_hole_and_continues_after_an_interruption(lab):
     next(copy.folder.glob("15_*")).rename(copy.folder / "0_recovering")
     subprocess.run(["cp", "-a", lab.site.folder / "recovery", copy.folder], check=True)
     assert copy.start().rows() == ["a", "b", "c"]
+
+
+def test_an_upgrade_gets_a_base_and_a_time_before_it_is_converted(lab):
+    db = lab.postgres().start()
+    with lab.serving():
+        db.saved()
+        db.add("a")
+        before = next_second()
+        db.add("b")
+        db.stop()
+        db.server = replace(db.server, further=("queue",))  # a private server runs before each start
+        assert len(db.start().saved()["periods"]) == 1
+        db.stop()
+        db.server, db.image = replace(db.server, version="17"), databases.image("postgres", "17-from-15")
+        found = db.start().saved()
+        assert (len(found["periods"]), found["gap"]) == (2, False)
+        db.restore(before)
+        assert db.rows() == ["a"]
+
+
+@pytest.mark.parametrize("version", ["15", "17"])
+def test_a_time_after_the_last_commit_is_recovered(lab, version):
+    db = lab.postgres(version=version).start()
+    with lab.serving():
+        db.saved()
+        db.add("a")
+        db.saved()
+        assert rows_at(lab, db, db.saved()["saved"]) == rows_at(lab, db, "newest") == ["a"]

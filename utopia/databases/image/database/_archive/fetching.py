@@ -18,14 +18,15 @@ _MOST_REQUESTS = 10  # a standby asks again and again for a segment in which it 
 def _fetch(segments: Path, place: Path, name: str, target: str) -> int:
     if "." in name:  # the history of a timeline, which the base has
         return _ABSENT
-    if name > json.loads((segments / PLAN).read_bytes())["last"]:
-        (place / END).touch()
-        return _ABSENT
     with (place / name).open("ab") as requests:
-        requests.write(b".")
-        if requests.tell() > _MOST_REQUESTS and not (place / END).exists():
-            print(f"The segment {name} is missing or damaged.", file=sys.stderr)
-            return _FATAL
+        count = requests.tell() + requests.write(b".")
+    if name > json.loads((segments / PLAN).read_bytes())["last"]:
+        if count > 1:  # it waits for more, so it has replayed all that there is
+            (place / END).touch()
+        return _ABSENT
+    if count > _MOST_REQUESTS and not (place / END).exists():
+        print(f"The segment {name} is missing or damaged.", file=sys.stderr)
+        return _FATAL
     if not (segments / name).exists():  # the base may have it
         return _ABSENT
     words = ["zstd", "--decompress", "--quiet", "--force", "--no-sparse", str(segments / name), "-o", target]

@@ -7,6 +7,7 @@ a missing folder, on which no program starts. An interrupted recovery continues 
 from __future__ import annotations
 
 import json
+import re
 import shlex
 import signal
 import subprocess
@@ -15,7 +16,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from ..engine import FailedError, Words, answers, ending
+from ..engine import FailedError, Words, answers, ending, output_of
 from ..folders import Folders, delete, version_of
 from . import fetching
 from .flushing import BASE_FILE
@@ -37,10 +38,15 @@ def finish(folders: Folders, memory: int) -> None:
             raise FailedError(f"the data is of PostgreSQL {version_of(folder)}, which this image cannot read")
         _check(segments, plan["last"])
         print(f"Recovering the state {plan['name']}.", flush=True)
-        with tempfile.TemporaryDirectory() as place:
-            fetch = command("fetching", segments, place, "%f", "%p")
-            options = [f"--restore_command={fetch}", f"--shared_buffers={memory // 4}MB", *_target(plan["target"])]
-            _replay(programs, base, Path(place), options)
+        # PostgreSQL fails if no commit follows its target. Then all of the WAL is wanted, and a second run says so.
+        for target in (plan["target"], None):
+            if not _is_promoted(programs, base):
+                with tempfile.TemporaryDirectory() as place:
+                    fetch = command("fetching", segments, place, "%f", "%p")
+                    options = [f"--restore_command={fetch}", f"--shared_buffers={memory // 4}MB"]
+                    if _replay(programs, base, Path(place), options, target):
+                        break
+        (base / "promote").unlink(missing_ok=True)
         base.rename(folder)
         sync(folders.root)
     if folders.history():
@@ -54,14 +60,21 @@ def _check(segments: Path, last: str) -> None:
         raise FailedError(f"the archive lacks the segment {min(missing)}; restore an earlier time, or a backup")
 
 
+def _is_promoted(programs: Path, folder: Path) -> bool:
+    """Return whether the recovery has ended. The image has no translations of these states."""
+    control = output_of([programs / "pg_controldata", folder])
+    is_primary = re.search(r"(?m)^Database cluster state: +(in production|shutting down|shut down)$", control)
+    return bool(is_primary) and not (folder / "backup_label").exists()
+
+
 def _target(moment: int | None) -> list[str]:
     if moment is None:
         return []
     return [time.strftime("--recovery_target_time=%Y-%m-%d %H:%M:%S+00", time.gmtime(moment))]
 
 
-def _replay(programs: Path, folder: Path, place: Path, options: Words) -> None:
-    """Run a standby: an ordinary recovery fails if no commit follows its target."""
+def _replay(programs: Path, folder: Path, place: Path, options: Words, target: int | None) -> bool:
+    """Run a standby until it is promoted. Return False if the WAL ends before the `target`. Raise FailedError."""
     (folder / "postmaster.pid").unlink(missing_ok=True)
     (folder / "standby.signal").touch()
     fixed = [
@@ -78,21 +91,23 @@ def _replay(programs: Path, folder: Path, place: Path, options: Words) -> None:
         "--recovery_target_inclusive=on",
         "--wal_retrieve_retry_interval=200ms",
     ]
-    words: Words = [programs / "postgres", "-D", folder, "-k", place, *fixed, *options]
+    words: Words = [programs / "postgres", "-D", folder, "-k", place, *fixed, *options, *_target(target)]
     with subprocess.Popen(words, stdin=subprocess.DEVNULL) as server:
         try:
-            while not _is_open(programs, folder, place):
+            while not (is_open := _is_open(programs, folder, place)):
                 if server.poll() is not None:
                     raise FailedError(f"the recovery did not reach its target: the server {ending(server.returncode)}")
-                if (place / fetching.END).exists():  # as `pg_ctl promote`, which fails if it comes twice
-                    (folder / "promote").touch()
+                if (place / fetching.END).exists():
+                    if target is not None:
+                        break
+                    (folder / "promote").touch()  # as `pg_ctl promote`, which fails if it comes twice
                     server.send_signal(signal.SIGUSR1)
                 time.sleep(0.1)
         finally:
             server.send_signal(signal.SIGINT)
     if server.returncode:
         raise FailedError(f"the server {ending(server.returncode)} after the recovery")
-    (folder / "promote").unlink(missing_ok=True)
+    return is_open
 
 
 def _is_open(programs: Path, folder: Path, place: Path) -> bool:
