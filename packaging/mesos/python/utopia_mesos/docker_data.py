@@ -28,9 +28,14 @@ _RECORD_SECONDS = 120.0  # enough for another console to take the lead. Schedule
 _DATABASE = "utopia-database"  # the label of utopia/databases/server.py
 
 
+def is_database(task: Json) -> bool:
+    """Return whether a TaskInfo is of one of the platform's databases."""
+    return any(label["key"] == _DATABASE for label in (task.get("labels") or {}).get("labels", ()))
+
+
 def announce(task: Json, root: Path = data_folders.ROOT) -> None:
     """Let the host learn whether the database of a TaskInfo has had data, before `prepare` creates an empty one."""
-    if any(label["key"] == _DATABASE for label in (task.get("labels") or {}).get("labels", ())):
+    if is_database(task):
         for volume in task["container"].get("volumes", []):
             if folder := _folder(volume, root):
                 data_loss.expect_database(folder, _RECORD_SECONDS if _SERVICE.exists() else 0)

@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable
 from contextlib import ExitStack
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +29,7 @@ from . import (
     envelope,
     probes,
 )
+from ._database_checks import Sparing
 from .docker_client import CLIENT_FAILED, DockerClient, State
 from .docker_disk import folders, may_have_quotas, quota
 from .docker_run import RunSettings, compose, network_of
@@ -176,8 +178,8 @@ class DockerTask(Task):
                 network["port_mappings"] = mappings
             details["container_status"] = {"network_infos": [network]}
             first["labels"] = {"labels": [{"key": "Docker.NetworkSettings.IPAddress", "value": address}]}
-        own_network = network_of(container) != "host"
-        prober = _Prober(self._docker, state.inspected[0]["Id"], state.pid if own_network else None)
+        pid = state.pid if network_of(container) != "host" else None
+        prober = _Prober(self._docker, state.inspected[0]["Id"], pid, is_database=docker_data.is_database(self._info))
         written = (Path(self._settings.sandbox), *folders(state.inspected[0]))
         return Running(prober, Traces(written, TaskGroup.of_process(state.pid)), details, first)
 
@@ -230,10 +232,11 @@ def without_secrets(inspected: list[Any], names: set[str]) -> list[Any]:
 class _Prober:
     """Probes the loopback address in the container's network. Commands run in the container."""
 
-    def __init__(self, docker: DockerClient, container: str, pid: int | None) -> None:
+    def __init__(self, docker: DockerClient, container: str, pid: int | None, *, is_database: bool) -> None:
         self._docker = docker
         self._container = container
         self._pid = pid
+        self._sparing = Sparing() if is_database else None
 
     def http(self, scheme: str, port: int, path: str, timeout: float) -> probes.Answer:
         self._enter()
@@ -247,7 +250,8 @@ class _Prober:
         inside = ["sh", "-c", command.get("value", "")]
         if not command.get("shell", True):
             inside = [command["value"], *command.get("arguments", [])[1:]]
-        return docker_check.exit_status(self._docker.socket_path, self._container, inside, timeout)
+        check = partial(docker_check.exit_status, self._docker.socket_path, self._container, inside, timeout)
+        return self._sparing.status(check) if self._sparing else check()
 
     def _enter(self) -> None:
         """Enter the container's network. Every check has its own thread."""

@@ -8,6 +8,7 @@ import re
 import sys
 import time
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from typing import Any
 
 Json = dict[str, Any]
@@ -85,4 +86,5 @@ def log(message: str) -> None:
     """Write a line to the sandbox's stderr. Never pass environment, tokens or request bodies."""
     now = time.time()
     stamp = time.strftime("%H:%M:%S", time.localtime(now)) + f".{int(now % 1 * 1000):03d}"
-    print(f"{stamp} executor: {message}", file=sys.stderr, flush=True)
+    with suppress(OSError):  # a full disk must not end the thread that logs
+        print(f"{stamp} executor: {message}", file=sys.stderr, flush=True)
