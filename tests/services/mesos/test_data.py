@@ -135,6 +135,7 @@ def test_the_task_of_an_emptied_database_fails_until_the_loss_is_accepted(bare_i
     }
     create = partial(DockerTask, info, ENGINE, RunSettings("unused", str(tmp_path), "/sandbox"), 1)
     (folder.path / "15_20260101-000000/base").mkdir(parents=True)
+    (folder.path / "15_20260101-000000/PG_VERSION").touch()
     create()._turn.close()
     shutil.rmtree(folder.path / "15_20260101-000000")
     with pytest.raises(TaskError, match="stays down"):

@@ -75,3 +75,13 @@ def test_a_failed_record_prevents_no_start(folder, tmp_path, capsys):
     (tmp_path / "data-seen").touch()
     assert not starts_marked(folder)
     assert "Failed to record" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("name", ["7_1/appendonlydir/base.rdb", "15_1/PG_VERSION", "0_recovering/base/5/10"])
+def test_a_database_of_which_only_folders_remain_is_lost(folder, name):
+    (file := folder.path / name).parent.mkdir(parents=True)
+    file.touch()
+    data_loss.expect_database(folder, 0)
+    assert not data_loss.is_marked(folder)
+    file.unlink()
+    assert data_loss.is_marked(folder)

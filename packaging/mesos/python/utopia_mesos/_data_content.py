@@ -5,13 +5,15 @@ from __future__ import annotations
 import errno
 import os
 import re
+from collections.abc import Generator, Iterable
+from contextlib import closing
 from itertools import islice
 from pathlib import Path
 
 from . import data_layout, data_tree
 from .data_folders import Folder
 
-_MOST_NAMES = 1000
+_MOST_NAMES, _DEEPEST = 1000, 8
 _SERVER = re.compile(r"[0-9].*_.*")  # VERSION_TIME, as in utopia/databases/README.md
 _NO_FOLDER = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
 
@@ -26,11 +28,25 @@ def parts(folder: Folder) -> dict[str, Path]:
 
 
 def has_data(part: Path, *, database: bool) -> bool:
-    """Return whether a part has data. A database's locks and unfinished work are none. Raise OSError."""
+    """Return whether a part has data. Of a database, only the files of its servers count. Raise OSError."""
     found = names(part)
     if not database or len(found) == _MOST_NAMES:
         return bool(found)
-    return any(names(part / name) for name in found if _SERVER.fullmatch(name))
+    with closing(_entries(part / name for name in found if _SERVER.fullmatch(name))) as entries:
+        return any(is_data or count == _MOST_NAMES for count, is_data in enumerate(entries))
+
+
+def _entries(folders: Iterable[str | Path], parent: int | None = None, depth: int = 0) -> Generator[bool, None, None]:
+    """Yield for each entry below these folders whether it counts as data. Raise OSError."""
+    for folder in folders:
+        try:
+            with data_tree.opened(folder, data_tree.FOLDER, parent) as handle, os.scandir(handle) as found:
+                for each in found:
+                    yield depth == _DEEPEST or not each.is_dir(follow_symlinks=False)
+                    yield from _entries([each.name], handle, depth + 1)
+        except OSError as error:
+            if error.errno not in _NO_FOLDER:
+                raise
 
 
 def names(path: Path) -> list[str]:
