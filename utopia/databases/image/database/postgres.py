@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
+import re
+import shutil
 import signal
 import subprocess
 import tempfile
 from collections.abc import Collection, Iterable, Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import BinaryIO
 
 from ._archive import flushing, recovery
+from ._archive.spool import SEGMENT_BYTES
 from ._content import Content
 from ._dumps import postgres_archive
 from ._dumps.postgres_sql import END_ROLE, PostgresSql
+from ._health.disk import LEAST
 from .engine import LIVE, Engine, FailedError, Words, answers, ending, reply, run
 from .folders import UNFINISHED
 
@@ -102,6 +106,7 @@ class Postgres(Engine):
         return self._ask(place, _TABLES, database)
 
     def copy(self, folder: Path) -> None:
+        _check_room(Path(self._ask(LIVE, "SHOW data_directory")[0]))
         with flushing.as_base(folder, partial(self._ask, LIVE)):
             run([*self._as("postgres", "pg_basebackup", LIVE), "--checkpoint=fast", "--no-sync", "-D", folder])
 
@@ -184,6 +189,18 @@ class Postgres(Engine):
 
     def _program(self, name: str) -> Path:
         return Path("/usr/lib/postgresql", self.version, "bin", name)
+
+
+def _check_room(live: Path) -> None:
+    """Raise FailedError if a copy would fill the disk. The archive asks for its base again and again."""
+    needed = LEAST + SEGMENT_BYTES
+    for file in live.glob("base/[0-9]*/[0-9]*"):
+        is_unlogged = file.with_name(f"{re.split('[._]', file.name)[0]}_init").exists()  # no copy has its rows
+        with suppress(FileNotFoundError):  # dropped meanwhile
+            needed += 0 if is_unlogged else file.stat().st_blocks * 512
+    if (free := shutil.disk_usage(live).free) < needed:
+        what = f"a copy needs at least {needed >> 20} MiB, but the disk has {free >> 20} MiB free"
+        raise FailedError(f"{what}; ask an operator to free space, or move the database")
 
 
 def _archive_mode(folder: Path) -> str:
