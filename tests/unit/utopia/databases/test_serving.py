@@ -52,3 +52,8 @@ def test_a_dump_that_ends_between_statements_is_cut_off(tmp_path):
     (file := tmp_path / "dump").write_text("-- first\n" + "SELECT 1;\n" * 1000)
     with file.open("rb") as dump, pytest.raises(FailedError, match="cut off"):
         check_whole(dump, [b"-- first"], b"-- last")
+
+
+def test_a_base_that_recovers_is_no_former_folder(tmp_path):
+    (tmp_path / "0_recovering").mkdir()
+    assert Folders(tmp_path).kept() == []

@@ -41,8 +41,8 @@ class Folders:
         return [self.root / name for name in file.read_text(encoding="ascii").split()] if file.exists() else []
 
     def kept(self) -> list[Path]:
-        """Return all complete folders."""
-        return sorted(self.root.glob("[0-9]*_*"))
+        """Return all complete folders. `0_recovering` is none, and nobody may take it for former data."""
+        return sorted(self.root.glob("[1-9]*_*"))
 
     def use(self, folder: Path) -> None:
         """Record that the server starts on this folder from now on."""
