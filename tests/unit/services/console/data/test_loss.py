@@ -347,7 +347,7 @@ def test_why_names_the_loss_without_an_instance_and_advises_no_rollback(story, m
 def test_an_emptied_database_cannot_move(story):
     story.tell(f"{USED} empty")
     with pytest.raises(ConsoleError, match="was lost"):
-        asyncio.run(move_plan._size(story.console, APP, "one"))
+        asyncio.run(move_plan._size(story.console, APP, "one", is_database=True))
 
 
 def test_a_backup_fails_if_the_folder_is_emptied_meanwhile(story):
