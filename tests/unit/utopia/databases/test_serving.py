@@ -57,3 +57,11 @@ def test_a_dump_that_ends_between_statements_is_cut_off(tmp_path):
 def test_a_base_that_recovers_is_no_former_folder(tmp_path):
     (tmp_path / "0_recovering").mkdir()
     assert Folders(tmp_path).kept() == []
+
+
+def test_no_server_starts_on_an_emptied_folder_beside_former_data(tmp_path, monkeypatch):
+    monkeypatch.setattr(serving, "_CONTROL", tmp_path / "control")
+    (start(tmp_path, "7") / "rows").touch()
+    (start(tmp_path, "8") / "rows").unlink()
+    with pytest.raises(FailedError, match="was emptied"):
+        serving.serve(Redis("8", 64, "x"), Folders(tmp_path))

@@ -23,6 +23,8 @@ def serve(engine: Engine, folders: Folders, mark: str = "") -> None:
     with folders.locked("server"), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
         recovery.finish(folders, engine.memory)
         folder = chosen(engine, folders, mark)
+        if not _has_files(folder) and any(map(_has_files, folders.kept())):  # the agent sees data, and Redis would run
+            raise FailedError(f"{folder.name} was emptied; run `utopia database restore`, or remove the database")
         if folders.history()[-1:] != [folder]:
             folders.use(folder)
         _CONTROL.unlink(missing_ok=True)
@@ -82,6 +84,10 @@ def _first(engine: Engine, folders: Folders) -> Path:
     with folders.unfinished() as new:
         engine.create(new)
         return folders.finish(new, engine.version)
+
+
+def _has_files(folder: Path) -> bool:
+    return any(files for _, _, files in os.walk(folder))
 
 
 def _request(control: socket.socket, server: subprocess.Popen[bytes]) -> tuple[bytes, bytes]:
