@@ -46,6 +46,9 @@ class Places:
         """Store a new batch."""
         settings = self._settings
         store.refuse_if_held(settings)
+        if not store.had_repository(settings):
+            with store.writing(settings, log.info):  # creates it: a spool may wait from before a change of destination
+                pass
         with self._uploads:
             try:
                 if not self._is_cleaning:

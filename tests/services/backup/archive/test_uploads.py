@@ -59,6 +59,12 @@ def test_uploads_go_on_while_either_repository_is_pruned(tmp_path, kind):
         assert [content for _, content in batches.entries([merged, second])] == [b"1", b"2"]
 
 
+def test_the_first_upload_sets_up_a_new_destination(tmp_path):
+    (site := Site(tmp_path, ready=False)).destination.mkdir()
+    upload(places.Places(site.settings), 1)
+    assert [each.is_recent for each in stored(site).of["shop/db"]] == [True]
+
+
 def test_damaged_wal_asks_for_a_base(tmp_path):
     site = Site(tmp_path)
     quick_repository(site.destination / "wal")
