@@ -71,7 +71,8 @@ def test_the_first_deployment(app):
     app.utopia("deploy")
     for engine, option in QUERY.items():
         app.utopia(f"database connect {engine.upper()}", option, "CREATE TABLE t (n int PRIMARY KEY)")
-    assert "healthy" in app.utopia(f"status -a {POSTGRES}")
+        status = app.document(f"status -a trust/ledger-{engine}")
+        assert (status["healthy"], status["database"]["probed"]) == (1, True)
 
 
 @both
@@ -133,7 +134,8 @@ def test_lost_data_keeps_the_database_down_until_a_restore(env, app, ledgers, en
     host, folder = listed(app, database)["host"], f"/var/lib/utopia-data/{database}"
     app.utopia(f"database backup {database}")
     gone = f"{folder} /var/lib/utopia-data-seen/trust:ledger-{engine}*" if is_reinstalled else f"{folder}/*"
-    env.on(host, f"id=$(docker ps -q --filter volume={folder}) && docker kill $id && rm -r {gone}")
+    script = f"mv {gone} $(mktemp -dp /var/lib/utopia-data .gone-XXX) && docker kill $id"  # `rm` would race the server
+    env.on(host, f"id=$(docker ps -q --filter volume={folder}) && {script} && rm -r /var/lib/utopia-data/.gone-*")
     assert "rollback" not in why(app, "lost", database)
     assert "backup" not in app.document(f"database backup {database}", status=None)
     assert env.on(host, f"docker ps -q --filter volume={folder}") == ""
