@@ -23,3 +23,21 @@ def test_a_copy_leaves_space_for_commits(tmp_path, monkeypatch, free, fits):
     with nullcontext() if fits else pytest.raises(FailedError, match=f"has {free} MiB"):
         postgres.Postgres("15", 64, "x").copy(tmp_path / "copy")
     assert run.called == fits
+
+
+@pytest.mark.parametrize("available", [["postgis"], []])
+def test_only_a_wrong_image_lets_an_extension_prevent_the_start(tmp_path, monkeypatch, capsys, available):
+    def ask(_self, _place, sql, database="postgres"):
+        if database == "app":
+            raise FailedError("no schema has been selected to create in")
+        reached.append(database)
+        return available if "pg_available_extensions" in sql else ["app", "queue"]
+
+    reached = []
+    monkeypatch.setattr(postgres, "LIVE", tmp_path)
+    monkeypatch.setattr(postgres, "run", Mock())
+    monkeypatch.setattr(postgres.Postgres, "private", lambda *_: nullcontext(tmp_path))
+    monkeypatch.setattr(postgres.Postgres, "_ask", ask)
+    with nullcontext() if available else pytest.raises(FailedError, match="lacks the extension postgis"):
+        postgres.Postgres("15", 64, "x", further=("queue",), extensions=("postgis",)).server(tmp_path, tmp_path)
+    assert ("queue" in reached) == ("postgis to app" in capsys.readouterr().err) == bool(available)

@@ -6,6 +6,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, nullcontext, suppress
@@ -60,7 +61,7 @@ class Postgres(Engine):
         if self.further or self.extensions:
             with self.private(folder) as own:
                 self._add_databases(own)
-                self._add_extensions(own, self.extensions)
+                self._offer_extensions(own)
         # Docker's /dev/shm has 64 MiB, which is too little for parallel queries.
         memory = [f"--shared_buffers={self.memory // 4}MB", "--dynamic_shared_memory_type=sysv"]
         return [*words, "--listen_addresses=*", *memory, f"--archive_command={recovery.command('spool', '%p')}"]
@@ -150,7 +151,7 @@ class Postgres(Engine):
 
     def _add_databases(self, place: Path) -> None:
         order = f"TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '{self.sort}'" if self.sort else ""
-        for name in sorted(set(self.databases) - set(self._ask(place, _DATABASES))):
+        for name in sorted(set(self.databases) - set(self._ask(place, "SELECT datname FROM pg_database"))):
             if self.sort and f"{self.sort}-x-icu" not in self._ask(place, "SELECT collname FROM pg_collation"):
                 raise FailedError(f"`sort: {self.sort}` is no language that PostgreSQL knows; examples: en, de-AT, sv")
             self._ask(place, f'CREATE DATABASE "{name}" OWNER app {order}')
@@ -159,6 +160,18 @@ class Postgres(Engine):
         for database in self.databases:
             for name in extensions:
                 self._ask(place, f'CREATE EXTENSION IF NOT EXISTS "{name}"', database)
+
+    def _offer_extensions(self, place: Path) -> None:
+        """Add them where that works. `app` can prevent it, and needs a running server to repair that."""
+        for name in self.extensions:
+            if name not in self._ask(place, "SELECT name FROM pg_available_extensions"):
+                raise FailedError(f"this image lacks the extension {name}")
+            for database in self.databases:
+                try:
+                    self._ask(place, f'CREATE EXTENSION IF NOT EXISTS "{name}"', database)
+                except FailedError as error:
+                    what = f"cannot add the extension {name} to {database}; the next start tries again"
+                    print(f"warning: {what}: {error}", file=sys.stderr, flush=True)
 
     def _check_extensions(self, place: Path, needed: set[str]) -> None:
         if missing := sorted(needed - set(self._ask(place, "SELECT name FROM pg_available_extensions"))):
