@@ -85,3 +85,21 @@ def test_a_database_of_which_only_folders_remain_is_lost(folder, name):
     assert not data_loss.is_marked(folder)
     file.unlink()
     assert data_loss.is_marked(folder)
+
+
+@pytest.mark.parametrize("is_gone", [False, True])
+@pytest.mark.parametrize("used", ["17_2", "0_recovering"])
+def test_former_data_does_not_hide_the_loss_of_the_folder_in_use(folder, used, is_gone):
+    for name in ("15_1", used):
+        (folder.path / name).mkdir(parents=True)
+        (folder.path / name / "PG_VERSION").touch()
+    (folder.path / "history").write_text("15_1\n17_2\n")
+    data_loss.expect_database(folder, 0)
+    assert not data_loss.is_marked(folder)
+    (folder.path / used / "PG_VERSION").unlink()
+    if is_gone:
+        (folder.path / used).rmdir()
+    assert data_loss.is_marked(folder)
+    assert data_loss.accept(folder)
+    assert not (data_loss.is_marked(folder) or folder.path.exists())
+    assert list(folder.path.parent.glob("db@before-*/15_1/PG_VERSION"))

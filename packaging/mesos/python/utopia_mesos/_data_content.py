@@ -5,15 +5,16 @@ from __future__ import annotations
 import errno
 import os
 import re
+import stat
 from collections.abc import Generator, Iterable
-from contextlib import closing
+from contextlib import closing, suppress
 from itertools import islice
 from pathlib import Path
 
 from . import data_layout, data_tree
 from .data_folders import Folder
 
-_MOST_NAMES, _DEEPEST = 1000, 8
+_MOST_NAMES, _DEEPEST, _LAST_BYTES = 1000, 8, 200
 _SERVER = re.compile(r"[0-9].*_.*")  # VERSION_TIME, as in utopia/databases/README.md
 _NO_FOLDER = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
 
@@ -28,12 +29,27 @@ def parts(folder: Folder) -> dict[str, Path]:
 
 
 def has_data(part: Path, *, database: bool) -> bool:
-    """Return whether a part has data. Of a database, only the files of its servers count. Raise OSError."""
+    """Return whether a part has data. Of a database, only the files that its server uses count. Raise OSError."""
     found = names(part)
     if not database or len(found) == _MOST_NAMES:
         return bool(found)
+    if used := _in_use(part):
+        found = ["0_recovering", used]  # in this order: a recovery renames the first to the second
     with closing(_entries(part / name for name in found if _SERVER.fullmatch(name))) as entries:
         return any(is_data or count == _MOST_NAMES for count, is_data in enumerate(entries))
+
+
+def _in_use(part: Path) -> str:
+    """Return the last folder in a database's file `history`, or "" if that cannot be read."""
+    flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY
+    with suppress(OSError), data_tree.opened(part, data_tree.FOLDER) as top:
+        status = os.stat("history", dir_fd=top, follow_symlinks=False)
+        if stat.S_ISREG(status.st_mode):
+            with data_tree.opened("history", flags, top) as file:
+                end = os.pread(file, _LAST_BYTES, max(0, os.fstat(file).st_size - _LAST_BYTES))
+            if last := re.search(rb"(?m)^([0-9][0-9.]*_[\w-]+)\n\Z", end):
+                return last[1].decode()
+    return ""
 
 
 def _entries(folders: Iterable[str | Path], parent: int | None = None, depth: int = 0) -> Generator[bool, None, None]:

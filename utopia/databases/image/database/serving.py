@@ -23,8 +23,8 @@ def serve(engine: Engine, folders: Folders, mark: str = "") -> None:
     with folders.locked("server"), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
         recovery.finish(folders, engine.memory)
         folder = chosen(engine, folders, mark)
-        if not _has_files(folder) and any(map(_has_files, folders.kept())):  # the agent sees data, and Redis would run
-            raise FailedError(f"{folder.name} was emptied; run `utopia database restore`, or remove the database")
+        if not _has_files(folder) and any(map(_has_files, folders.kept())):  # for an older agent: Redis would run
+            raise FailedError(f"{folder.name} was emptied; run `utopia database restore`, or see `utopia why`")
         if folders.history()[-1:] != [folder]:
             folders.use(folder)
         _CONTROL.unlink(missing_ok=True)
