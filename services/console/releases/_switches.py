@@ -12,7 +12,7 @@ from services.console.errors import ConsoleError, unchanged
 from services.console.records.databases import last_settings
 from services.console.records.documents import LIVE, Release
 from services.console.records.facts import Facts
-from services.console.records.spec import Spec
+from services.console.records.spec import Spec, load
 from services.console.releases.draft import next_release
 from services.console.rules.finding import Finding
 from utopia.databases import server
@@ -73,8 +73,10 @@ def of(facts: Facts, spec: Spec) -> Switch:
 
 
 def _across(facts: Facts, old: server.Server, new: server.Server, old_mark: str | None, mark: str | None) -> Switch:
+    doubt = _doubt(facts, new)
     if new.is_older(old):
-        found = _aside(f"all writes to {old.title}", f"{new.title} starts on the data from BEFORE the upgrade")
+        cause = f"{new.title} starts on the data from BEFORE the upgrade"
+        found = _aside(f"all writes to {old.title}", f"{cause}, or fails without it. {doubt}" if doubt else cause)
         if old_mark:
             return found
         warning = (
@@ -87,9 +89,32 @@ def _across(facts: Facts, old: server.Server, new: server.Server, old_mark: str 
             warning=f"{old.id} is down while {new.title} converts a copy of its present data; the old data is kept",
             notes=(f"A rollback returns to the data of {old.title}, and sets all writes from now on aside.",),
         )
+    if doubt:
+        writes = f"all writes to {old.title} since that rollback"
+        text = (
+            f"{new.title} converts a copy of the present data, unless the folder still has its data from before the "
+            f"rollback; then {writes} are set aside. {doubt}"
+        )
+        return Switch(writes, text, (f"{text}.",))
     advice = f"`utopia database upgrade {old.id}` would convert the present data instead"
     cause = f"{new.title} returns to the data that it had before the rollback; {advice}"
     return _aside(f"all writes to {old.title} since that rollback", cause)
+
+
+def _doubt(facts: Facts, new: server.Server) -> str:
+    """Return why the data of a version may be gone. A backup has only the data in use, but a former folder has all."""
+    restore = 0
+    for each in sorted(facts.releases, key=lambda each: -each.release):
+        if each.result == LIVE and each.spec:
+            if (own := server.of(load(each.spec).application)) and own.version == new.version:
+                break
+            restore = each.release if each.do == "restore" else restore
+    if not restore:
+        return ""
+    return (
+        f"The restore in release {restore} has set that data aside, so it is there only if the restore was undone: "
+        f"`utopia exec -a {new.id} -- database list` shows that, and `utopia data list -a {new.id}` the former folders"
+    )
 
 
 def refusal(app: str, cause: str) -> ConsoleError:

@@ -82,3 +82,14 @@ def test_the_platform_sets_no_writes_aside(monkeypatch):
     monkeypatch.setattr(plan, "make", make)
     with pytest.raises(ConsoleError, match="right to restore"):
         asyncio.run(requests.start(Planning().console, "shop/db", Request(do="rollback"), PLATFORM))
+
+
+@pytest.mark.parametrize(("old", "new", "text"), [("15", "17", "converts a copy"), ("17", "15", "fails without it")])
+@pytest.mark.parametrize(("number", "result", "doubts"), [(4, LIVE, True), (4, ROLLED_BACK, False), (1, LIVE, False)])
+def test_data_that_a_restore_has_set_aside_is_not_promised(old, new, text, number, result, doubts):
+    facts, spec = live(value(old, **{MARK: "Y"})), value(new, **{MARK: "X"})
+    target = replace(facts.record, release=2, spec=spec.document())
+    restore = replace(facts.record, release=number, result=result, do="restore")
+    found = _switches.of(replace(facts, releases=(*facts.releases, target, restore)), spec)
+    assert found.aside
+    assert (text in found.warning) == ("restore in release 4" in found.warning) == doubts
