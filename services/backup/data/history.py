@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Generator, Iterator
+from contextlib import contextmanager
 from datetime import UTC, datetime
 from functools import partial
 
@@ -14,6 +16,9 @@ from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import DamagedError, NewerFormatError, NoRepositoryError, NoSuchBackupError
 from services.backup.repository.manifest import PLATFORM, Manifest, Missing, Stream
 from services.backup.settings import Settings
+
+_TAKING: set[str] = set()
+_TURNS = threading.Condition()
 
 
 def listed(settings: Settings, app: str) -> list[Json]:
@@ -33,10 +38,11 @@ def listed(settings: Settings, app: str) -> list[Json]:
 def add(settings: Settings, app: str, by: str, say: Say) -> Json:
     """Take a backup. Return {"result": its entry in the list}, or {"error", "output"} if it cannot be prepared."""
     store.refuse_if_held(settings)
-    source = data.of_application(settings, app, say)
-    if isinstance(source, Missing):
-        return {"error": source.reason, "output": source.facts["output"]}
-    backup = take.application(settings, source, say, by=by)
+    with _turn(app, say):
+        source = data.of_application(settings, app, say)
+        if isinstance(source, Missing):
+            return {"error": source.reason, "output": source.facts["output"]}
+        backup = take.application(settings, source, say, by=by)
     return {"result": _of_stream(backup, backup.of(PART)[0])}
 
 
@@ -49,6 +55,22 @@ def content(settings: Settings, app: str, name: str) -> Generator[bytes, None, N
             raise NoSuchBackupError(f"there is no backup {name} with data of {app}")
         with catalogue.open(stream) as file:
             yield from iter(partial(file.read, BLOCK), b"")
+
+
+@contextmanager
+def _turn(app: str, say: Say) -> Iterator[None]:
+    """Keep a developer's backup and a base of the archive apart. The agent would let one wait for only a minute."""
+    with _TURNS:
+        if app in _TAKING:
+            say(f"waiting for another backup of {app}")
+        _TURNS.wait_for(lambda: app not in _TAKING)
+        _TAKING.add(app)
+    try:
+        yield
+    finally:
+        with _TURNS:
+            _TAKING.remove(app)
+            _TURNS.notify_all()
 
 
 def _backups(settings: Settings, catalogue: Catalogue, app: str) -> Iterator[tuple[Entry, Manifest | str]]:

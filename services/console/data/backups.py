@@ -51,6 +51,11 @@ async def listed(settings: Settings, app: str) -> list[Json]:
         raise _unlisted(app, error) from error
 
 
+def is_base(entry: Json) -> bool:
+    """Return whether the archive took this backup by itself, as it does after each import, upgrade and restore."""
+    return entry.get("by") == "the archive"  # as in services/backup/_archive/expiry.py
+
+
 async def archive(settings: Settings, app: str, when: str = "") -> Json | None:
     """Return the state of a database's archive, or None if the service is too old. Raise ConsoleError.
 

@@ -51,7 +51,13 @@ async def find(console: Console, app: str, name: str, host: str = "") -> Origin:
 
 
 def of_backup(app: str, name: str, found: list[Json]) -> Origin:
-    """Return the listed backup with this name, or else the newest with data. Raise ConsoleError."""
+    """Return the listed backup with this name, or else the newest with data. Raise ConsoleError.
+
+    A base of the archive is the last choice: it may have the very change that the restore is to take back.
+    """
+    asked_for = [each for each in found if not backups.is_base(each)]
+    if not name and any(not each.get("problem") for each in asked_for):
+        found = asked_for
     chosen = next((each for each in found if each["name"] == name or not (name or each.get("problem"))), None)
     if chosen is None or chosen.get("problem"):
         raise unchanged(

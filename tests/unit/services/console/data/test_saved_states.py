@@ -6,7 +6,8 @@ from types import SimpleNamespace
 import pytest
 from stand_ins.planning_console import Planning
 
-from services.console.data import _exposure, _saved_states, backups
+from services.backup._archive import expiry
+from services.console.data import _exposure, _saved_states, backups, restore_origin
 from services.console.errors import ConsoleError, unchanged
 from services.console.platform import image_programs
 from services.console.releases.request import Request
@@ -64,3 +65,11 @@ def test_without_a_destination_all_data_could_be_lost():
 @pytest.mark.parametrize(("size", "seconds"), [(None, 3600), (1 << 30, 3600), (20 << 30, 20480), (1 << 50, 86400)])
 def test_much_data_gets_more_time(size, seconds):
     assert _saved_states.patient(DATABASE, SimpleNamespace(bytes=size)).health.start == seconds
+
+
+def test_a_base_of_the_archive_is_restored_only_by_name_or_as_the_last_choice():
+    base, failed = {**BACKUP, "name": "base", "by": expiry.BY}, {"name": "failed", "problem": "no space"}
+    plain = restore_origin.of_backup("shop/db", "", [base, BACKUP])
+    assert (plain.name, plain.warnings) == (BACKUP["name"], ())
+    assert restore_origin.of_backup("shop/db", "base", [base, BACKUP]).name == "base"
+    assert restore_origin.of_backup("shop/db", "", [failed, base]).name == "base"
