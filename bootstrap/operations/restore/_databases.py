@@ -29,7 +29,7 @@ def left_out(saved: Saved, env: str, *, newest: bool) -> str:
     if state is None:
         name = saved.app.partition("/")[2]
         first = f"deploy its application with `{{engine: {engine}, version: '{version}', name: {name}}}`, and then: "
-    elif _version(state) < _version(last) or (last.batches and "archive" not in state.base.facts):
+    elif _version(state) < _version(last) or (last.batches and "archive" not in (saved.own or state).base.facts):
         first = f"utopia database upgrade {saved.app} --to {version} -e {env}, and then: "
     which = f"--at {_times.word(last.at)}" if last.batches else f"--backup {last.name}"
     return (

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from services.backup.repository import _batches, _chains, _states
 from services.backup.repository._batches import Batches
 from services.backup.repository.catalogue import Catalogue
-from services.backup.repository.manifest import name_at
+from services.backup.repository.manifest import PLATFORM, name_at
 from services.backup.settings import Settings
 
 BY = "the archive"  # takes the bases that no one has asked for. No person has a name with a space
@@ -27,7 +27,9 @@ class Expiry:
     def __init__(self, settings: Settings, catalogue: Catalogue) -> None:
         self._now = time.time()
         self._horizon = horizon(settings, self._now)
-        self.own = {each.name for each in _states.manifests(catalogue, settings.lineage) if each.by == BY}
+        backups = list(_states.manifests(catalogue, settings.lineage))
+        self.own = {each.name for each in backups if each.by == BY}
+        self._oldest = min((each.name for each in backups if each.kind == PLATFORM and not each.missing), default="")
         self._streams = streams = _states.streams(catalogue, settings.lineage)
         is_used = any(_chains.mark_of(each) for own in streams.values() for each in own)
         is_used |= any(tags.get("utopia") == _batches.ROLE for tags in catalogue.tags.values())
@@ -41,9 +43,8 @@ class Expiry:
             names = sorted(each.backup for each in streams)
             young = [name for name in names if name >= name_at(self._horizon)]
             starts = [self._start([base.backup for base in each.bases]) for each in self._current(app)]
-            found.update(
-                starts[-_MOST_BASES:], [name for name in young or names[-1:] if name in self.own][-_MOST_BASES:]
-            )
+            last = [name for name in names[-1:] if name > self._oldest]  # otherwise, the database was removed before
+            found.update(starts[-_MOST_BASES:], [name for name in young or last if name in self.own][-_MOST_BASES:])
         return found
 
     def only_base_of(self, name: str) -> list[str]:

@@ -25,7 +25,7 @@ from services.backup.settings import Settings
 log = logging.getLogger(__name__)
 VISIT_SECONDS, RETRY_SECONDS = 60.0, 15.0
 IDLE_SECONDS = 600.0  # between the batches that only say that nothing has changed
-BASE_SECONDS = 86400.0  # the age at which a base is renewed, if the schedule does not do it
+BASE_SECONDS = 90000.0  # the age at which a base is renewed. Over a day, so that it does not meet a daily backup
 _LONGEST_PAUSE = 900.0
 _VISITS_ON_A_HOST, _BASES_ON_A_HOST = 6, 2  # the connections that a backup of the platform leaves
 

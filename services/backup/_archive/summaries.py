@@ -31,6 +31,8 @@ def of_saved(found: Sequence[_chains.Chain], streams: Sequence[Stream]) -> dict[
 def note(settings: Settings, app: str, now: float, **changes: Any) -> None:
     """Change the summary of TEAM/NAME. Each has one writer."""
     before = _read(path := _path(settings, app))
+    if before["state"] in (STOPPED, OLD) and changes.get("state") in (ARCHIVING, WAITING):
+        changes["resumed"] = now
     if (after := {**before, "since": before["since"] or now, **changes}) != before:
         atomic.write(path, json.dumps(after), durable=False)
 
@@ -44,7 +46,8 @@ def keep_only(settings: Settings, apps: Collection[str]) -> None:
 def one(settings: Settings, app: str, now: float) -> dict[str, Any]:
     """Return what the consoles get."""
     found = _read(_path(settings, app))
-    lag = max(0, int(now - (found["saved"] or found["since"]))) if found["state"] in (ARCHIVING, WAITING) else None
+    start = max(found["saved"] or found["since"], found.get("resumed", 0))
+    lag = max(0, int(now - start)) if found["state"] in (ARCHIVING, WAITING) else None
     pairs = itertools.pairwise(found["periods"])
     return {
         **{key: found[key] for key in ("state", "periods", "saved", "problem")},

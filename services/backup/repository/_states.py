@@ -91,11 +91,18 @@ def newest(catalogue: Catalogue, backup: Manifest, batches: Batches | None = Non
     batches, found = batches or Batches(catalogue, backup.lineage), {}
     for stream in own:
         same = [each for each in saved.get(stream.key, ()) if each.facts.get("database") == stream.facts["database"]]
-        can_recover = "archive" in stream.facts or not stream.facts["command"]  # an older image writes no such fact
-        state = latest(chains(batches.of.get(stream.key, ()), same) if can_recover else [], same)
+        wal = batches.of.get(stream.key, ())
+        state = latest(chains(wal, same) if _can_recover(stream, wal) else [], same)
         if state and state.name != stream.backup:
             found[stream.key] = state
     return found
+
+
+def _can_recover(stream: Stream, wal: Sequence[Batch]) -> bool:
+    """Return whether the image at the time of a backup is known to replay WAL. That of release 0.4.0 cannot."""
+    if stream.facts["command"]:
+        return "archive" in stream.facts
+    return any(each.line / 1000 <= time_of(stream.backup) < each.until for each in wal)  # a line outlasted the stop
 
 
 def _usable(found: Sequence[Chain]) -> list[Chain]:

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from services.backup._archive import expiry, merging
+from services.backup._archive import expiry, merging, summaries
 from services.backup.repository import _chains, _states
 from services.backup.repository._batches import Batch
 from services.backup.repository.manifest import Manifest, Stream, name_at
@@ -84,3 +84,27 @@ def test_wal_expires_but_not_the_newest_state(monkeypatch, dead_days, pinned, ex
     found = expiry.Expiry(Settings("prod", "a", "", ""), catalogue(*bases.values()))
     assert found.bases() == {bases[mark].backup for mark in pinned}
     assert list(found.expired(bases)) == (expired or [each.snapshot for each in batches[:-1]])
+
+
+@pytest.mark.parametrize(("line", "name"), [(5_000, f"newest-{name_at(40)}"), (30_000, name_at(35))])
+def test_a_stopped_database_gets_wal_only_if_its_image_has_archived_before(line, name):
+    stopped = replace(base("stopped", 20), facts={"database": "postgres:15", "command": False})
+    found, batches = catalogue(stopped, BASES[1]), SimpleNamespace(of={APP: [batch(line, 1, 40.5, "b")]})
+    assert _states.newest(found, found.entries()[0], batches)[APP].name == name
+
+
+@pytest.mark.parametrize(("platform", "stays"), [((), True), ((5, 50), True), ((50,), False)])
+def test_the_base_of_a_removed_database_goes_with_the_backups_of_its_time(monkeypatch, platform, stays):
+    found = catalogue(BASES[0], *(replace(base(str(at), at), key="shop/other") for at in platform))
+    found.entries()[0] = replace(found.entries()[0], kind="application", by=expiry.BY)
+    monkeypatch.setattr(expiry, "Batches", lambda *_: SimpleNamespace(of={}))
+    assert bool(expiry.Expiry(Settings("prod", "a", "", ""), found).bases()) == stays
+
+
+@pytest.mark.parametrize(("before", "lag"), [("stopped", 10), ("old", 10), ("archiving", DAY + 9)])
+def test_a_database_is_not_late_as_soon_as_it_starts(tmp_path, before, lag):
+    settings = Settings("prod", "a", "", "", folder=str(tmp_path))
+    summaries.note(settings, APP, 1, state=before, saved=1)
+    for now in (DAY, DAY + 5):
+        summaries.note(settings, APP, now, state="waiting")
+    assert summaries.one(settings, APP, DAY + 10)["lag"] == lag
