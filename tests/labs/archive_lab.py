@@ -22,10 +22,11 @@ from harness.waiting import eventually
 from real_servers import databases
 
 from labs import backup_data
-from labs.backup_site import ONLY_LAST, Site
-from services.backup import server
+from labs.backup_site import ONLY_LAST, Site, quick_repository
+from services.backup import server, store
 from services.backup._archive import archiver, follower
 from services.backup.data.agents import BLOCK, Agents
+from services.backup.repository import _batches
 from services.common import http_server
 from utopia import definition
 from utopia.databases.server import Server
@@ -38,6 +39,11 @@ def docker(*words, given=None):
     done = subprocess.run(["docker", *map(str, words)], input=given, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
     return done.stdout
+
+
+def quick_recent(site):
+    """Create the repository for new batches with a cheap key."""
+    quick_repository(site.destination / "wal", _batches.recent(store.restic(site.settings)).access.derived_password)
 
 
 def next_second():

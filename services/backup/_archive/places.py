@@ -6,6 +6,7 @@ import contextlib
 import logging
 import threading
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import IO
 
 from services.backup import store
@@ -41,6 +42,7 @@ class Places:
         self._settings = settings
         self._uploads, self._creating = threading.Semaphore(UPLOADS_AT_ONCE), threading.Lock()
         self._is_cleaning = False
+        self._known: tuple[str, Restic] | None = None
 
     def upload(self, batch: Batch, file: IO[bytes]) -> Batch:
         """Store a new batch."""
@@ -67,17 +69,25 @@ class Places:
             self._is_cleaning = True
             try:
                 with store.lock(self._settings, _RECENT, seconds=_WAIT_SECONDS) as held:
-                    yield _batches.recent(store.restic(self._settings, held))
+                    yield self._recent(held)
             finally:
                 self._is_cleaning = False
+
+    def _recent(self, held: int) -> Restic:
+        """Return the recent repository. Its password costs a run of restic, so it is kept until backups change."""
+        known, revision = self._known, store.revision(self._settings)
+        if known is None or known[0] != revision:
+            self._known = known = revision, _batches.recent(store.restic(self._settings))
+        return replace(known[1], locks=(held,))
 
     def _into_recent(self, batch: Batch, file: IO[bytes]) -> Batch:
         with store.lock(self._settings, _RECENT, shared=True, seconds=0) as held:
             main = store.restic(self._settings, held)
-            recent = _batches.recent(main)
             with contextlib.suppress(NoRepositoryError):
-                return _batches.store(recent, self._settings.lineage, batch, file)
+                return _batches.store(self._recent(held), self._settings.lineage, batch, file)
             with self._creating:
+                self._known = None  # the main repository may be new too
+                recent = self._recent(held)
                 if not Batches(Catalogue(main), self._settings.lineage).has_recent:  # fails if no disk is mounted
                     recent.run("init")
             return _batches.store(recent, self._settings.lineage, batch, file)

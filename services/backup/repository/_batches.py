@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import IO, Any
 
 from services.backup.repository.catalogue import BLOCK, Catalogue
-from services.backup.repository.errors import DamagedError, NoRepositoryError
+from services.backup.repository.errors import DamagedError, NoRepositoryError, WrongPasswordError
 from services.backup.repository.manifest import Stream, name_at
 from services.backup.repository.restic import Restic
 
@@ -41,8 +41,13 @@ class Batch:
 
 
 def recent(restic: Restic) -> Restic:
-    """Return the small repository for new batches. No prune of the backups locks it, and it does not grow."""
-    return replace(restic, access=replace(restic.access, destination=f"{restic.access.destination.rstrip('/')}/wal"))
+    """Return the small repository for new batches. No prune of the backups locks it, and it does not grow.
+
+    Its password comes from the main repository's key, which no change of a password alters. Raise BackupError.
+    """
+    key = json.loads(restic.run("cat", "--no-lock", "--quiet", "masterkey")[0])["encrypt"]
+    place, password = f"{restic.access.destination.rstrip('/')}/wal", hashlib.sha256(key.encode()).hexdigest()
+    return replace(restic, access=replace(restic.access, destination=place, derived_password=password))
 
 
 def store(restic: Restic, lineage: str, batch: Batch, file: IO[bytes]) -> Batch:
@@ -62,8 +67,12 @@ class Batches:
 
     def __init__(self, catalogue: Catalogue, lineage: str) -> None:
         self._catalogues = {False: catalogue}
+        small = recent(catalogue.restic)
         try:
-            self._catalogues[True] = Catalogue(recent(catalogue.restic))
+            self._catalogues[True] = Catalogue(small)
+        except WrongPasswordError as error:
+            what = f"{small.access.destination} has a damaged key, or is left from a former repository"
+            raise DamagedError(what, "move that folder away, and take a backup") from error
         except NoRepositoryError:  # the first batch creates it
             self.has_recent = False
         else:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.backup.repository.errors import InvalidError
@@ -102,6 +102,7 @@ class Access:
     ca_file: str = ""  # of an S3 server; without it, the CAs of the system
     region: str = ""  # without it, restic queries the S3 server
     bucket_lookup: str = ""
+    derived_password: str = field(default="", repr=False)  # used instead of the one in `password_file`
 
     def check(self) -> None:
         """Raise InvalidError if a file of secrets that the destination needs cannot be used."""

@@ -100,14 +100,20 @@ class Restic:
     def start(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> Iterator[Run]:
         """Run a command inside the context. Raise InvalidError if it cannot start."""
         self.access.check()
-        # The file of the S3 keys has no name, so a kill leaves nothing behind.
-        with tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch, tempfile.TemporaryFile("w") as keys:
-            keys.write(self.access.s3_credentials())
-            keys.seek(0)
+        # The files of secrets have no name, so a kill leaves nothing behind.
+        with (
+            tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch,
+            tempfile.TemporaryFile("w") as keys,
+            tempfile.TemporaryFile("w") as derived,
+        ):
+            for file, secret in ((keys, self.access.s3_credentials()), (derived, self.access.derived_password)):
+                file.write(secret)
+                file.seek(0)
+            password_file = f"/dev/fd/{derived.fileno()}" if self.access.derived_password else self.access.password_file
             variables = {
                 **_inherited(),
                 "RESTIC_REPOSITORY": self.access.destination,
-                "RESTIC_PASSWORD_FILE": self.access.password_file,
+                "RESTIC_PASSWORD_FILE": password_file,
                 "RESTIC_PROGRESS_FPS": "0.0001",
                 "AWS_SHARED_CREDENTIALS_FILE": f"/dev/fd/{keys.fileno()}",
                 # Without keys, restic would ask the metadata address of a cloud. Nothing can listen at this one.
@@ -122,7 +128,7 @@ class Restic:
                     stdout=subprocess.PIPE,
                     stderr=subprocess.PIPE,
                     env=variables,
-                    pass_fds=(*self.locks, keys.fileno()),
+                    pass_fds=(*self.locks, keys.fileno(), derived.fileno()),
                     start_new_session=True,  # it must not take the terminal, as it does for ssh
                 )
             except FileNotFoundError:

@@ -12,7 +12,6 @@ import pytest
 from harness.waiting import eventually
 from labs import archive_lab
 from labs.archive_lab import SECONDS, docker, next_second
-from labs.backup_site import quick_repository
 from real_servers import databases
 
 from services.backup import commands, retention, server, status, store, take
@@ -31,7 +30,7 @@ def new_lab(tmp_path):
 
 @pytest.fixture
 def lab(new_lab):
-    quick_repository(new_lab.site.destination / "wal")
+    archive_lab.quick_recent(new_lab.site)
     return new_lab
 
 

@@ -65,9 +65,19 @@ def test_the_first_upload_sets_up_a_new_destination(tmp_path):
     assert [each.is_recent for each in stored(site).of["shop/db"]] == [True]
 
 
+def test_a_new_password_of_the_main_repository_opens_the_recent_one(tmp_path):
+    archive_lab.quick_recent(site := Site(tmp_path))
+    upload(places.Places(site.settings), 1)
+    (new := tmp_path / "new-password").write_text("another password of tests")
+    store.restic(site.settings).run("key", "passwd", f"--new-password-file={new}")
+    new.replace(site.settings.access.password_file)
+    upload(places.Places(site.settings), 2)
+    assert [each.is_recent for each in stored(site).of["shop/db"]] == [True, True]
+
+
 def test_damaged_wal_asks_for_a_base(tmp_path):
     site = Site(tmp_path)
-    quick_repository(site.destination / "wal")
+    archive_lab.quick_recent(site)
     upload(writing := places.Places(site.settings), 1)
     for pack in site.destination.glob("wal/data/*/*"):
         pack.unlink()
@@ -84,7 +94,7 @@ def test_a_silent_host_delays_no_other_database(tmp_path, monkeypatch):
 
     monkeypatch.setattr("services.backup.data.agents.CONNECT_SECONDS", 10 * SECONDS)
     with archive_lab.running(tmp_path) as lab, socket.create_server(("127.0.0.1", 0)) as silent:
-        quick_repository(lab.site.destination / "wal")
+        archive_lab.quick_recent(lab.site)
         define("shop/maria", "mariadb:10.11")
         taken = take.platform(lab.settings, print).taken
         hosts = Path(lab.settings.agents.file)
