@@ -76,6 +76,7 @@ def _state(
     is_known = False
     if spool is not None and not is_lost:
         state["answers"] = is_used and _ask(spool, wait=flush)
+        state["spool"] = state["answers"] or not _has_old_program(folder.path)
         answer, head = _note(spool, "answer"), _entry(_note(spool, "head"))
         saved, waiting = _divided(spool, after)
         for each in saved if is_used else ():
@@ -89,6 +90,14 @@ def _state(
         (spool, waiting), state["more"] = former, True
     files = [] if spool is None else _opened(stack, spool, waiting, state["entries"])
     return {"more": len(files) < len(waiting), **state}, files
+
+
+def _has_old_program(top: Path) -> bool:
+    """Return whether an image of release 0.4.0 has started last, as after a rollback. It leaves its lock empty."""
+    try:
+        return (top / "server.lock").lstat().st_size == 0
+    except FileNotFoundError:
+        return False
 
 
 def _former(stack: ExitStack, folder: Folder, after: str) -> tuple[int, _Entries] | None:

@@ -75,9 +75,10 @@ class Folders:
     @contextmanager
     def locked(self, work: str) -> Iterator[None]:
         """Let one process do this work, among all containers. Raise FailedError for a second one."""
-        with (self.root / f"{work}.lock").open("w") as file:
+        with (self.root / f"{work}.lock").open("a") as file:
             try:
                 fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise FailedError(f"another {work} is running on this data") from None
+            file.truncate(1)  # needs no space. The program of 0.4.0 empties the file, so the agent sees which one runs
             yield

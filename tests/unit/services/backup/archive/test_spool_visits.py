@@ -14,6 +14,7 @@ from services.backup._archive import pulling
 from services.backup.data import applications
 from services.backup.data.agents import AgentError, Agents
 from utopia.databases.image.database._archive import spool as spools
+from utopia.databases.image.database.folders import Folders
 
 APP, SEGMENT = "shop/db", "0000000100000000000000FF"
 
@@ -108,3 +109,12 @@ def test_strange_files_are_refused(platform, spool, tmp_path, kind):
         os.mkfifo(path) if kind == "pipe" else path.symlink_to(tmp_path / "ca")
     with pytest.raises(AgentError, match="the spool cannot be read"):
         visit(platform)
+
+
+def test_after_a_rollback_to_an_older_image_no_further_wal_is_expected(platform, spool):
+    mark = spool.mark(SEGMENT)
+    with Folders(spool.path.parent).locked("server"):
+        assert visit(platform)[0]["spool"]
+    spool.path.with_name("server.lock").open("w").close()  # as release 0.4.0 does
+    state, batch = visit(platform)
+    assert (state["spool"], batch.marks) == (False, (mark,))
