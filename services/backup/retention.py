@@ -16,12 +16,17 @@ from services.backup.settings import Keep, Settings
 
 _SPARED_SECONDS = 86400  # for the restore that follows a safety backup, and for repeating it
 _WAIT_SECONDS = 2.0  # for somebody who lists the backups
+_BASE_SECONDS = 600.0  # for a base that the archive is storing, which no operator can foresee
 _PERIODS = {"last": "%Y%m%d-%H%M%S", "daily": "%Y%m%d", "weekly": "%G%V", "monthly": "%Y%m"}
 
 
 def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the whole policy after the backup `taken`, and free the space."""
-    with store.lock(settings, places.MERGE), store.removing(settings, _WAIT_SECONDS) as catalogue:
+    with (
+        store.lock(settings, places.BASES, seconds=_BASE_SECONDS),
+        store.lock(settings, places.MERGE),
+        store.removing(settings, _WAIT_SECONDS) as catalogue,
+    ):
         archive = Expiry(settings, catalogue)
         kept = {*_of_platform(settings, catalogue), *_of_applications(settings, catalogue, archive), taken}
         return _keep(settings, catalogue, kept, say, prune=True, archive=archive)

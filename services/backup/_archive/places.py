@@ -18,7 +18,7 @@ from services.backup.repository.restic import Restic
 from services.backup.settings import Settings
 
 log = logging.getLogger(__name__)
-MERGE, _RECENT = "merge.lock", "recent.lock"
+BASES, MERGE, _RECENT = "bases.lock", "merge.lock", "recent.lock"
 UPLOADS_AT_ONCE = 4
 _WAIT_SECONDS = 30.0
 

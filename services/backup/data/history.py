@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Generator, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from datetime import UTC, datetime
 from functools import partial
 
 from services.backup import store, take
+from services.backup._archive import expiry, places
 from services.backup.data.agents import BLOCK, Json
 from services.backup.data.saving import PART
 from services.backup.parts import Say, data
@@ -42,7 +43,8 @@ def add(settings: Settings, app: str, by: str, say: Say) -> Json:
         source = data.of_application(settings, app, say)
         if isinstance(source, Missing):
             return {"error": source.reason, "output": source.facts["output"]}
-        backup = take.application(settings, source, say, by=by)
+        with store.lock(settings, places.BASES, shared=True) if by == expiry.BY else nullcontext():
+            backup = take.application(settings, source, say, by=by)
     return {"result": _of_stream(backup, backup.of(PART)[0])}
 
 
