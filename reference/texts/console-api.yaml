@@ -215,7 +215,8 @@ DELETE /v1/apps/{team}/{name}/data/{host}/{former}: >-
   `{"app", "host", "finished"}`.
 GET /v1/apps/{team}/{name}/backups: >-
   `{"backups": [{"name", "at", "kind", "by", "host", "bytes", "sha256", "command", "changed"}]}`, the newest first. One
-  without data has `problem` and the command's `output` instead of the last six.
+  without data has `problem` and the command's `output` instead of the last six. If a database's archive has taken
+  backups by itself, they are in `bases`.
 POST /v1/apps/{team}/{name}/backups: >-
   A stream of `{"progress"}` that ends with `{"backup"}` or `{"error"}`. The backup continues without the client.
 GET /v1/apps/{team}/{name}/config: "`variables`, each with `name`, `source`, `value` and `next`; `revision`, `next_revision` and `notes`."

@@ -76,11 +76,12 @@ def show(args: argparse.Namespace, screen: Screen) -> int:
     screen.json(found)
     if "archive" in found:
         screen.lines([*_archive(app, found["archive"]), ""])
-    if not found["backups"]:
+    every = sorted([*found["backups"], *found.get("bases", ())], key=lambda each: -each["at"])
+    if not every:
         screen.lines([f"{app} has no backup yet.", *layout.steps("next: ", [f"utopia data backup -a {app}"])])
         return Exit.OK
-    screen.lines(layout.table([("name", "taken", "by", "size", "content"), *map(_row, found["backups"])]))
-    newest = found["backups"][0]
+    screen.lines(layout.table([("name", "taken", "by", "size", "content"), *map(_row, every)]))
+    newest = every[0]
     if newest.get("output") and newest.get("problem"):
         screen.verbatim(["", f"Last lines of the command in {newest['name']}:", *layout.indented(newest["output"])])
     return Exit.OK

@@ -29,7 +29,9 @@ async def listed(request: web.Request) -> web.Response:
     if not belongs(request[PERSON], request.match_info["team"]):
         permit(request, ACTION, request.match_info["team"])
     console, app = request.app[CONSOLE], app_of(request)
-    found: Json = {"app": app, "backups": await backups.listed(console.settings, app)}
+    found: Json = {"app": app, "backups": []}
+    for entry in await backups.listed(console.settings, app):  # scripts take the first of `backups` for their own
+        found.setdefault("bases" if backups.is_base(entry) else "backups", []).append(entry)
     newest = (load(each.spec).application for each in await history.latest(console.store, app, 1) if each.spec)
     if database := next(map(server.of, newest), None):
         archive = await backups.archive(console.settings, app)
