@@ -11,6 +11,7 @@ from clients.marathon_api import IMAGE, RefusedError, UnavailableError
 from labs.lab import events, in_phase, say, start, wait_for
 from labs.older_release import OlderRelease
 from labs.upgrade_lab import UpgradeLab
+from labs.upgraded_database import UpgradedDatabase
 from releases.comparing import losses
 
 from bootstrap import __version__
@@ -24,6 +25,7 @@ from bootstrap.topology.release_record import Record
 
 pytestmark = pytest.mark.e2e
 
+NOTES = "/var/lib/utopia-data/shop/notes"
 SMALL = {"cpus": 0.05, "mem": 32, "backoffSeconds": 1}
 # What release 0.1.0 allowed, and new environments do not.
 AS_ROOT = {"id": "/old/root", "cmd": "id -un >/var/lib/upgrade-user && exec sleep 86400", **SMALL}
@@ -97,10 +99,11 @@ def test_from_the_first_release_with_a_kill_half_way(lab):
 )
 def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.publish_registry()
+    database = UpgradedDatabase(lab, tmp_path) if lab.number >= 4 else None
     lab.set_up(tls=True)
     folder = tmp_path / "notes"
     folder.mkdir()
-    host, program, row = "notes.localhost", folder / "app.py", "/var/lib/utopia-data/shop/notes/row"
+    host, program, row = "notes.localhost", folder / "app.py", f"{NOTES}/row"
 
     def utopia(*args, **env):
         return lab.old.run("utopia", *args, cwd=folder, env=env).expect().out
@@ -132,11 +135,17 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     deploy("First text", "Second text")
     assert "Second text" in called_by_name(lab, "notes.shop")
     lab.on("agent-1", f"echo committed >{row}")
+    if database:
+        database.create()
     before = stored()
     is_healthy(lab, lab.old.number)
 
     assert lab.new("plan", "--json").document["upgrade_from"] == lab.old.number
-    with lab.undisturbed(), steady_calls(lab, "notes.shop"):
+    with (
+        lab.undisturbed(),
+        steady_calls(lab, "notes.shop"),
+        database.keeping_rows() if database else contextlib.nullcontext(),
+    ):
         lab.new("cluster").expect()
     assert list(losses(before, stored())) == []
     assert is_upgraded(lab)["openings"] == []
@@ -145,25 +154,26 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.await_page(host, "First text")
     deploy("Second text", "Third text", UTOPIA_TOKEN=token)
     assert all("Third text" in called_by_name(lab, name) for name in ("notes.shop", "notes:8080"))
-    assert lab.on("agent-1", "docker exec $(docker ps -q --filter volume=/data) cat /data/row") == "committed"
+    assert lab.on("agent-1", f"docker exec $(docker ps -q --filter volume={NOTES}) cat /data/row") == "committed"
     if secrets:
         the_old_program_changes_a_secret(lab, folder)
+    if database:
+        database.renew()
     a_newer_environment_is_refused(lab)
 
 
 def called_by_name(lab, name):
     program = f"import urllib.request; print(urllib.request.urlopen('http://{name}/', timeout=30).read())"
-    return lab.on("agent-1", f'docker exec $(docker ps -q --filter volume=/data) python3 -c "{program}"')
+    return lab.on("agent-1", f'docker exec $(docker ps -q --filter volume={NOTES}) python3 -c "{program}"')
 
 
 @contextlib.contextmanager
 def steady_calls(lab, name):
     """Call a name of `uses` from the old container, twice a second. No call may fail."""
-    folder = "/var/lib/utopia-data/shop/notes"
-    lab.on("agent-1", f"docker exec -d $(docker ps -q --filter volume=/data) python3 -c {shlex.quote(CALLER)} {name}")
+    lab.on("agent-1", f"docker exec -d $(docker ps -q --filter volume={NOTES}) python3 -c {shlex.quote(CALLER)} {name}")
     yield
-    lab.on("agent-1", f"touch {folder}/enough")
-    answers = json.loads(wait_for("the caller", lambda: lab.on("agent-1", f"cat {folder}/calls || true"), within=60))
+    lab.on("agent-1", f"touch {NOTES}/enough")
+    answers = json.loads(wait_for("the caller", lambda: lab.on("agent-1", f"cat {NOTES}/calls || true"), within=60))
     say(f"calls: {answers}")
     assert list(answers) == ["200"]
 
@@ -173,7 +183,7 @@ def the_old_program_changes_a_secret(lab, folder):
 
     def value_after(*words, typed=""):
         lab.old.run("utopia", *words, cwd=folder, typed=typed).expect()
-        return lab.on("agent-1", "docker exec $(docker ps -q --filter volume=/data) printenv WORD")
+        return lab.on("agent-1", f"docker exec $(docker ps -q --filter volume={NOTES}) printenv WORD")
 
     assert value_after("secret", "set", "WORD", typed="second") == "first"
     assert value_after("restart") == "second"
