@@ -33,7 +33,7 @@ async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json]) 
     """Return the rows of all applications. `apps`: Marathon's documents. Raise AwayError."""
     names = [each["id"].strip("/") for each in apps if DATABASE in (each.get("labels") or {})]
     known = await health.named(console, names, brief=True)
-    return [_in_row(row, known.get(f"{row['team']}/{row['name']}")) for row in rows]
+    return [_in_row(row, known[name]) if (name := f"{row['team']}/{row['name']}") in known else row for row in rows]
 
 
 async def in_state(console: Console, name: str, state: Json) -> Json:

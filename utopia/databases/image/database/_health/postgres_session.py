@@ -31,7 +31,7 @@ class Session:
         self.send(b"", struct.pack(">I", _VERSION) + f"{pairs}\0".encode())
         first = f"n=,r={secrets.token_hex(16)}".encode()
         for body in self._answers(b"R"):
-            if (step := int.from_bytes(body[:4])) == _SASL:
+            if (step := int.from_bytes(body[:4], "big")) == _SASL:
                 self.send(b"p", b"SCRAM-SHA-256\0" + struct.pack(">I", len(first) + 3) + b"n,," + first)
             elif step == _SASL_CONTINUE:
                 self.send(b"p", _proof(password, first, body[4:]))
@@ -40,7 +40,7 @@ class Session:
         """Run statements as one transaction. NULL is an empty text."""
         self.send(b"Q", f"{sql}\0".encode())
         rows = map(BytesIO, self._answers(b"D"))
-        return [[_value(row) for _ in range(int.from_bytes(row.read(2)))] for row in rows]
+        return [[_value(row) for _ in range(int.from_bytes(row.read(2), "big"))] for row in rows]
 
     def send(self, kind: bytes, body: bytes) -> None:
         """Send one message."""
@@ -80,7 +80,7 @@ def opened(password: str = "") -> Iterator[Session]:
 
 
 def _value(row: BytesIO) -> str:
-    return row.read(max(0, int.from_bytes(row.read(4), signed=True))).decode(errors="replace")
+    return row.read(max(0, int.from_bytes(row.read(4), "big", signed=True))).decode(errors="replace")
 
 
 def _proof(password: str, first: bytes, challenge: bytes) -> bytes:

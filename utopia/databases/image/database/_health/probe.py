@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
-from enum import StrEnum
+from enum import Enum
 from pathlib import Path
 from typing import ClassVar
 
@@ -14,7 +14,7 @@ PATIENCE = 300  # s. A hanging server keeps the session of each probe that gives
 SLOW = 1  # s
 
 
-class Cause(StrEnum):
+class Cause(str, Enum):  # noqa: UP042 - the package is checked for Python 3.10
     """Why a client cannot commit. The console has a text for each value."""
 
     NONE = ""

@@ -59,7 +59,7 @@ class Watch:
                 if (state := (cause, code, self._facts, self._has_served, now // _EVERY)) != last:
                     _publish({**self._facts, "cause": cause, "code": code}, spared=spared and self._has_served)
                     if last and last[0] != cause:
-                        print(f"Health: {cause or 'clients can commit'} {code}".strip(), flush=True)
+                        print(f"Health: {cause.value or 'clients can commit'} {code}".strip(), flush=True)
                     last = state
                 time.sleep(_TICK)
         finally:
