@@ -33,7 +33,7 @@ def of_word(given: str) -> float | None:
     """Return the Unix time that `word` has written, or None for any other text."""
     if re.fullmatch(r"2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,6})?Z", given, re.ASCII):
         with suppress(ValueError):
-            return datetime.fromisoformat(given).timestamp()
+            return datetime.strptime(given, f"%Y-%m-%dT%H:%M:%S{'.%f' if '.' in given else ''}%z").timestamp()
     return None
 
 
@@ -46,7 +46,7 @@ def parse(given: str, now: float) -> tuple[float, bool]:
     """Return the Unix time, and whether it was read in this computer's zone. Raise ValueError with the reason."""
     given = " ".join(given.split())
     if re.fullmatch(r"2[0-9]{7}-[0-9]{6}", given):  # as in the names of backups
-        return datetime.fromisoformat(f"{given.replace('-', 'T')}Z").timestamp(), False
+        return datetime.strptime(f"{given}Z", "%Y%m%d-%H%M%S%z").timestamp(), False
     if re.fullmatch(r"@?[1-9][0-9]{9}(\.[0-9]{1,9})?", given):
         return float(given.lstrip("@")), False
     if ago := re.fullmatch(r"([0-9]{1,4}) ?([a-z]+) ago", given):
