@@ -75,7 +75,8 @@ async def _rows(console: Console) -> list[Json]:
         if _failed(releases, [str(each["id"]) for each in changing[name]])
     ]
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
-    rows = [row | steady.get(f"{row['team']}/{row['name']}", {}) for row in rows]
+    if steady:
+        rows = [row | steady.get(f"{row['team']}/{row['name']}", {}) for row in rows]
     rows = sorted([*rows, *await first_release.rows(console, rows)], key=lambda row: f"{row['team']}/{row['name']}")
     return await jobs.in_rows(console, await databases.in_rows(console, rows, documents))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from operator import itemgetter
 from typing import Any
 
 from services.common.numbers import whole
@@ -34,11 +35,12 @@ def rows(
     """
     active = set(deploying)
     found = []
-    for document in sorted(documents, key=lambda document: str(document["id"])):
+    for document in sorted(documents, key=itemgetter("id")):
         app = marathon.parse(document)
         if app.id.count("/") == 2:
             serving = document.get("tasksHealthy" if app.checked else "tasksRunning", 0)
-            serving = max(0, serving - len((unreached or {}).get(app.id, ())))
+            if unreached and app.id in unreached:
+                serving = max(0, serving - len(unreached[app.id]))
             name = app.id.strip("/")
             changing = name in active or (_is_changing(app) and name not in failed)
             row = _row(app, serving, changing, now, (failing or {}).get(name))
