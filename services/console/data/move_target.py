@@ -28,6 +28,7 @@ class Offer:
     free: int = 0
     obstacle: str = ""
     has_data: bool = False
+    is_lost: bool = False  # its folder stands in for a lost one
 
 
 async def offers(console: Console, spec: Spec, source: str, wanted: str, *, replaces: bool = False) -> list[Offer]:
@@ -77,7 +78,7 @@ async def offer(hosts: Hosts, host: str, *, replaces: bool = False) -> Offer:
         return Offer(host, obstacle=str(error))
     if found["exists"] and not replaces:
         return Offer(host, obstacle=f"{host}: it has other data of {hosts.app}", has_data=True)
-    return Offer(host, found["free"], has_data=found["exists"])
+    return Offer(host, found["free"], has_data=found["exists"], is_lost=bool(found.get("lost")))
 
 
 def choose(app: str, found: Sequence[Offer], size: int, wanted: str) -> str:

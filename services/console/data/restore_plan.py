@@ -85,7 +85,10 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     findings += data.fits_backup(spec, origin.paths, origin.name)
     refuse(findings)
     findings += [Finding("data", text, refuses=False) for text in origin.warnings]
-    lines = _lines(facts, spec, origin, next(each for each in offers if each.host == target))
+    offer = next(each for each in offers if each.host == target)
+    if offer.is_lost and target == facts.data_host:
+        origin = replace(origin, lacks="only the files that are there since the loss")
+    lines = _lines(facts, spec, origin, offer)
     drafted = move_plan.repeated(facts, spec, lines, f"data from {origin.name}")
     drafted = from_config.completed(drafted, request, facts, await config_state.read(console.store, facts))
     move = {"from": facts.data_host, "to": target, "bytes": origin.bytes, "backup": origin.name}

@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import os
 import shutil
 from dataclasses import replace
 from pathlib import Path
@@ -101,6 +102,11 @@ def test_the_newest_backup_with_data_goes_to_the_same_host(planning):
         "warning: 1 newer backup failed; see `utopia data backups`",
     ]
     assert lines(plan(planning, backup=OLDER))[-1].startswith("warning: 2 files changed during this backup")
+
+
+def test_no_undo_promises_the_writes_of_a_lost_folder(planning, served):
+    os.setxattr(served[0]["agent-1"].root / APP, "user.utopia.lost", b"1")
+    assert "set aside: only the files that are there since the loss" in str(lines(plan(planning)))
 
 
 @pytest.mark.parametrize(
