@@ -45,8 +45,8 @@ def is_word(given: str) -> bool:
 def parse(given: str, now: float) -> tuple[float, bool]:
     """Return the Unix time, and whether it was read in this computer's zone. Raise ValueError with the reason."""
     given = " ".join(given.split())
-    if re.fullmatch(r"2[0-9]{7}-[0-9]{6}", given):  # as in the names of backups
-        return datetime.strptime(f"{given}Z", "%Y%m%d-%H%M%S%z").timestamp(), False
+    if name := re.fullmatch(r"(2\d{3})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)", given, re.ASCII):  # of a backup
+        return datetime.fromisoformat(name.expand(r"\1-\2-\3T\4:\5:\6+00:00")).timestamp(), False
     if re.fullmatch(r"@?[1-9][0-9]{9}(\.[0-9]{1,9})?", given):
         return float(given.lstrip("@")), False
     if ago := re.fullmatch(r"([0-9]{1,4}) ?([a-z]+) ago", given):
