@@ -95,6 +95,7 @@ class Lab(FolderNodes):
         state = shared_files.Snapshot(("1-000000000001",), {})
         contents = Contents(MANIFEST, state, release_record.Record(), {"cluster.yaml": TOPOLOGY.encode()})
         answers = {"choose": MANIFEST, "contents": contents, "verify": None, "data_hosts": {}, "newer_data": {}}
+        answers["databases"] = []
         return SimpleNamespace(access=access, **{name: giving(value) for name, value in answers.items()})
 
     def bootstrap(self, command):

@@ -92,11 +92,11 @@ def test_create_never_changes_a_file_that_exists(tmp_path, calls):
 
 
 def test_no_other_module_renames_files():
-    rename = re.compile(r"\.(rename|replace)\((?!tzinfo=)[^,()]*\)")
+    rename = re.compile(r"\.(rename|replace)\((?!tzinfo=|fold=)[^,()]*\)")
     files = [
         file for package in ("bootstrap", "services", "utopia") for file in (paths.CHECKOUT / package).rglob("*.py")
     ]
-    files = [file for file in files if file.parent.parent.name != "image"]  # a database's image lacks our package
+    files = [file for file in files if "/databases/image/" not in str(file)]  # a database's image lacks our package
     found = {file.name for file in files if rename.search(file.read_text())}
     folders, downloads = {"mirror.py", "temporary.py", "tools.py", "wheelhouse.py"}, {"fetching.py"}
     folders |= {"disk.py", "qemu.py"}

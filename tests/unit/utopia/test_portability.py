@@ -60,7 +60,7 @@ def unportable(node):
 
 def test_the_package_is_portable():
     files = [file for file in Path(utopia.__file__).parent.rglob("*.py") if file.name not in OF_EXEC]
-    files = [file for file in files if file.parent.parent.name != "image"]  # these run in a container
+    files = [file for file in files if "/databases/image/" not in str(file)]  # these run in a container
     assert [(file.name, code) for file in files for code in unportable(ast.parse(file.read_bytes()))] == []
 
 

@@ -12,7 +12,7 @@ from utopia import cli, reading_files
 
 ROOT = Path(reading_files.__file__).parents[1]
 ALL = ("bootstrap", "services", "utopia")
-STREAMS = {"_database_streams.py"}  # it passes a dump on, in pieces
+STREAMS = {"_database_streams.py", "_database_import.py"}  # they pass a dump on, in pieces
 ONLY_IN = [  # what a reader contains, where to search, and the files that may have it
     (r"yaml\.\w*(load|compose|parse|scan)\w*\(", ALL, {"items.py", "pure_yaml.py", "compose_yaml.py"}),
     (r"detect_encoding|utf-8-sig", ALL, {"reading_files.py", "_secret_value.py", "queries.py"}),  # the last: HTTP
