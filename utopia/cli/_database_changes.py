@@ -72,4 +72,5 @@ def remove(args: argparse.Namespace, screen: Screen, console: Console, row: Json
         screen.warn(f"{each['host']} does not answer, and may have an older copy; see `utopia data list -a {app}`")
     screen.json({"app": app, "deleted": True})
     screen.line(f"Deleted {app} and its data. Its backups are not deleted.{rest}")
+    screen.lines(layout.steps("next: ", [f"utopia data backups -a {app}    lists them until they expire"]))
     return Exit.OK

@@ -12,6 +12,8 @@ from utopia.errors import UsageError
 
 Json = dict[str, Any]
 
+_OPENS = {"postgres": "--dbname", "mariadb": "--database"}
+
 
 def only(args: argparse.Namespace, console: Console) -> Json:
     """Return its row in the console's list. Raise UsageError unless exactly one fits."""
@@ -33,7 +35,13 @@ def only(args: argparse.Namespace, console: Console) -> Json:
         raise UsageError(f"{len(found)} databases fit; name one", *steps)
     if not found:
         what = f"{user.app or 'this folder'} has no database" if name is None else f"there is no database {name!r}"
-        raise UsageError(what + (preview and f" in the preview {preview}"), "utopia database list")
+        further = [
+            f"utopia database connect {each['app']} -- {_OPENS[each['engine']]} {inner}    opens a further database"
+            for each in rows
+            if user.app in each["users"]
+            for inner in each.get("further", ())
+        ]
+        raise UsageError(what + (preview and f" in the preview {preview}"), "utopia database list", *further)
     if any(each["app"] == args.app for each in rows if each is not found[0]):
         raise _context.disagreement(args, found[0]["app"], "are two databases")
     return found[0]

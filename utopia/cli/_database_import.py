@@ -41,6 +41,7 @@ def run(screen: Screen, console: Console, row: Json, source: str, *, asks: bool)
     screen.line(f"undo: utopia exec -a {app} -- database use {former}")
     steps = [
         f"utopia database connect {app}    check the data",
+        f"utopia database backup {app}    a restore cannot return to the imported data before its first backup",
         f"utopia exec -a {app} -- database delete {former}    then delete those writes for good",
     ]
     screen.lines(layout.steps("next: ", steps))

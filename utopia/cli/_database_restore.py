@@ -28,7 +28,10 @@ def run(args: argparse.Namespace, screen: Screen, console: Console, row: Json) -
         args.name = args.backup
         return _backups.restore(args, screen, **more)
     name = args.into.removeprefix(f"{row['team']}/")
-    if not is_label(name) or name == row["name"]:
+    if name == row["name"]:
+        what = f"--into: {name} is the database itself; nothing was changed"
+        raise UsageError(what, f"use --into {name}-restored", "or leave out --into, to restore it in place")
+    if not is_label(name):
         what = f"--into: expected a new name in team {row['team']}, of small letters, digits and hyphens"
         raise UsageError(f"{what}; nothing was changed", f"add --into {row['name']}-restored")
     request = {"do": "restore", "backup": args.backup, "to": args.to, "of": row["name"], **more}

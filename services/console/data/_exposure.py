@@ -61,10 +61,10 @@ def obstacle(database: Server, archive: Json | None) -> str:
         return "the backup service is too old to archive; ask an operator to run `bootstrap cluster`"
     upgrade = f"utopia database upgrade {database.id} --to {database.version}"
     reasons = {
-        "waiting": "the archive waits for a backup to start from",
+        "waiting": "the archive waits for a backup to start from, and cannot return to the times until then",
         "stopped": "the database is stopped",
         "old": f"its image or its host is too old to archive; `{upgrade}` renews the image",
-        "none": "the backup service has not begun to archive it",
+        "none": "the backup service does not archive it now",
     }
     failure = archive["problem"] and f"the last attempt to archive failed: {archive['problem']}"
     return "; ".join(filter(None, (reasons.get(archive["state"]), failure)))

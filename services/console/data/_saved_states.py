@@ -98,11 +98,13 @@ def _outside(database: Server, archive: Json | None, at: int, periods: list[Json
         cause = "that time is in the future" if at > time.time() else "the archive ends before that time"
     else:
         cause = "the archive begins after that time" if after else _exposure.obstacle(database, archive)
-    nearest = (("earlier", before), ("later", after))
+    is_cut = after or (archive or {}).get("state") == "waiting"
+    caution = "; if an import or a restore made the gap, this has the data from BEFORE it" if is_cut else ""
+    nearest = ((f"earlier time{caution}", before), ("later time", after))
     return unchanged(
         f"{database.id} cannot return to {_times.text(at)}",
         404,
-        *(f"use --at {_times.word(each)}    the nearest {side} time" for side, each in nearest if each),
+        *(f"use --at {_times.word(each)}    the nearest {side}" for side, each in nearest if each),
         *([] if after else ["use --at latest    the newest saved state"]),
         f"utopia database backups {database.id}    shows all periods and backups",
         cause=cause,

@@ -17,6 +17,7 @@ from services.console.api.requests import CONSOLE, PERSON, app_of
 from services.console.explain._databases import advice
 from services.console.pages import session
 from utopia._target import Target, hints
+from utopia.databases import _times
 from utopia.screen import layout
 
 TEMPLATES = Path(__file__).with_name("templates")
@@ -63,7 +64,7 @@ _environment = jinja2.Environment(
     lstrip_blocks=True,
     auto_reload=False,
 )
-_environment.filters.update(clock=clock, day=day, minute=minute, span=layout.clock, short=short)
+_environment.filters.update(clock=clock, day=day, minute=minute, second=_times.text, span=layout.clock, short=short)
 _environment.filters.update(size=advice.size, brief=phrases.short_duration)
 _environment.globals.update(count=phrases.count, now=time.time, aimed=str)  # without a request, there is no target
 

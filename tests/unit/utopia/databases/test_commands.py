@@ -15,6 +15,7 @@ ROWS = [
     {"app": f"shop/{name}", "name": name, "state": "healthy", "host": "b", "version": "15", "users": users}
     for name, users in {"db": {"shop/cart": ["DB"]}, "cache": {"shop/cart": ["CACHE"]}, "idle": {}}.items()
 ]
+ROWS[0] |= {"team": "shop", "engine": "postgres", "further": ["queue"]}
 
 
 @pytest.fixture
@@ -50,6 +51,8 @@ def test_only_a_whole_export_replaces_the_file(api, monkeypatch, end, status):
         (["remove", "idle"], "no terminal"),
         (["remove", "--yes", "db"], "is used by shop/cart"),
         (["export", "db", "--to", "."], "expected a file"),
+        (["connect", "QUEUE_URL"], "connect shop/db -- --dbname queue"),
+        (["restore", "--yes", "db", "--into", "db"], "db is the database itself"),
         (["build", "postgres"], "postgres:17-from-15"),
     ],
 )

@@ -73,3 +73,14 @@ def test_a_base_of_the_archive_is_restored_only_by_name_or_as_the_last_choice():
     assert (plain.name, plain.warnings) == (BACKUP["name"], ())
     assert restore_origin.of_backup("shop/db", "base", [base, BACKUP]).name == "base"
     assert restore_origin.of_backup("shop/db", "", [failed, base]).name == "base"
+
+
+@pytest.mark.parametrize(
+    ("state", "starts", "warns"), [("archiving", [1], False), ("waiting", [1], True), ("archiving", [1, 2 << 30], True)]
+)
+def test_a_time_before_a_gap_may_have_other_data(console, monkeypatch, state, starts, warns):
+    periods = [{"from": each, "until": each + 9} for each in starts]
+    monkeypatch.setattr(backups, "archive", answering({"state": state, "periods": periods}))
+    with pytest.raises(ConsoleError) as caught:
+        chosen(console, "2026-01-01T00:00:00Z")
+    assert ("data from BEFORE it" in str(vars(caught.value))) == warns

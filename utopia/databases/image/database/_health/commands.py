@@ -48,6 +48,7 @@ def repair(engine: Engine, word: str) -> None:
         else:
             _probe(engine).allow_writes()
             print("New sessions can write, unless the disk is full. `database disconnect` ends the present ones.")
+        print("`utopia why` shows the result after the next check, in about 10 s.")
     except RefusedError as error:
         raise FailedError(f"the server has answered with error {error}; try again, or run `utopia restart`") from None
 
