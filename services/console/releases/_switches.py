@@ -9,6 +9,7 @@ import zlib
 from dataclasses import dataclass, replace
 
 from services.console.errors import ConsoleError, unchanged
+from services.console.records.actions import kind_of
 from services.console.records.databases import last_settings
 from services.console.records.documents import LIVE, Release
 from services.console.records.facts import Facts
@@ -108,7 +109,7 @@ def _doubt(facts: Facts, new: server.Server) -> str:
         if each.result == LIVE and each.spec:
             if (own := server.of(load(each.spec).application)) and own.version == new.version:
                 break
-            restore = each.release if each.do == "restore" else restore
+            restore = each.release if kind_of(each.do).restores else restore
     if not restore:
         return ""
     return (
