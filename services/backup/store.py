@@ -44,7 +44,7 @@ def had_repository(settings: Settings) -> bool:
 
 
 def note_change(settings: Settings) -> None:
-    """Tell the running service that backups were added or removed."""
+    """Notify the running service that backups were added or removed."""
     atomic.write(records(settings) / _REVISION, uuid.uuid4().hex, durable=False)
 
 

@@ -1,4 +1,4 @@
-"""Tell retention which bases and batches the archive needs. It reaches back for `keep.daily` days."""
+"""List the bases and batches that the archive needs. It reaches back for `keep.daily` days."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Plan the restore of one database's saved data into a new database of the same team.
 
 The new one is first deployed without an instance, so it never runs empty. The restore gives it its folder and its
-instance. A label tells such a database from all others, which are never overwritten.
+instance. A label marks such a database. No other one is ever overwritten.
 """
 
 from __future__ import annotations
