@@ -1,14 +1,20 @@
-"""Give a folder of source code its Dockerfile, for `init`."""
+"""Give a folder of source code its Dockerfile, and what its framework needs, for `init`."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from pathlib import Path
+from secrets import token_hex
+from typing import Any
 
+from utopia import definition
+from utopia._frameworks import needs as frameworks
+from utopia._frameworks.result import Needs
 from utopia.dockerfiles import languages
 from utopia.dockerfiles.draft import Draft
 from utopia.dockerfiles.project import Project
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import build_context, starter
+from utopia.machine import build_context, recipe, secrets, starter
 from utopia.screen.output import Screen
 
 
@@ -48,3 +54,27 @@ def write(screen: Screen, folder: Path, draft: Draft) -> None:
     present = Project(folder).having(".git", *(each.removeprefix("**/") for each in draft.ignored))
     if copied := [name for name in present if not build_context.is_ignored(folder, folder / "Dockerfile", name)]:
         screen.warn(f"your .dockerignore lets {', '.join(copied)} into the image; add a line for each")
+
+
+def needs(folder: Path, given: Mapping[str, Any], *, original: bool = False) -> Needs:
+    """Return what the folder's framework needs besides the `given` settings. Raise UtopiaError without a Dockerfile."""
+    build = recipe.of(folder, definition.Build(context=given.get("build") or "."))
+    project = Project(build.context, given.get("command", ""))
+    return frameworks.of(project, build.text, given, original=original)
+
+
+def keep_secrets(app: str, needed: Needs) -> None:
+    """Give each generated secret of TEAM/NAME a random value on this machine, unless it has one."""
+    if needed.generated:
+        secrets.write(app, {name: token_hex(32).encode() for name in needed.generated} | secrets.read(app))
+
+
+def advise(screen: Screen, needed: Needs) -> None:
+    """Print what to check, and the lines to paste. They are not indented, so that they can be copied."""
+    for note in needed.notes:
+        screen.warn(note)
+    for change in needed.changes:
+        screen.gap()
+        screen.verbatim([change.heading, "", *change.lines])
+    if needed.changes:
+        screen.gap()

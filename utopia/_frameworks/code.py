@@ -1,0 +1,143 @@
+"""Gather the evidence in a project: its source files, dependencies, variables and start command."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import cached_property
+from typing import NamedTuple
+
+from utopia._frameworks import image, reads
+from utopia.dockerfiles import python_managers
+from utopia.dockerfiles.project import Document, Project, UnclearError
+
+_SUFFIXES = {
+    "Python": (".py",),
+    "Node": (".js", ".mjs", ".cjs", ".ts", ".mts", ".jsx", ".tsx", ".vue", ".svelte", ".astro", ".prisma"),
+    "Go": (".go",),
+}
+_NOT_SERVING = re.compile(
+    r"(^|/)(_*tests?_*|e2e|cypress|docs?|examples?|dist|build|coverage|site-packages|generated)/"
+    r"|(^|/)(test_[^/]*|tests\.py|conftest\.py)$|[._](test|spec|min|d)\.\w+$"
+)
+_COMMENT = re.compile(r"^[ \t]*(#|//|/\*|\* ).*", re.MULTILINE)
+_DEPTH, _MOST_FILES, _MOST_CHARACTERS, _LONGEST_LINE = 5, 2000, 200_000, 1000
+
+
+class Line(NamedTuple):
+    """A line of a source file, and the match in it."""
+
+    file: str
+    number: int
+    text: str
+    match: re.Match[str]
+
+    @property
+    def indent(self) -> str:
+        """Return the blanks at its start."""
+        return self.text[: len(self.text) - len(self.text.lstrip())]
+
+    def __str__(self) -> str:
+        """Return its place."""
+        return f"{self.file}:{self.number}"
+
+
+class Code:
+    """The code of one language. `dockerfile` has each instruction on one line."""
+
+    def __init__(self, project: Project, language: str, dockerfile: str) -> None:
+        self.project, self.language, self.dockerfile = project, language, dockerfile
+        self.image = image.of(dockerfile)
+
+    @cached_property
+    def files(self) -> dict[str, str]:
+        """Return the text of each source file, the shallowest first. Comments and generated lines are blank."""
+        environments = tuple(name.removesuffix("pyvenv.cfg") for name in self.project.having("*/pyvenv.cfg"))
+        names = [
+            name
+            for name in self.project.below("*.*", _DEPTH)
+            if name.endswith(_SUFFIXES[self.language])
+            and not (_NOT_SERVING.search(name) or name.startswith(environments))
+        ]
+        return {name: _plain(self.project.text(name)) for name in names[:_MOST_FILES]}
+
+    @cached_property
+    def package(self) -> Document:
+        """Return package.json. A broken one is left to the build, which names the line."""
+        with suppress(UnclearError):
+            return self.project.json("package.json")
+        return Document("package.json", {})
+
+    @cached_property
+    def manager(self) -> python_managers.Manager | None:
+        """Return what installs Python's packages, if it is a known one."""
+        with suppress(UnclearError):
+            return python_managers.of(self.project, self.project.toml("pyproject.toml"))
+        return None
+
+    @cached_property
+    def packages(self) -> frozenset[str]:
+        """Return the names of the dependencies."""
+        if self.language == "Node":
+            return frozenset([*self.package.get(dict, "dependencies"), *self.package.get(dict, "devDependencies")])
+        if self.language == "Go":
+            return frozenset(
+                re.findall(r"(?m)^(?:require)?[ \t]+(\S+?)(?:/v\d+)? v\S+$", _plain(self.project.text("go.mod")))
+            )
+        if self.manager and self.manager.packages - {""}:
+            return self.manager.packages
+        listed = self.project.text("Pipfile", *self.project.below("requirements*.txt", 2))
+        installed = " ".join(re.findall(r"pip3? install(.*)", self.dockerfile)).split()
+        names = (re.match(r"[\w.-]*", each.strip("\"' ")) for each in [*listed.splitlines(), *installed])
+        return frozenset(re.sub(r"[_.]", "-", each[0].lower()) for each in names if each)
+
+    @cached_property
+    def reads(self) -> list[reads.Read]:
+        """Return each place that reads a variable."""
+        return [each for name, text in self.files.items() for each in reads.of(name, text)]
+
+    @cached_property
+    def samples(self) -> dict[str, str]:
+        """Return the values in files such as .env.example, which show the form that the code expects."""
+        text = self.project.text(*self.project.having(".env", "*env*example*", "*env*sample*", ".env.template"))
+        return dict(re.findall(r"""(?m)^(?:export +)?(\w+) *= *["']?([^\s"']*)""", text))
+
+    @cached_property
+    def start(self) -> str:
+        """Return the command of the container, and the scripts that it names."""
+        text = f"{self.image.entrypoint} {self.project.command or self.image.command}"
+        for name in re.findall(r"\b(?:npm|pnpm|yarn) (?:run )?([\w:-]+)", text):
+            text += "".join(f"\n{self.package.get(str, 'scripts', each)}" for each in (f"pre{name}", name))
+        names = {posixpath.basename(word) for word in text.split() if re.search(r"\.sh$|entrypoint$|/start$", word)}
+        scripts = [
+            file for name in sorted(names) if re.fullmatch(r"[\w.-]+", name) for file in self.project.below(name, 3)
+        ]
+        return _plain(f"{text}\n{self.project.text(*scripts)}")
+
+    def uses(self, *names: str) -> bool:
+        """Return whether one of these is a dependency."""
+        return not self.packages.isdisjoint(names)
+
+    def lines(self, pattern: str) -> Iterator[Line]:
+        """Yield the lines that match."""
+        compiled = re.compile(pattern, re.MULTILINE)
+        for name, text in self.files.items():
+            for number, line in enumerate(text.split("\n") if compiled.search(text) else (), 1):
+                if found := compiled.search(line):
+                    yield Line(name, number, line, found)
+
+    def first(self, pattern: str) -> Line | None:
+        """Return the first line that matches."""
+        return next(self.lines(pattern), None)
+
+    def default(self, name: str) -> str:
+        """Return a usual value of a variable: its default in the code, or else its sample."""
+        found = (each.default for each in self.reads if each.name == name and each.default)
+        return next(found, "") or self.image.variables.get(name, "") or self.samples.get(name, "")
+
+
+def _plain(text: str) -> str:
+    lines = re.split(r"\r\n?|\n", text[:_MOST_CHARACTERS])
+    return _COMMENT.sub("", "\n".join(line if len(line) <= _LONGEST_LINE else "" for line in lines))

@@ -1,0 +1,70 @@
+"""Find the environment variables that code reads, in Python, JavaScript, Go and Prisma's schema."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+_NAME = r"(?P<name>[A-Z][A-Z0-9_]*)"
+_QUOTED = rf"""["']{_NAME}["']"""
+_CALL = re.compile(
+    r"(?<![\w.])(?P<call>(?:\w+\.){0,2}(?:\w{0,20}(?:[eE]nv|ENV)\w{0,20}(?:\.\w+)?)|(?:decouple\.)?config|viper\.Get\w*)"
+    rf"(?P<bracket>[(\[])\s*{_QUOTED}"
+)
+_FORMS = (
+    re.compile(rf"\b(?:process\.env|import\.meta\.env|env)\.{_NAME}\b"),
+    re.compile(rf"""use_env_variable["']?\s*:\s*{_QUOTED}"""),
+    re.compile(rf'\b(?:env|envconfig|mapstructure):"{_NAME}[",]'),
+    re.compile(rf"^[ \t]*{_NAME}:\s*(?:z|Joi|joi)\b", re.MULTILINE),
+)
+_UNPACKED = re.compile(r"\{([^{}]{1,2000})\}\s*=\s*process\.env\b")
+_IMPLIED = re.compile(r"\b(?:dj_database_url\.config|env\.db(?:_url)?)\((?!\s*[\"'][A-Z])(?:[^()]{0,200}env=.(\w+))?")
+_DEFAULT = re.compile(r"""[\])]?\s*(?:,\s*(?:default\s*=\s*)?|\|\||\?\?|or\b|=(?!=))\s*f?(["'`])(.*?)\1""")
+_SETTINGS = re.compile(r"^class \w+\([^)]*BaseSettings[^)]*\):.*\n((?:[ \t].*\n|\n)*)", re.MULTILINE)
+_FIELD = re.compile(r"^(?: {2,4}|\t)(\w+) *: *([^=\n]+)(?:= *(.*))?", re.MULTILINE)
+
+
+class Read(NamedTuple):
+    """`default`: the text that the code uses without the variable, if it is plain. It may be a secret."""
+
+    name: str
+    file: str
+    line: int
+    default: str = ""
+    is_required: bool = False
+
+
+def of(file: str, text: str) -> Iterator[Read]:
+    """Yield the variables of a file."""
+
+    def read(name: str, at: int, default: str = "", *, is_required: bool = False) -> Read:
+        return Read(name, file, text.count("\n", 0, at) + 1, default, is_required)
+
+    for found in _CALL.finditer(text):
+        rest = text[found.end() : found.end() + 300]
+        is_item = found["bracket"] == "["
+        if is_item and (found["call"].endswith("config") or re.match(r"\]\s*=(?!=)", rest)):
+            continue
+        raises = is_item or bool(re.fullmatch(r"env(\.\w+)?|config", found["call"]) and re.match(r"\s*\)", rest))
+        yield read(found["name"], found.start(), _default(rest), is_required=raises and file.endswith(".py"))
+    for found in (each for form in _FORMS for each in form.finditer(text)):
+        yield read(found["name"], found.start("name"), _default(text[found.end() : found.end() + 300]))
+    for found in _UNPACKED.finditer(text):
+        for name, default in re.findall(r"""\b([A-Z][A-Z0-9_]*)\b(?:\s*=\s*["']([^"']*))?""", found[1]):
+            yield read(name, found.start(), default)
+    for found in _IMPLIED.finditer(text):
+        yield read(found[1] or "DATABASE_URL", found.start())
+    for found in _SETTINGS.finditer(f"{text}\n"):  # of pydantic, which ignores the case of names
+        prefix = re.search(r"""env_prefix\s*=\s*["'](\w+)""", found[1])
+        for field in _FIELD.finditer(found[1]):
+            value = field[3] or ""
+            alias = re.search(r"""(?:env|alias)\s*=\s*["'](\w+)""", value)
+            name = alias[1] if alias else f"{prefix[1] if prefix else ''}{field[1]}"
+            default = _default("=" + re.sub(r"^Field\((default=)?", "", value))
+            yield read(name.upper(), found.start(1) + field.start(), default, is_required=not value)
+
+
+def _default(rest: str) -> str:
+    found = _DEFAULT.match(re.sub(r"\\\n", " ", rest))
+    return found[2] if found else ""

@@ -1,0 +1,53 @@
+"""Define what a project needs on the platform."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """Lines that the developer pastes into a file. They never contain a secret of that file.
+
+    They come before line `line`, or in its place if `replaces` is true. With 0, they go to the end.
+    Without a file, they are commands to run.
+    """
+
+    file: str
+    why: str
+    lines: tuple[str, ...]
+    line: int = 0
+    replaces: bool = False
+
+    @property
+    def heading(self) -> str:
+        """Return where the lines go, and why."""
+        if not self.file:
+            return f"Run this, {self.why}:"
+        place = f"Replace line {self.line} of" if self.replaces else f"Insert before line {self.line} of"
+        return f"{place if self.line else 'Add to the end of'} {self.file}, {self.why}:"
+
+
+@dataclass(frozen=True, slots=True)
+class Needs:
+    """`found`: the frameworks. `settings`: those of utopia.yaml, with the ones that were given.
+
+    `generated`: the secrets that get a random value. `facts`: each added setting with its reason.
+    `changes` are in an order that keeps their line numbers valid. `notes`: what the developer must check.
+    """
+
+    found: tuple[str, ...] = ()
+    settings: Mapping[str, Any] = field(default_factory=dict)
+    generated: tuple[str, ...] = ()
+    facts: tuple[tuple[str, str], ...] = ()
+    changes: tuple[Change, ...] = ()
+    notes: tuple[str, ...] = ()
+
+    @property
+    def variables(self) -> frozenset[str]:
+        """Return the names that `settings` gives a value. A .env file must not set them, too."""
+        databases = self.settings.get("databases", {})
+        parts = [name for each in databases.values() if isinstance(each, dict) for name in each.get("variables", ())]
+        return frozenset([*self.settings.get("config", ()), *self.generated, *databases, *parts])
