@@ -101,5 +101,7 @@ def ordered(screen: Screen, members: Sequence[Member], *, backwards: bool = Fals
     screen.lines(["The set, in order:", *layout.indented(layout.table([(each.app.id, each.path) for each in found]))])
     for first, *rest in (group for group in groups if group[1:] and not backwards):
         others = ", ".join(app.id for app in rest)
-        screen.remark(f"`uses` has a cycle. At the first deployment, {first.id} must become healthy without {others}.")
+        if not sets.used(first) & {app.id for app in rest} <= set(first.callers):  # else its file has chosen this
+            text = f"At the first deployment, {first.id} must become healthy without {others}."
+            screen.remark(f"`uses` has a cycle. {text}")
     return found

@@ -16,18 +16,33 @@ def used(app: Application) -> set[str]:
 def groups(apps: Sequence[Application]) -> list[list[Application]]:
     """Return the applications, each after those that it uses. Those that use each other form one group.
 
-    In a group, those with `data` come first, and those with a route last: a proxy rarely starts without its servers.
+    In a group, an application does not wait for one in its `callers`. If that leaves a choice, those with `data` come
+    first, and those with a route last: a proxy rarely starts without its servers.
     """
-    names = {app.id for app in apps}
-    reach = {app.id: used(app) & names | {app.id} for app in apps}
-    for middle in names:
+    reach = _reach({app.id: used(app) for app in apps})
+    waits = _reach({app.id: {each for each in _awaited(app) if app.id in reach.get(each, ())} for app in apps})
+
+    def place(app: Application) -> tuple[int, int, bool, bool, str]:
+        return len(reach[app.id]), len(waits[app.id]), not app.data, bool(host_names(app, ["_"])), app.id
+
+    found: dict[frozenset[str], list[Application]] = {}
+    for app in sorted(apps, key=place):
+        found.setdefault(frozenset(reach[app.id]), []).append(app)
+    return list(found.values())
+
+
+def _awaited(app: Application) -> set[str]:
+    return used(app) - set(app.callers)
+
+
+def _reach(calls: Mapping[str, set[str]]) -> dict[str, set[str]]:
+    """Return for each application itself, and all that it calls, also through third ones."""
+    reach = {name: called & calls.keys() | {name} for name, called in calls.items()}
+    for middle in calls:
         for reached in reach.values():
             if middle in reached:
                 reached.update(reach[middle])
-    found: dict[frozenset[str], list[Application]] = {}
-    for app in sorted(apps, key=lambda app: (len(reach[app.id]), not app.data, bool(host_names(app, ["_"])), app.id)):
-        found.setdefault(frozenset(reach[app.id]), []).append(app)
-    return list(found.values())
+    return reach
 
 
 def conflicts(apps: Mapping[str, Application], domain: str = "DOMAIN") -> Iterator[str]:

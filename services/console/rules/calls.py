@@ -60,6 +60,7 @@ def callers_exist(proposal: Proposal) -> Iterator[Finding]:
         return
     existing = {each for name in (*known.apps, app.id) for each in (name, name.partition("/")[0])}
     existing |= set(map(previews.as_callers, existing))
+    existing |= set(proposal.spec.uses)  # the later one of a cycle; `used_exist` reports it, unless a set brings it
     for entry in app.callers:
         if entry not in existing and not (before and entry in before.application.callers):
             meant = [name for name in known.apps if name.endswith(f"/{entry}")]

@@ -25,3 +25,21 @@ def test_in_a_cycle_data_comes_first_and_routes_come_last():
     proxy, worker = Application("a", "t", port=80, uses=("b",)), Application("b", "t", uses=("c",))
     store = Application("c", "t", port=80, data="/data", uses=("a",))
     assert sets.groups([proxy, worker, store]) == [[store, worker, proxy]]
+
+
+def test_in_a_cycle_an_application_comes_before_its_callers():
+    chance = random.Random(2)
+    for _ in range(50):
+        order = chance.sample("abcde", 5)
+        apps = [
+            Application(
+                name,
+                "t",
+                port=chance.choice([None, 80]),
+                data=chance.choice(["", "/data"]),
+                uses=tuple(order),
+                callers=tuple(f"t/{later}" for later in order[index + 1 :]),
+            )
+            for index, name in enumerate(order)
+        ]
+        assert sets.groups(apps[::-1]) == [apps]

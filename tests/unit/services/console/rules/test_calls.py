@@ -40,6 +40,11 @@ def test_a_plan_names_the_callers_that_it_shuts_out():
     assert "in `uses` of ads/banner" in lines(asyncio.run(made.plan("scale", instances=0)))[-1]
 
 
+def test_the_later_one_of_a_cycle_is_no_unknown_caller():
+    plan = asyncio.run(platform(closed=True).deploy(callers="shop/later", uses="later"))
+    assert [line for line in lines(plan) if "no such" in line] == []
+
+
 @pytest.mark.parametrize(("closed", "allow", "count"), [(False, True, 1), (True, True, 0), (False, False, 0)])
 def test_a_plan_warns_where_calls_bypass_allow(closed, allow, count):
     plan = asyncio.run(platform(closed=closed).deploy(**{"edge": {"allow": ["10.0.0.0/8"]}} if allow else {}))
