@@ -38,6 +38,11 @@ class _Node(NamedTuple):
 
 def documents(text: str, name: str) -> list[Any]:
     """Return the documents of the file that are not empty. Raise ComposeError."""
+    return measured(text, name)[0]
+
+
+def measured(text: str, name: str) -> tuple[list[Any], int]:
+    """Return the documents, and their size with all aliases expanded. Raise ComposeError."""
     loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     try:
         events = yaml.parse(text, loader)
@@ -47,14 +52,14 @@ def documents(text: str, name: str) -> list[Any]:
         line, near = yaml_file.wrong_line(error, text)
         place = f"{name}, line {line}" if line else name
         raise ComposeError(f"{place}: invalid YAML: {yaml_file.reason(error, near)}") from None
-    return [each for each in found if each is not None]
+    return [each for each in found if each is not None], builder.size
 
 
 class _Builder:
     def __init__(self, name: str, events: Iterator[Any]) -> None:
         self._name, self._events = name, events
         self._anchors: dict[str, _Node] = {}
-        self._size = 0
+        self.size = 0
 
     def node(self, event: Any, depth: int) -> _Node:
         if isinstance(event, yaml.AliasEvent):
@@ -63,7 +68,7 @@ class _Builder:
             found = self._anchors[event.anchor]
             self._count(event, found.size, depth + found.height)
             return found
-        before, height = self._size, 0
+        before, height = self.size, 0
         self._count(event, _NODE_SIZE + len(getattr(event, "value", "")), depth)
         value: Any
         if isinstance(event, yaml.ScalarEvent):
@@ -78,7 +83,7 @@ class _Builder:
             value = [each for _, each in children] if is_list else self._mapping(children)
         if event.tag in ("!reset", "!override"):
             value = Tagged(event.tag, value)
-        found = _Node(value, self._size - before, height)
+        found = _Node(value, self.size - before, height)
         if event.anchor:
             self._anchors[event.anchor] = found
         return found
@@ -100,10 +105,10 @@ class _Builder:
         return inherited | own
 
     def _count(self, event: Any, size: int, depth: int) -> None:
-        self._size += size
+        self.size += size
         if depth > _DEEPEST:
             raise self._error(event, f"the file has more than {_DEEPEST} levels")
-        if self._size > _MOST_SIZE:
+        if self.size > _MOST_SIZE:
             raise self._error(event, "the file is too large, with all its aliases expanded")
 
     def _error(self, event: Any, text: str) -> ComposeError:

@@ -15,6 +15,7 @@ from utopia.compose.reading.interpolation import Interpolation
 RESOURCES = ("volumes", "networks", "secrets", "configs", "models")
 _MOST_BYTES = 1024 * 1024
 _MOST_FILES = 1000
+_MOST_WORK = 20_000_000  # characters of all files, each time that they are used, with their aliases expanded
 _LONGEST_CHAIN = 30  # of `include` or `extends`
 
 _Variables = Mapping[str, str]
@@ -33,7 +34,8 @@ class Sources:
 
     def __init__(self, folder: Path) -> None:
         self.interpolation = Interpolation()
-        self._folder, self._count = folder, 0
+        self._folder, self._count, self._work = folder, 0, 0
+        self._bases: dict[Path, tuple[_Variables, _Layer]] = {}
 
     def variables(self, files: Sequence[Path], folder: Path, outer: _Variables) -> dict[str, str]:
         """Return the variables of the files, or else of the folder's .env. Those of `outer` win."""
@@ -46,7 +48,7 @@ class Sources:
         """Return the last `name` in the files. It is needed first, because values can refer to it."""
         found = ""
         for file in files:
-            for document in compose_yaml.documents(self._text(file), self._name(file)):
+            for document in self._documents(file):
                 if isinstance(document, dict) and isinstance(document.get("name"), str):
                     found = self._filled(document["name"], (), variables, [], [])  # `model` reports its errors
         return found
@@ -112,15 +114,22 @@ class Sources:
         if not (extends := service.pop("extends", None)):
             return service
         other = Path(extends.get("file", file))
-        source = next(self._layers(other, other.parent, variables)) if "file" in extends else layer
+        source = self._base(other, variables) if "file" in extends else layer
         base = self._extended(extends.get("service", ""), source, other, variables, depth + 1)
         for path in (path[2:] for path in layer.removed if path[:2] == ("services", name) and path[2:]):
             base = forms.without(base, path)
+        self._charge(file, len(repr(base)))
         return dict(forms.merged(base, service))
+
+    def _base(self, file: Path, variables: _Variables) -> _Layer:
+        """Return the file that an `extends` names. Often all services name the same one, so it is read once."""
+        if file not in self._bases or self._bases[file][0] is not variables:
+            self._bases[file] = variables, next(self._layers(file, file.parent, variables))
+        return self._bases[file][1]
 
     def _layers(self, file: Path, folder: Path, variables: _Variables) -> Iterator[_Layer]:
         name = self._name(file)
-        for document in compose_yaml.documents(self._text(file), name) or [{}]:
+        for document in self._documents(file) or [{}]:
             if not isinstance(document, dict):
                 raise ComposeError(f"{name}: needs `services:`, with the services below it")
             removed: list[_Keys] = []
@@ -136,6 +145,7 @@ class Sources:
                     problems.append(f"{key}: needs names, each with a colon after it")
             if problems:
                 raise ComposeError(*(f"{name}: {problem}" for problem in problems))
+            self._charge(file, len(repr(content)))  # a range of ports is short only in the file
             yield _Layer(content, removed)
 
     def _filled(self, value: Any, path: _Keys, variables: _Variables, removed: list[_Keys], problems: list[str]) -> Any:
@@ -155,6 +165,17 @@ class Sources:
             problems.append(f"{'.'.join(path)}: {error}")
             return value
 
+    def _documents(self, file: Path) -> list[Any]:
+        found, size = compose_yaml.measured(self._text(file), self._name(file))
+        self._charge(file, size)
+        return found
+
+    def _charge(self, file: Path, size: int) -> None:
+        self._work += size
+        if self._work > _MOST_WORK:
+            cause = "the project is too large, with all its aliases, `include`, `extends` and `env_file` expanded"
+            raise ComposeError(f"{self._name(file)}: {cause}")
+
     def _text(self, file: Path) -> str:
         self._count += 1
         if self._count > _MOST_FILES:
@@ -165,6 +186,7 @@ class Sources:
             raise ComposeError(f"cannot read {self._name(file)}: {error.strerror}") from None
         if "\0" in text:
             raise ComposeError(f"{self._name(file)} has a NUL character or several encodings; save it as UTF-8")
+        self._charge(file, len(text))
         return text
 
     def _name(self, file: Path) -> str:

@@ -11,6 +11,8 @@ from utopia.compose.project import ComposeError
 
 CASES = yaml.safe_load(Path(__file__).with_name("cases.yaml").read_text())
 START = "services:\n  a:\n    image: a\n"
+ALIASES = "x-0: &a [" + "word," * 10 + "]\n" + "".join(f"x-{n}: &a [{'*a,' * 10}]\n" for n in range(1, 5))
+LARGE = START + f"    user: {'a' * 100_000}\n"
 
 
 def files_of(case):
@@ -42,6 +44,8 @@ def test_the_shell_wins_over_the_env_file(load):
     ("files", "cause"),
     [
         ({"compose.yaml": "x-0: &a []\n" + "".join(f"x-{n}: &a [*a, *a, *a]\n" for n in range(1, 30))}, "too large"),
+        ({"compose.yaml": START + f"include: [{'b.yaml,' * 900}]", "b.yaml": ALIASES}, "project is too large"),
+        ({"compose.yaml": LARGE + "".join(f"  s{n}: {{extends: a}}\n" for n in range(999))}, "project is too large"),
         ({"compose.yaml": "[" * 3000}, "levels"),
         ({"compose.yaml": START, ".env": "A=x\n" + "A=$A$A\n" * 40}, "too much text"),
         ({"compose.yaml": START + "    user: " + "${A:-" * 99 + "}" * 99}, "inside each other"),
@@ -50,3 +54,8 @@ def test_the_shell_wins_over_the_env_file(load):
 def test_limits(files, cause, load):
     with pytest.raises(ComposeError, match=cause):
         load(files)
+
+
+def test_many_services_extend_one_large_file(load):
+    services = "".join(f"  s{n}: {{extends: {{file: b.yaml, service: a}}}}\n" for n in range(100))
+    assert len(load({"compose.yaml": f"services:\n{services}", "b.yaml": ALIASES + START}).services) == 100
