@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, partial
 from pathlib import Path
@@ -68,7 +69,8 @@ def project(args: argparse.Namespace, screen: Screen, folder: Path) -> Project |
         return found
     has_code = bool(languages.found(SourceCode(folder)))
     if has_choice or (has_code and all(Image(name=each.get("image", "")).store for each in services)):
-        screen.remark(f"{name} does not build this folder, so it is ignored. `--compose {name}` converts it.")
+        option = f"--compose {shlex.quote(name)}"
+        screen.remark(f"{name} does not build this folder, so it is ignored. `{option}` converts it.")
         return None
     if has_code:
         screen.remark(f"{name} does not build the code in this folder. For that, run `utopia init --no-compose`.")
@@ -89,15 +91,15 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         shown = [name if name.isupper() else "a $ inside a value (write $$)" for name in found.unset]
         screen.warn(f"not set in .env or in your shell, and so empty: {', '.join(dict.fromkeys(shown))}")
     inspect = cache(partial(_inspect, screen, saved, pulls=not args.no_pull))
-    drafts = converting.convert(found, folder, team, inspect)
+    converted = partial(converting.convert, found, folder, team, inspect)
+    drafts = converted()
     _refuse_present(folder, (_file_name(each, alone=len(drafts) == 1) for each in drafts))
     named = _named(args, screen, saved, drafts)
-    if named.prefixed:  # the notes have commands with the full names
-        drafts = converting.convert(found, folder, team, inspect, named.project)
-    else:
-        for draft in drafts:
-            draft.settings["labels"] = {_projects.MARK: named.project}
-    if _original_marathon.is_used(screen, saved):
+    is_original = _original_marathon.is_used(screen, saved)
+    drafts = converted(named.project if named.prefixed else "", has_direct_calls=not is_original)
+    for draft in () if named.prefixed else drafts:
+        draft.settings["labels"] = {_projects.MARK: named.project}
+    if is_original:
         for draft in drafts:
             _original_marathon.fit_service(draft)
     files = {_file_name(each, alone=len(drafts) == 1): each for each in drafts}

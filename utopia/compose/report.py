@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
 from utopia import names
-from utopia.compose.conversion import limits
+from utopia.compose.conversion import _health, limits
 from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.compose.project import Project
 from utopia.screen import layout
@@ -19,7 +20,7 @@ def lines(project: Project, files: Mapping[str, Draft]) -> Iterator[str]:
             yield layout.fact(note.kind, f"{note.key}: {note.reason}", indent=2, width=12)
         yield ""
     for key, profiles in project.inactive.items():
-        yield f"The service {key} is left out: it needs --profile {profiles[0]}."
+        yield f"The service {key} is left out: it needs --profile {shlex.quote(profiles[0])}."
     yield from _advice(list(files.values()))
 
 
@@ -40,6 +41,13 @@ def _advice(drafts: Sequence[Draft]) -> Iterator[str]:
         yield "Nothing is public. An application with `port` and without `private` gets a route."
     if guessed := [each.name for each in drafts if not limits.memory_limit(each)]:
         yield f"`memory` is a guess for {names.some(guessed)}. An instance that uses more is killed."
+    if any(each.settings.get("callers") for each in drafts):
+        yield "The services of a network reach each other. `callers` lists those in `uses` that are deployed later."
+    if any("health" in each.settings for each in drafts):
+        yield (
+            f"Compose never kills for bad health, so `health` allows {_health.START // 60} minutes or more to start, "
+            f"and {_health.MOST_FAILURES} failures. Lower both to replace a stuck instance sooner."
+        )
     if secrets := sorted({name for each in drafts for name, value in each.secrets.items() if value}):
         yield f"The values of {names.some(secrets)} are now secrets on this machine, outside the project."
     if any(each.settings["data"] for each in drafts):

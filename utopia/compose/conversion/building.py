@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from utopia.compose.conversion import images
+from utopia.compose.conversion import _shared_images, images
 from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.compose.project import Json
 from utopia.compose.reading import values
@@ -20,6 +20,9 @@ def convert(draft: Draft) -> None:
         draft.note(CHECK, "image", "it could not be inspected, so its own ports and volumes may be missing")
     if "build" in draft.service:
         draft.settings["build"] = _build(draft)
+        if (other := _shared_images.builder(draft.project, draft.image.name)) and other != draft.key:
+            advice = f"the platform builds them apart, so make {other} a stage of this Dockerfile"
+            draft.note(CHECK, "build", f"FROM names the image that {other} builds; {advice}")
         if image:
             draft.note(LEFT_OUT, "image", "the built image gets its name in the platform's registry")
     elif image:

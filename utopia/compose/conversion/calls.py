@@ -1,6 +1,6 @@
 """Find out which services call each other, under which names and on which ports.
 
-In Compose, all services of a network can. Here, `uses` must name each call, so the project is searched for host names.
+The project is searched for host names. They give ports, the order of the start, and the entrance.
 """
 
 from __future__ import annotations
@@ -25,6 +25,13 @@ _MOST_FILES, _MOST_BYTES = 400, 32 * 1024  # of source code that is searched, fo
 _ADDRESS = re.compile(r"(?<![\w.-])([A-Za-z][\w.-]*):([0-9]{2,5})(?![\w.-])|(?://|@)([A-Za-z][\w.-]*)(?![\w.:-])")
 _QUOTED = re.compile(r"""(?:["']|(?i:host|server)\s?[=: ]\s?|\$\{\w+:-?)([A-Za-z][\w.-]*)(?=["';}\s])""")
 _AFTER_OPTION = re.compile(r"(?:(?<![\w-])-h|--host|replicaof|slaveof)[ \0=]([\w.-]+)")
+_NAME_SERVER = (
+    re.compile(  # Docker's, or a setting with which nginx or HAProxy asks a name server, and skips /etc/hosts
+        r"(?<![\d.])(127\.0\.0\.11)(?!\d)|^[ \t]*(resolver)[ \t][^\n;=]{1,200};|^(resolvers) [\w-]+\r?$"
+        r"|\b(nginx_entrypoint_local_resolvers)\b",
+        re.MULTILINE,
+    )
+)
 _OF_A_HOST = re.compile(r"HOST|SERVER|ADDR|ENDPOINT|UR[LI]|BROKER|NODES|UPSTREAM|BACKEND", re.IGNORECASE)
 
 
@@ -41,6 +48,8 @@ def connect(drafts: Sequence[Draft]) -> None:
         if named := [name for name in _names(other, one) if name in addresses]:
             one.uses.append(other)
             other.called += [port for name in named for port in addresses[name]]
+    for draft in drafts:
+        draft.named = list(dict.fromkeys(draft.uses))
     for one, other in pairs:  # weak evidence must not change the order of the start
         if evidence[one][1].intersection(_names(other, one)) and not (one.is_store or other.reaches(one)):
             one.uses.append(other)
@@ -51,6 +60,15 @@ def connect(drafts: Sequence[Draft]) -> None:
             one.uses.append(other)
     for draft in drafts:
         _name_hosts(draft, *evidence[draft])
+
+
+def add(draft: Draft, others: Sequence[Draft]) -> None:
+    """Let it call those of the others that share a network with it, under all their names that are still free."""
+    new = [each for each in others if _meet(draft, each)]
+    draft.uses += new
+    taken = {draft.settings.get("hostname", "").lower(), *(each.name for each in draft.uses)}
+    aliases = {name: each.name for each in new for name in _names(each, draft)} | draft.settings["aliases"]
+    draft.settings["aliases"] = {name: used for name, used in aliases.items() if name not in taken}
 
 
 def _may_listen(draft: Draft) -> bool:
@@ -107,7 +125,7 @@ def _networks(draft: Draft) -> None:
         elif network.get("internal"):
             draft.note(CHECK, f"networks.{name}", "`internal` has no effect: the container can connect to the outside")
         else:
-            draft.note(LEFT_OUT, "networks", "`uses` says who calls whom")
+            draft.note(LEFT_OUT, "networks", "`uses` lists the services of its networks")
 
 
 def _mentions(draft: Draft) -> tuple[dict[str, list[int]], set[str]]:
@@ -115,6 +133,10 @@ def _mentions(draft: Draft) -> tuple[dict[str, list[int]], set[str]]:
     environment = draft.service["environment"]
     settings = "\n".join([*environment.values(), *passwords.commands(draft.service), *draft.mounted]).lower()
     code = "\n".join(islice(_source_code(draft), _MOST_FILES)).lower()
+    if found := _NAME_SERVER.search(f"{settings}\n{' '.join(environment)}\n{code}".lower()):
+        cause = "names of services are only in /etc/hosts, and there is no name server at 127.0.0.11"
+        advice = "write each name without a variable or a resolver, as in `proxy_pass http://api:8000`"
+        draft.note(CHECK, found[found.lastindex or 0], f"{cause}; {advice}")
     addresses: dict[str, list[int]] = {name: [] for name in _AFTER_OPTION.findall(settings)}
     for name, port, alone in _ADDRESS.findall(f"{settings}\n{code}"):
         addresses.setdefault(name or alone, []).extend([int(port)] if port and 0 < int(port) < 65536 else [])

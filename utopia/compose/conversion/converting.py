@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from utopia import definition
 from utopia.compose.conversion import (
+    _health,
+    _network,
+    _shared_images,
     building,
     calls,
     files,
@@ -19,6 +22,7 @@ from utopia.compose.conversion import (
     ports,
     starting,
 )
+from utopia.compose.conversion._seen import Seen
 from utopia.compose.conversion.draft import CHECK, REFUSED, Draft
 from utopia.compose.conversion.passwords import Passwords
 from utopia.compose.project import Project
@@ -26,11 +30,24 @@ from utopia.definition import values
 from utopia.definition.items import Item
 
 _ORDER = """image build entrypoint command user hostname port ports private tcp health cpu memory instances update data
-    files uses aliases config secrets release labels"""
+    files uses callers aliases config secrets release labels"""
 
 
-def convert(project: Project, folder: Path, team: str, inspect: images.Inspect, prefix: str = "") -> list[Draft]:
-    """Return the applications for a project. Their files are meant for `folder`, and get `project: PREFIX`."""
+def convert(
+    project: Project,
+    folder: Path,
+    team: str,
+    inspect: images.Inspect,
+    prefix: str = "",
+    *,
+    seen: Mapping[str, Seen] | None = None,
+    has_direct_calls: bool = True,
+) -> list[Draft]:
+    """Return the applications for a project. Their files are meant for `folder`, and get `project: PREFIX`.
+
+    `seen` has the results of a trial, by service. Without direct calls, `uses` lists only the calls that were found.
+    """
+    project, seen = _shared_images.resolved(project), seen or {}
     passwords = Passwords(project, files.secret_texts(project))
     drafts = [
         Draft(
@@ -42,22 +59,27 @@ def convert(project: Project, folder: Path, team: str, inspect: images.Inspect, 
             prefix=prefix,
             image=images.of(project.services[key], inspect),
             passwords=passwords,
-            runs_once=one_time.runs_once(key, project),
+            runs_once=one_time.runs_once(key, project, seen.get(key)),
+            seen=seen.get(key),
         )
         for key, name in _names(project.services).items()
     ]
     for draft in drafts:
         if draft.name != draft.key:
             draft.note(CHECK, "name", f"no application can be named {draft.key}; other services still call it so")
-        for step in (building.convert, starting.convert, limits.convert, mounts.convert, files.convert):
+        for step in (building.convert, starting.convert, mounts.convert, files.convert, limits.convert):
             step(draft)
         starting.protect_references(draft)
     calls.connect(drafts)
     ports.convert(drafts)
     for draft in drafts:
+        _health.convert(draft)
+        one_time.ask(draft)
         leftovers.report(draft)
     drafts = one_time.fold(drafts)
     mounts.check_sharing(drafts)
+    if has_direct_calls:
+        _network.join(drafts)
     for draft in drafts:
         draft.settings["uses"] = list(dict.fromkeys(each.name for each in draft.uses))
         _check(draft)

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from utopia.compose.conversion._seen import Seen
 from utopia.compose.conversion.images import Image
 from utopia.compose.conversion.passwords import Passwords, commands
 from utopia.compose.project import Json, Mount, Project
@@ -52,11 +53,18 @@ class Draft:
     called: list[int] = field(default_factory=list)
     runs_once: bool = False
     prefix: str = ""  # the setting `project`
+    named: list[Draft] = field(default_factory=list)  # those of `uses` that it clearly calls
+    seen: Seen | None = None
 
     @property
     def service(self) -> Json:
         """Return the service."""
         return self.project.services[self.key]
+
+    @property
+    def awaited(self) -> list[str]:
+        """Return the services of its `depends_on`."""
+        return list(self.service["depends_on"])
 
     @property
     def id(self) -> str:
@@ -112,7 +120,8 @@ class Draft:
 
     def reaches(self, other: Draft) -> bool:
         """Return whether it uses the other one, also through third ones."""
-        found = list(self.uses)
-        for each in found:
-            found += [used for used in each.uses if used not in found]
+        found, waiting = set(self.uses), list(self.uses)
+        while waiting and other not in found:
+            waiting += (new := set(waiting.pop().uses) - found)
+            found |= new
         return other in found

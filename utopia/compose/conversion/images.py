@@ -62,9 +62,14 @@ class Image:
         return next((each for pattern, each in _STORES.items() if re.fullmatch(f"(.*/)?({pattern})", repository)), None)
 
     @property
+    def is_proxy(self) -> bool:
+        """Return whether it is a well-known web server."""
+        return bool(_PROXIES.fullmatch(ImageName.of(self.name).repository))
+
+    @property
     def memory(self) -> int:
         """Return a first limit in MiB."""
-        return self.store[1] if self.store else 256 if _PROXIES.fullmatch(ImageName.of(self.name).repository) else 512
+        return self.store[1] if self.store else 256 if self.is_proxy else 512
 
 
 Inspect = Callable[[str], Image | None]

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from itertools import combinations, islice, product
 from pathlib import Path, PurePosixPath
 
-from utopia.compose.conversion import files, images
+from utopia.compose.conversion import files, images, limits
 from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.compose.project import Mount
 from utopia.definition.files import MOST_BYTES
@@ -41,7 +41,7 @@ def convert(draft: Draft) -> None:
         else:
             draft.note(REFUSED, _key(mount), f"the platform has no mounts of the type {mount.kind}")
     targets = [mount.target for mount in draft.kept]
-    if draft.settings.get("instances", 1) <= 1 and not draft.runs_once:  # Compose keeps the image's volumes, too
+    if limits.instances(draft) <= 1 and not draft.runs_once:  # Compose keeps the image's volumes, too
         taken = [*draft.service.get("volumes", ()), *(each.split(":")[0] for each in draft.service.get("tmpfs", ()))]
         lasting = filter(detection.is_lasting, draft.image.volumes)
         targets += [each for each in lasting if not any(_overlap(each, other) for other in taken)]
@@ -153,7 +153,7 @@ def _folder(draft: Draft, mount: Mount) -> None:
         _keep(draft, mount)
         if (found or mount.read_only or not files.is_near(source, draft.project)) and not draft.is_store:
             where = shlex.quote(draft.relative(source) if found else mount.source)
-            line = f"tar -cC {where} . | utopia exec -a {draft.id} -- tar -xC {mount.target}"
+            line = f"tar -cC {where} . | utopia exec -a {draft.id} -- tar -xC {shlex.quote(mount.target)}"
             draft.note(CHECK, key, f"it starts without your files; to bring them: {line}")
 
 

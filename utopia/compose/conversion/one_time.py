@@ -5,24 +5,59 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from utopia.compose.conversion._seen import Seen
 from utopia.compose.conversion.draft import CHECK, Draft
+from utopia.compose.conversion.images import Image
 from utopia.compose.project import Json, Project
 
 _NAME = re.compile(r"(.*[_-])?(migrat(e|ions?|or)|init|setup|seed|create-?buckets?)([_-].*)?", re.IGNORECASE)
+_ALWAYS, _NEVER = ("always", "unless-stopped", "any"), ("no", "none", "false")
+_AS_RELEASE = "To run it once, rename `command` to `release`, and add `instances: 0`"
 
 
-def runs_once(key: str, project: Project) -> bool:
-    """Return whether another service waits for its end, or its name says so and nothing restarts it."""
+def runs_once(key: str, project: Project, seen: Seen | None = None) -> bool:
+    """Return whether it ends by itself. What the user wrote counts first, then the trial, and last its name."""
     service = project.services[key]
-    conditions = [
-        each["depends_on"][key]["condition"] for each in project.services.values() if key in each["depends_on"]
-    ]
-    lasts = service.get("restart") in ("always", "unless-stopped") or service.keys() & {
-        "ports",
-        "expose",
-        "healthcheck",
-    }
-    return "service_completed_successfully" in conditions or bool(_NAME.fullmatch(key) and not lasts)
+    if _is_awaited(key, project):
+        return True
+    if _restart(service) in _ALWAYS or service.keys() & {"ports", "expose", "healthcheck"}:
+        return False
+    if seen and (seen.status == 0 or seen.ports):
+        return seen.status == 0
+    if _NAME.fullmatch(key):
+        return True
+    is_idle = seen is not None and seen.status is None  # a worker, which the user restarts manually
+    is_server = Image(name=service.get("image", "")).store and "command" not in service
+    return _restart(service) in _NEVER and not (is_idle or is_server)
+
+
+def _is_awaited(key: str, project: Project) -> bool:
+    """Return whether another service waits for its end."""
+    needs = (each["depends_on"].get(key, {}) for each in project.services.values())
+    return any(each.get("condition") == "service_completed_successfully" for each in needs)
+
+
+def _restart(service: Json) -> str:
+    policy = service.get("deploy", {}).get("restart_policy")
+    return str((policy.get("condition", "any") if isinstance(policy, dict) else service.get("restart")) or "")
+
+
+def ask(draft: Draft) -> None:
+    """Add a note if it is unknown whether the service ends by itself."""
+    seen, settings = draft.seen, draft.settings
+    if draft.runs_once:
+        if _restart(draft.service) in _NEVER:
+            draft.taken |= {"restart"}
+        if seen and seen.status == 0:
+            draft.note(CHECK, "restart", "it ended with status 0 in the trial, so it runs once")
+        elif not _is_awaited(draft.key, draft.project):
+            draft.note(CHECK, "restart", "it seems to end by itself. If it keeps running, it needs `restart: always`")
+    elif seen and seen.status == 0:
+        draft.note(
+            CHECK, "restart", f"it ended with status 0 in the trial; here it would always restart. {_AS_RELEASE}"
+        )
+    elif not (settings["port"] or _restart(draft.service) in _ALWAYS or (seen and seen.status is None)):
+        draft.note(CHECK, "restart", f"does it end by itself? Here it would always restart. {_AS_RELEASE}")
 
 
 def fold(drafts: Sequence[Draft]) -> list[Draft]:

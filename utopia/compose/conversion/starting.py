@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import math
 import posixpath
 import re
 import shlex
 from collections.abc import Sequence
 
 from utopia import variables
+from utopia.compose.conversion import _health
 from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
-from utopia.definition import Health, Update, references
-
-_DAY = 86400  # the longest time in utopia.yaml
+from utopia.definition import references
 
 
 def convert(draft: Draft) -> None:
@@ -24,9 +22,9 @@ def convert(draft: Draft) -> None:
     if user := draft.take("user", "").strip(":"):
         draft.settings["user"] = user
     if stop := draft.take("stop_grace_period"):
-        draft.settings["update"] = {"stop": _time(stop)}
+        draft.settings["update"] = {"stop": _health.time(stop)}
     if not draft.runs_once:
-        _health(draft)
+        _check(draft)
 
 
 def protect_references(draft: Draft) -> None:
@@ -125,7 +123,7 @@ def _variable_of(draft: Draft, password: bytes) -> str:
     return next(names, "") or draft.add_secret(_own_name(draft, password.decode()) or "COMMAND_PASSWORD", password)
 
 
-def _health(draft: Draft) -> None:
+def _check(draft: Draft) -> None:
     kind, *words = draft.take("healthcheck.test") or ("NONE",)
     if draft.take("healthcheck.disable") or kind == "NONE" or not "".join(words).strip() or not draft.image.has_shell:
         if draft.take("healthcheck"):
@@ -135,16 +133,4 @@ def _health(draft: Draft) -> None:
         command = _for_a_shell(draft, ["sh", "-c", *words]) if _has_password(draft, words) else words[0].strip()
     else:
         command = _for_a_shell(draft, words)
-    health = draft.settings["health"] = {"command": command}
-    every, failures = draft.take("healthcheck.interval", 0), int(draft.take("healthcheck.retries", 0))
-    draft.settings["health"] |= {"every": _time(every)} if every else {}
-    draft.settings["health"] |= {"failures": min(failures, 1000)} if failures else {}
-    start = draft.take("healthcheck.start_period", 0) + (every or 30) * (failures or 3)  # until Compose gives up
-    if start > Health().start:
-        health["start"] = _time(start)
-    if start > Update().patience:
-        draft.settings.setdefault("update", {})["patience"] = _time(start)
-
-
-def _time(seconds: float) -> str:
-    return f"{min(math.ceil(seconds), _DAY)}s"
+    draft.settings["health"] = {"command": command}

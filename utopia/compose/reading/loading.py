@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
@@ -105,7 +106,7 @@ def _dangling(name: str, service: Json, model: Json, inactive: Mapping[str, list
     if not (service.get("image") or service.keys() & {"build", "provider"}):
         yield "needs `image` or `build`"
     for other in (other for other in service["depends_on"] if other in inactive):
-        yield f"depends on {other}, which needs --profile {inactive[other][0]}"
+        yield f"depends on {other}, which needs --profile {shlex.quote(inactive[other][0])}"
     secrets = [*service.get("secrets", {}).values(), *service.get("build", {}).get("secrets", {}).values()]
     named = {
         "services": service["depends_on"],

@@ -1,8 +1,16 @@
 """A Compose project in a folder of its own."""
 
+import json
+
 import pytest
 
+from utopia.compose.conversion import converting
+from utopia.compose.conversion._seen import Seen
+from utopia.compose.conversion.images import Image
+from utopia.compose.project import Port
 from utopia.compose.reading import loading
+
+IMAGES = {"server": Image(name="server", is_known=True, ports=(Port(80),), entrypoint=("/start",), command=("serve",))}
 
 
 @pytest.fixture
@@ -15,3 +23,17 @@ def load(tmp_path):
         return loading.load(tmp_path / "project", shell or {})
 
     return loaded
+
+
+@pytest.fixture
+def convert(load):
+    def converted(case, prefix=""):
+        document = {key: case[key] for key in ("services", "volumes", "secrets", "networks") if key in case}
+        project = load({"compose.yaml": json.dumps(document), **case.get("files", {})})
+        seen = {
+            key: Seen(**each | {"ports": {int(port): kind for port, kind in each.get("ports", {}).items()}})
+            for key, each in case.get("seen", {}).items()
+        }
+        return converting.convert(project, project.folder, "shop", IMAGES.get, prefix, seen=seen)
+
+    return converted

@@ -1,5 +1,6 @@
 ---
 # `gives`: all applications, with some of their settings. `notes`: some, but every refusal. `hunter2` is a password.
+# `seen`: the results of a trial. `says`: words in the notes of an application.
 names-and-ports:
   services:
     web: {image: server, ports: ["443:443", "81:80"], environment: {API: "http://my_api:7000"}, links: ["db:sql"]}
@@ -9,8 +10,8 @@ names-and-ports:
     git: {image: a, ports: ["2222:22"]}
     worker: {image: server, command: work}
   gives:
-    web: {port: 80, private: null, uses: [db, my-api], aliases: {sql: db, my_api: my-api, api: my-api}}
-    my-api: {port: 7000, ports: {udp-53: 53/udp}, private: true, uses: [web]}
+    web: {port: 80, private: null, uses: [db, my-api, admin, worker, git], aliases: {sql: db, my_api: my-api, api: my-api}}
+    my-api: {port: 7000, ports: {udp-53: 53/udp}, private: true, uses: [web, db, admin, worker, git]}
     db: {port: 5432, private: true, uses: null}
     admin: {private: true, image: "a:latest"}
     git: {tcp: 15022}
@@ -72,7 +73,7 @@ one-time-services:
   gives:
     db: {}
     buckets: {instances: 0, release: [/start, serve], port: null}
-    worker: {uses: [web], release: null}
+    worker: {uses: [web, db], release: null}
     web: {release: {command: [migrate], config: {ALL: "1"}}, uses: [buckets, db]}
 clients-with-the-image-of-a-database:
   services:
@@ -80,7 +81,7 @@ clients-with-the-image-of-a-database:
     replica: {image: redis, command: redis-server --replicaof main 6379}
     seed: {image: redis, command: redis-cli -h main set a b}
     watch: {image: redis, command: redis-cli -h replica monitor}
-  gives: {main: {}, replica: {uses: [main]}, seed: {uses: [main]}, watch: {port: null, uses: [replica]}}
+  gives: {main: {}, replica: {uses: [main]}, seed: {}, watch: {port: null, uses: [replica, main]}}
 paths-of-the-former-server:
   files: {conf/a.conf: a, one/b.conf: b, two/b.conf: b}
   services: {a: {image: a, volumes: [/former/a.conf:/etc/a.conf, /former/b.conf:/etc/b.conf]}}
@@ -120,3 +121,135 @@ refusals:
     - refused build.args.TOKEN
     - refused network_mode
     - refused ports
+ports-that-only-a-check-or-a-command-names:
+  services:
+    db: {image: "postgres:16"}
+    adminer: {image: adminer, ports: ["127.0.0.1:8081:8080"]}
+    api: {image: api, command: serve, depends_on: [db], healthcheck: {test: "curl -f http://localhost:6060/"}}
+    rpc: {image: api, command: "serve --bind 0.0.0.0:7070"}
+    front: {image: front, ports: ["80:80"], depends_on: [api]}
+  gives:
+    db: {uses: null}
+    adminer: {uses: [db, api, rpc, front], callers: [shop/api, shop/rpc, shop/front]}
+    api: {port: 6060, private: true}
+    rpc: {port: 7070, private: true}
+    front: {uses: [api, db, adminer, rpc], callers: null}
+checks-do-not-kill:
+  services:
+    db: {image: postgres, healthcheck: {test: pg_isready}}
+    web: {image: a, ports: ["80:80"], healthcheck: {test: curl -f localhost, interval: 2s, retries: 5}}
+    slow: {image: a, healthcheck: {test: ok, start_period: 20m}}
+    plain: {image: a, expose: [80]}
+    tried: {image: a, expose: [80]}
+  seen: {tried: {seconds: 300}}
+  gives:
+    db: {health: {command: pg_isready, every: 30s, failures: 1000, start: 600s}}
+    web: {health: {command: curl -f localhost, every: 2s, failures: 1000, start: 600s}}
+    slow: {health: {command: ok, every: 30s, failures: 1000, start: 1290s}}
+    plain: {health: {tcp: true, failures: 1000, start: 600s}}
+    tried: {health: {tcp: true, failures: 1000, start: 900s}}
+  notes: [check healthcheck]
+stated-memory:
+  files: {my.cnf: "# key_buffer_size = 9G\ninnodb_buffer_pool_size = 3G\n"}
+  services:
+    cache: {image: redis, command: redis-server --maxmemory 2gb}
+    db: {image: postgres, command: postgres -c shared_buffers=2GB -c effective_cache_size=9GB}
+    maria: {image: mariadb, command: --innodb-buffer-pool-size=4G}
+    file: {image: mariadb, volumes: [./my.cnf:/etc/my.cnf]}
+    java: {image: a, command: java -Xms1g -Xmx2g -jar a.jar}
+    node: {image: a, environment: {NODE_OPTIONS: --max-old-space-size=4096}}
+    mongo: {image: mongo, command: mongod --wiredTigerCacheSizeGB 1.5}
+    small: {image: memcached, command: memcached -m 1024}
+    other: {image: a, environment: {SOME_HEAP_MB: 700, MAX_UPLOAD: 9g, REMEMBER: 9g}}
+    limited: {image: a, command: java -Xmx2g, mem_limit: 1g}
+    tried: {image: a}
+    tried-limited: {image: a, mem_limit: 64m}
+  seen: {tried: {memory: 700}, tried-limited: {memory: 700}}
+  gives:
+    cache: {memory: 4096}
+    db: {memory: 4096}
+    maria: {memory: 8192}
+    file: {memory: 6144}
+    java: {memory: 4096}
+    node: {memory: 8192}
+    mongo: {memory: 3072}
+    small: {memory: 2048}
+    other: {memory: 1400}
+    limited: {memory: 1024}
+    tried: {memory: 1400}
+    tried-limited: {memory: 64}
+  says: {limited: "Xmx allows 2048 MiB, but your limit", tried-limited: "it used 700 MiB, but your limit"}
+services-that-may-end:
+  services:
+    db: {image: postgres, restart: "no"}
+    fixtures: {image: postgres, command: psql -h db -f /reset.sql, depends_on: [db]}
+    flyway: {image: flyway, command: migrate, restart: "no", depends_on: [db]}
+    ended: {image: b, command: fill}
+    idle: {image: c, command: work, restart: "no"}
+    init-api: {image: d, command: serve}
+    always: {image: e, command: work, restart: always}
+  seen: {ended: {status: 0}, idle: {}, init-api: {ports: {81: http}}, always: {status: 0}}
+  gives:
+    db: {release: null}
+    fixtures: {release: null}
+    flyway: {release: [migrate], instances: 0}
+    ended: {release: [fill], instances: 0}
+    idle: {release: null}
+    init-api: {release: null, port: 81, private: true}
+    always: {release: null}
+  says: {fixtures: "does it end by itself?", flyway: seems to end by itself, always: ended with status 0}
+other-protocols:
+  services:
+    git: {image: git, ports: ["3000:3000", "2222:22"]}
+    game: {image: game, ports: ["7777:7777"]}
+  gives: {git: {port: 3000, private: null}, game: {port: 7777, private: true}}
+  says: {git: "write `port: 22` and `tcp: 15022`", game: "than HTTP, replace `private` with `tcp: 15777`"}
+an-unknown-protocol:
+  files: {Dockerfile: FROM a}
+  services: {game: {build: ., ports: ["7777:7777"]}}
+  gives: {game: {port: 7777, private: null}}
+  says: {game: "7777 is taken for HTTP; for another protocol, add `tcp: 15777`"}
+observed-ports:
+  files: {Dockerfile: FROM a}
+  services:
+    web: {build: ., ports: ["8080:8080", "4000:4000", "4001:4001"]}
+    game: {build: ., ports: ["8000:8000"]}
+    api: {image: server}
+    written: {image: b, expose: [90]}
+  seen:
+    web: {ports: {4000: other, 4001: page}}
+    game: {ports: {8000: other}}
+    api: {ports: {81: http, 45678: other}}
+    written: {ports: {91: http}}
+  gives:
+    web: {port: 4001, private: null}
+    game: {private: true}
+    api: {port: 81, ports: {tcp-80: 80}}
+    written: {port: 90, ports: {tcp-91: 91}}
+  says: {game: "replace `private` with `tcp: 15000`", written: "listened on 91, and not on 90"}
+an-image-that-another-service-builds:
+  files: {Dockerfile: "FROM a\nCOPY . /app\n", app.py: "", b/Dockerfile: FROM shop}
+  services:
+    web: {build: ., image: shop, ports: ["8080:8080"]}
+    worker: {image: "docker.io/library/shop:latest", command: work, volumes: [.:/app]}
+    unnamed: {build: b}
+    derived: {image: project-unnamed}
+    older: {image: "shop:1"}
+  gives:
+    web: {build: .}
+    worker: {build: ., image: null}
+    unnamed: {}
+    derived: {build: {context: b, dockerfile: b/Dockerfile}}
+    older: {image: "shop:1"}
+  says: {unnamed: FROM names the image that web builds}
+proxies-that-ask-a-name-server:
+  files:
+    a.conf: "resolver 127.0.0.11 valid=9s;"
+    b/Dockerfile: FROM nginx
+    b/b.conf: "server {\n  resolver $NAMES;\n}"
+  services:
+    a: {image: nginx, volumes: [./a.conf:/etc/nginx/a.conf]}
+    b: {build: b}
+    c: {image: kong, environment: {KONG_DNS_RESOLVER: 127.0.0.11}}
+  gives: {a: {}, b: {}, c: {}}
+  says: {a: only in /etc/hosts, b: only in /etc/hosts, c: only in /etc/hosts}

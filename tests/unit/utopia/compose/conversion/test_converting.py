@@ -2,6 +2,7 @@
 
 import json
 import random
+import shlex
 import subprocess
 from contextlib import suppress
 from pathlib import Path
@@ -12,22 +13,10 @@ import yaml
 from utopia import definition
 from utopia.compose import report
 from utopia.compose.conversion import converting
-from utopia.compose.conversion.images import Image
-from utopia.compose.project import ComposeError, Port
+from utopia.compose.project import ComposeError
 from utopia.definition import command
 
 CASES = yaml.safe_load(Path(__file__).with_name("cases.yaml").read_text())
-IMAGES = {"server": Image(name="server", is_known=True, ports=(Port(80),), entrypoint=("/start",), command=("serve",))}
-
-
-@pytest.fixture
-def convert(load):
-    def converted(case):
-        document = {key: case[key] for key in ("services", "volumes", "secrets") if key in case}
-        project = load({"compose.yaml": json.dumps(document), **case.get("files", {})})
-        return converting.convert(project, project.folder, "shop", IMAGES.get)
-
-    return converted
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -38,6 +27,8 @@ def test_a_project(name, convert):
     assert {app: {key: file.get(key) for key in case["gives"][app]} for app, file in files.items()} == case["gives"]
     notes = {f"{note.kind} {note.key}" for each in drafts for note in each.notes}
     assert {each for each in notes if each.startswith("refused")} <= set(case.get("notes", ())) <= notes
+    said = {each.name: " ".join(note.reason for note in each.notes) for each in drafts}
+    assert {app: said[app] for app, words in case.get("says", {}).items() if words not in said[app]} == {}
     shown = list(report.lines(drafts[0].project, {each.name: each for each in drafts}))
     assert "hunter2" not in str([files, shown, [each.copies for each in drafts]])
 
@@ -53,6 +44,15 @@ def test_a_program_gets_the_same_words_as_in_compose(seed, convert):
     app = definition.read(converting.text(draft), "a", "")
     output = subprocess.check_output(command.after(app.entrypoint, app.command).arguments, env=draft.secrets)
     assert output.decode().splitlines() == words
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_suggested_command_has_each_path_as_one_word(seed, convert):
+    source, target = ("/srv/" + "".join(random.Random(seed + n).choices("a ;'\"`&|*(#", k=8)) + "z" for n in (0, 99))
+    (draft,) = convert({"services": {"a": {"image": "a", "volumes": [f"{source}:{target}"]}}})
+    (line,) = (note.reason.partition("to bring them: ")[2] for note in draft.notes if "to bring" in note.reason)
+    words = list(shlex.shlex(line, posix=True, punctuation_chars=True))
+    assert words == ["tar", "-cC", source, ".", "|", "utopia", "exec", "-a", "shop/a", "--", "tar", "-xC", target]
 
 
 def places(value):

@@ -1,0 +1,37 @@
+"""Set the times of the health check. Compose never kills an unhealthy container, and never limits its start."""
+
+from __future__ import annotations
+
+import math
+
+from utopia.compose.conversion.draft import CHECK, Draft
+from utopia.definition import Update
+
+MOST_FAILURES = 1000  # that utopia.yaml allows
+START = 600  # seconds, unless the file or the trial suggests more
+_EVERY, _RETRIES = 30, 3  # the defaults of Compose
+_DAY = 86400  # the longest time in utopia.yaml
+
+
+def convert(draft: Draft) -> None:
+    """Complete `health`. A service with `port` and without a check gets one of its port."""
+    health = draft.settings.get("health")
+    if draft.runs_once or not (health or draft.settings["port"]):
+        return
+    stated = 0
+    if health:
+        every = draft.take("healthcheck.interval") or _EVERY
+        stated = draft.take("healthcheck.start_period", 0) + every * (draft.take("healthcheck.retries") or _RETRIES)
+        health["every"] = time(every)
+        difference = "while it fails, the instance gets no requests and no calls"
+        draft.note(CHECK, "healthcheck", f"unlike in Compose, {difference}; {MOST_FAILURES} failures replace it")
+    if stated > Update().patience:
+        draft.settings.setdefault("update", {})["patience"] = time(stated)
+    needed = 3 * (draft.seen.seconds or 0) if draft.seen else 0
+    times = {"failures": MOST_FAILURES, "start": time(max(START, stated, needed))}
+    draft.settings["health"] = (health or {"tcp": True}) | times
+
+
+def time(seconds: float) -> str:
+    """Return a time for utopia.yaml."""
+    return f"{min(math.ceil(seconds), _DAY)}s"
