@@ -1,6 +1,7 @@
 """Two projects of one team, with a real console and scheduler. Each folder is on a machine of its own."""
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -37,7 +38,8 @@ def test_two_compose_projects(utopia, tmp_path, monkeypatch):
         Path("compose.yaml").write_text(COMPOSE % (name, name))
         utopia("init --team shop --no-pull")
         for file in Path().glob("*.utopia.yaml"):
-            file.write_text(file.read_text() + f"update: {{watch: 0}}\nhealth: {HEALTH}\n")
+            text = re.sub(r"(?m)^health:.*\n(  .*\n)*", "", file.read_text())
+            file.write_text(text + f"update: {{watch: 0}}\nhealth: {HEALTH}\n")
         return {file.name: file.read_text() for file in Path().glob("*.utopia.yaml")}
 
     monkeypatch.setattr(inspection, "is_here", lambda _: False)
@@ -46,6 +48,7 @@ def test_two_compose_projects(utopia, tmp_path, monkeypatch):
         written[name] = init(name, name)
         utopia("deploy --all --local-secrets")
     assert settings_of(utopia, "shop/front")["uses"] == ["rows"]
+    assert settings_of(utopia, "shop/rows")["callers"] == ["shop/front"]
     assert settings_of(utopia, "shop/blog-front")["aliases"] == {"rows": "blog-rows"}
     utopia("remove --all --yes")
     assert json.loads(utopia("status -a shop/rows --json"))["release"] == 1
