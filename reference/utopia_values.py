@@ -91,6 +91,8 @@ _SCHEMAS: dict[str, Schema] = {
     "_database_options._name": _named(_OWN_VARIABLE, _text(_database_options.NAME, bool)),
     "_database_options._part": _named(_OWN_VARIABLE, _text("|".join(_database_options.PARTS))),
     "_database_options._scheme": _text(_database_options.SCHEME, bool),
+    "_maintenance._file": _text("[^/].*", float, bool),
+    "_maintenance._text": _TEXT,
     "reading_autoscale._cpu": _text("([1-9]|[1-8][0-9]|90) ?%"),
     "reading_autoscale._requests": _text(r"(?=.*[1-9])[0-9]{1,6}(\.[0-9]{1,2})?(/s)?", float)
     | {"minimum": 0.01, "exclusiveMaximum": 1_000_000},

@@ -99,6 +99,13 @@ edge.https_only: Redirect HTTP to HTTPS.
 edge.timeout: "The longest wait for the answer, and between two parts of it. Default: that of the edges"
 edge.allow: "The IPv4 addresses and networks that may connect. Default: all"
 edge.http2: Speak only HTTP/2 to `port`, without TLS, as gRPC needs.
+edge.sticky: Keep each visitor on one instance, and on one side of a canary.
+edge.compress: Compress HTML, CSS, JavaScript, JSON and similar answers with gzip.
+edge.strict_headers: Replace all forwarding headers that a client sends, such as `X-Forwarded-For`. Set it if your server trusts them.
+edge.maintenance: Answer all requests with status 503 and the maintenance page.
+edge.maintenance_page: "What `maintenance` shows. A text is short for `text`. Default: a plain page"
+edge.maintenance_page.text: The text on the plain page, up to 1000 characters.
+edge.maintenance_page.file: An HTML file in the application's folder, up to 8 KiB, instead of the plain page.
 
 release: "A command that runs once before new instances start. `release: ./migrate` is short for `command`. See docs/develop/jobs.md."
 release.command: A text or a list of words.

@@ -6,9 +6,12 @@ import math
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from itertools import zip_longest
+from typing import Any, NamedTuple
 
 _PER_DOUBLING = 8  # so a bucket is 9 % wide
+GROUPS = 64  # of visitors, on each side
+_WRAP = 2**32  # of HAProxy's counters
 
 
 def bucket(microseconds: float) -> int:
@@ -21,19 +24,43 @@ def milliseconds(number: int) -> float:
     return math.pow(2, number / _PER_DOUBLING) / 1000
 
 
+class Group(NamedTuple):
+    """The requests of some visitors. `logs`: the sum of 100 * log10(microseconds) over the `timed` good answers."""
+
+    requests: int = 0
+    failed: int = 0
+    timed: int = 0
+    logs: int = 0
+
+
+def _combined(first: tuple[Group, ...], second: tuple[Group, ...], sign: int) -> tuple[Group, ...]:
+    found = []
+    for one, other in zip_longest(first, second, fillvalue=Group()):
+        group = Group(*(a + sign * b for a, b in zip(one, other, strict=True)))
+        # The sum of an edge overflows first. It also falls a little if two threads add at once.
+        found.append(group._replace(logs=group.logs + _WRAP) if group.logs < -_WRAP // 2 else group)
+    return tuple(found)
+
+
 @dataclass(frozen=True, slots=True)
 class Side:
-    """`requests` have begun. `failed` got a status from 500. `times`: bucket -> number of the other answers."""
+    """`requests` have begun. `failed` got a status from 500. `times`: bucket -> number of the other answers.
+
+    `groups`: only if visitors stay on their side. All groups of both sides get visitors with the same probability.
+    """
 
     requests: int = 0
     failed: int = 0
     times: Counter[int] = field(default_factory=Counter)
+    groups: tuple[Group, ...] = ()
 
     def __add__(self, other: Side) -> Side:
-        return Side(self.requests + other.requests, self.failed + other.failed, self.times + other.times)
+        groups = _combined(self.groups, other.groups, 1)
+        return Side(self.requests + other.requests, self.failed + other.failed, self.times + other.times, groups)
 
     def __sub__(self, other: Side) -> Side:
-        return Side(self.requests - other.requests, self.failed - other.failed, self.times - other.times)
+        groups = _combined(self.groups, other.groups, -1)
+        return Side(self.requests - other.requests, self.failed - other.failed, self.times - other.times, groups)
 
     @property
     def answered(self) -> int:
@@ -79,9 +106,11 @@ def read(document: Mapping[str, Any]) -> Counts:
 
 def _document(side: Side) -> dict[str, Any]:
     times = {str(number): count for number, count in side.times.items()}
-    return {"requests": side.requests, "failed": side.failed, "times": times}
+    groups = {"groups": [list(group) for group in side.groups]} if side.groups else {}
+    return {"requests": side.requests, "failed": side.failed, "times": times, **groups}
 
 
 def _side(document: Mapping[str, Any]) -> Side:
     times = Counter({int(number): count for number, count in document["times"].items()})
-    return Side(document["requests"], document["failed"], times)
+    groups = tuple(Group(*group) for group in document.get("groups", ()))
+    return Side(document["requests"], document["failed"], times, groups)

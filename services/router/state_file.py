@@ -14,7 +14,7 @@ from typing import Any, get_args, get_origin, get_type_hints
 import orjson
 
 from services.router.haproxy import layout as consistency
-from services.router.haproxy.model import PLAIN, Layout, Shape
+from services.router.haproxy.model import PLAIN, Layout, Shape, Split
 from services.router.marathon import view
 from services.router.rules import inherited
 from services.router.rules.codec import Rule
@@ -25,7 +25,13 @@ log = logging.getLogger(__name__)
 
 VERSION = 4
 # Shapes of older releases lack these.
-_LATER = {name: getattr(PLAIN, name) for name in ("timeout", "http2", "internal", "redirect", "names_prefix")}
+_LATER = {
+    name: getattr(PLAIN, name)
+    for name in (
+        *("timeout", "http2", "internal", "redirect", "names_prefix"),
+        *("cookie", "compress", "strict_headers", "maintenance"),
+    )
+}
 
 
 @dataclass
@@ -143,6 +149,8 @@ def typed(found: Any, hint: Any, where: str) -> Any:
         return None if found is None else typed(found, inner[0], where)
     if hint is Shape and isinstance(found, dict):
         found = _LATER | found
+    if hint is Split and isinstance(found, dict):
+        found = {"visitors": 0} | found
     if hint is Layout and isinstance(found, dict):
         found = {"splits": []} | found
     if is_dataclass(hint) and isinstance(found, dict) and found.keys() == _hints(kind).keys():

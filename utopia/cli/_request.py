@@ -11,7 +11,7 @@ from utopia import variables
 from utopia.cli import _context, _from_environment, _image
 from utopia.console.client import Console, app_path
 from utopia.console.environments import Environment
-from utopia.definition import Application, previews
+from utopia.definition import Application, files, previews
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.names import PREVIEW_IMAGES
 from utopia.screen.output import Screen
@@ -42,8 +42,8 @@ def completed(
 ) -> dict[str, Any]:
     """Return the request for a checked file. `start` has its text, and what the request expects of a set."""
     request = {"do": "deploy", **start, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
-    if app.files:
-        request["files"] = {each.source: each.content for each in app.files.values()}
+    if contents := files.contents(app):
+        request["files"] = contents
     if origin := getattr(args, "from_env", ""):
         request["image"] = _from_environment.image(screen, origin, console, about, app.id)
     elif _must_build(args, screen, console, app, request):

@@ -76,6 +76,15 @@ class File:
 
 
 @dataclass(frozen=True, slots=True)
+class Page:
+    """A `text` for the edges' plain page, or an HTML `file`. `html` is its content, once `files.attached` adds it."""
+
+    text: str = ""
+    file: str = ""
+    html: str = field(default="", repr=False)
+
+
+@dataclass(frozen=True, slots=True)
 class Edge:
     """How the edges treat requests, on all routes. `timeout`: seconds of silence. `allow`: networks; none means all."""
 
@@ -83,6 +92,11 @@ class Edge:
     timeout: int | None = None
     allow: tuple[str, ...] = ()
     http2: bool = False
+    sticky: bool = False
+    compress: bool = False
+    strict_headers: bool = False
+    maintenance: bool = False
+    maintenance_page: Page = Page()
 
 
 @dataclass(frozen=True, slots=True)

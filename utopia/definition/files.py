@@ -1,4 +1,4 @@
-"""Add the content of `files` to an application, so that its release has it. Pure."""
+"""Add the content of `files` and of the maintenance page to an application, so that its release has it. Pure."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import base64
 from collections.abc import Callable
 from dataclasses import replace
 
+from utopia.definition import _maintenance
 from utopia.definition.application import Application
 from utopia.definition.finding import DefinitionError, Finding
 
@@ -33,6 +34,19 @@ def attached(app: Application, path: str, read: Callable[[str], bytes]) -> Appli
             continue
         size += len(content)
         found[target] = replace(file, content=base64.b64encode(content).decode())
+    page = app.edge.maintenance_page
+    try:
+        page = replace(page, html=_maintenance.checked(read(page.file))) if page.file else page
+    except ValueError as error:
+        key = "edge.maintenance_page.file"
+        findings.append(Finding(app.lines.get(key, 0), key, page.file, _maintenance.FILE, str(error)))
     if findings:
         raise DefinitionError(path, findings)
-    return replace(app, files=found)
+    return replace(app, files=found, edge=replace(app.edge, maintenance_page=page))
+
+
+def contents(app: Application) -> dict[str, str | None]:
+    """Return in base64 what `attached` has read, by source."""
+    page = app.edge.maintenance_page
+    of_page = {page.file: _maintenance.label(page)} if page.file else {}
+    return {each.source: each.content for each in app.files.values()} | of_page

@@ -6,7 +6,17 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from utopia.definition import calls, command, container_setup, databases, labels, previews, route_options, routes
+from utopia.definition import (
+    _maintenance,
+    calls,
+    command,
+    container_setup,
+    databases,
+    labels,
+    previews,
+    route_options,
+    routes,
+)
 from utopia.definition.application import Application, Health, ReleaseCommand, ScheduledJob
 from utopia.definition.values import MAIN_PORT
 from utopia.names import data_folder
@@ -105,6 +115,10 @@ def edge_labels(app: Application) -> dict[str, str]:
         labels.TIMEOUT: str(edge.timeout or ""),
         labels.ALLOW: " ".join(edge.allow),
         labels.HTTP2: labels.ON if edge.http2 else "",
+        labels.STICKY: labels.ON if edge.sticky else "",
+        labels.COMPRESS: labels.ON if edge.compress else "",
+        labels.STRICT_HEADERS: labels.ON if edge.strict_headers else "",
+        labels.MAINTENANCE: _maintenance.label(edge.maintenance_page) if edge.maintenance else "",
     }
     given = {name: value for name, value in found.items() if value}
     return {labels.ROUTES: "", **given} if given else {}

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from ipaddress import IPv4Network
 
-from utopia.definition import route_options, routes, values
+from utopia.definition import _maintenance, route_options, routes, values
 from utopia.definition.application import Application, Edge, RouteOptions
 from utopia.definition.items import Item
 from utopia.definition.section import Section
@@ -18,7 +18,7 @@ from utopia.definition.values import WrongError
 MOST = 100  # networks, and routes with a path, wildcard or options. The router limits the size of labels
 _LONGEST_PATH = 200
 _PATH = re.compile(r"(/(?!\.\.?(/|$))[a-z0-9_.~-]+)*", re.ASCII)
-_OF_HTTP = ("https_only", "timeout", "http2")
+_OF_HTTP = ("https_only", "timeout", "http2", "sticky", "compress", "strict_headers", "maintenance")
 _ROUTE = "a host name without protocol or port, such as shop.example.com, shop.example.com/api or '*.shop.example.com'"
 
 
@@ -104,6 +104,11 @@ def edge(top: Section) -> Edge:
         timeout=section.take("timeout", values.seconds, None),
         allow=section.take("allow", _networks, ()),
         http2=section.take("http2", values.yes, False),
+        sticky=section.take("sticky", values.yes, False),
+        compress=section.take("compress", values.yes, False),
+        strict_headers=section.take("strict_headers", values.yes, False),
+        maintenance=section.take("maintenance", values.yes, False),
+        maintenance_page=_maintenance.page(section.section("maintenance_page", short="text")),
     )
     section.close()
     if section.is_empty("allow"):  # a list that was commented out must not open the application

@@ -158,6 +158,8 @@ def _of_route(app: Application, route: str) -> Any:
 
 def _of_edge(edge: Edge) -> dict[str, Any]:
     settings = asdict(edge) | {"allow": list(edge.allow), "timeout": edge.timeout and f"{edge.timeout}s"}
+    page = edge.maintenance_page
+    settings["maintenance_page"] = {"file": page.file} if page.file else page.text
     return {name: value for name, value in settings.items() if value}
 
 

@@ -65,6 +65,10 @@ def settings(app: Application) -> dict[str, Any]:
         found["data"] = list(app.folders)
     # Rules from before these settings may forbid unknown ones, so they appear only where they are used.
     found |= {key: found[key] or None for key in ("files", "private", "aliases", "databases")}
+    del found["edge"]["maintenance_page"]["html"]
+    found["edge"]["maintenance_page"] = _given(found["edge"]["maintenance_page"])
+    later = ("sticky", "compress", "strict_headers", "maintenance", "maintenance_page")
+    found["edge"] |= {key: found["edge"][key] or None for key in later}
     del found["udp"]
     for part in filter(None, (found["release"], *found["processes"].values(), *found["jobs"].values())):
         part.update(config=part["config"] or None, update=_given(part["update"]) or None)

@@ -15,8 +15,12 @@ def summary(app: Application) -> dict[str, str]:
     """Return the lines for `status`, by name. One host name needs none, because the title has it."""
     edge = app.edge
     switches = {
+        "MAINTENANCE: visitors get 503 and the maintenance page": edge.maintenance,
         "HTTPS only": edge.https_only,
         "HTTP/2": edge.http2,
+        "sticky": edge.sticky,
+        "compresses": edge.compress,
+        "strict headers": edge.strict_headers,
         f"timeout {exact_duration(edge.timeout or 0)}": edge.timeout,
         f"only from {', '.join(edge.allow)}": edge.allow,
     }
@@ -38,8 +42,14 @@ def refused(reasons: Mapping[str, str]) -> list[Problem]:
 
 def restricted(app: Application | None) -> list[Problem]:
     """Explain why some clients cannot reach a healthy application."""
-    if app is None or not app.edge.allow:
+    if app is None:
         return []
+    text = "Visitors get status 503 and the maintenance page (`edge.maintenance`)."
+    closed = (
+        [Problem(text, next=["remove the setting from utopia.yaml", "utopia deploy"])] if app.edge.maintenance else []
+    )
+    if not app.edge.allow:
+        return closed
     others = "The edge closes the connections of all others" if app.tcp else "All others get 403"
     others += ", or answers 403" if app.tcp and app.routes else ""
-    return [Problem(f"Only clients in {', '.join(app.edge.allow)} may connect (`edge.allow`). {others}.")]
+    return [*closed, Problem(f"Only clients in {', '.join(app.edge.allow)} may connect (`edge.allow`). {others}.")]

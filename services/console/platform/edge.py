@@ -12,7 +12,7 @@ import aiohttp
 from services.common import canary_counts as counts
 from services.console.errors import AwayError
 from services.console.platform.service import Service
-from utopia.definition import Application, internal_name, route_options, routes
+from utopia.definition import Application, _maintenance, internal_name, route_options, routes
 from utopia.definition.marathon import rule_routes
 
 SECONDS = 10.0  # at most, until all edges have the route
@@ -46,7 +46,8 @@ async def probe_application(edges: Sequence[str], host: str, app: Application, i
     if app.routes and not rule_routes(app, app.routes):  # its internal name leads nowhere
         host, slash, path = routes.example(route_options.ordered(app)[:1]).partition("/")
         return await probe(edges, host, slash + path, knows_host=False)
-    if app.edge.https_only or host in app.route_options or (app.routes and host not in app.routes):
+    is_answered = app.edge.https_only or app.edge.maintenance  # by the edge itself
+    if is_answered or host in app.route_options or (app.routes and host not in app.routes):
         inside = [f"{edge}:{internal_port}" for edge in edges] if internal_port else edges
         return await probe(inside, internal_name(app.id), path, knows_host=False)
     return await probe(edges, host, path)
@@ -98,7 +99,7 @@ async def _until_routed(
             url = f"http://{edge}{path or '/'}"
             async with session.get(url, headers={"Host": host}, allow_redirects=False) as answer:
                 unknown = answer.status == 404 and _UNKNOWN_HOST in await answer.content.read(4096)
-                if answer.status not in failing and not unknown:
+                if (answer.status not in failing and not unknown) or _maintenance.HEADER in answer.headers:
                     found.serving.append(edge)
                     break
                 found.failing[edge] = f"{request} returned {answer.status}"

@@ -37,7 +37,7 @@ def is_due(do: str, spec: Spec, before: Spec | None) -> bool:
     """Return whether a release starts as a canary. That needs an old one which serves, and a rollback must not wait."""
     new, old = spec.application, before.application if before else None
     is_wanted = new.update.canary is not None and kind_of(do).new_settings
-    return is_wanted and old is not None and old.instances > 0 and new.instances > 0
+    return is_wanted and old is not None and all(app.instances > 0 and not app.edge.maintenance for app in (old, new))
 
 
 def use(app: Application) -> Use:

@@ -56,7 +56,9 @@ def lines(do: str, spec: Spec, canary: Json | None) -> list[Change]:
     """Return the line of a plan that says how the release is tried. Pure."""
     if canary is None:
         is_skipped = spec.application.update.canary is not None and kind_of(do).new_settings
-        return [Change("note", "no canary this time: it needs an old release that keeps serving")] if is_skipped else []
+        needs = "an old release that keeps serving"
+        needs = "visitors, who get the maintenance page" if spec.application.edge.maintenance else needs
+        return [Change("note", f"no canary this time: it needs {needs}")] if is_skipped else []
     instances = count(canaries.size(canary["share"], spec.application.instances), "more instance")
     then = f"promoted after {exact_duration(canary['compare'])} if it passes"
     then = then if canary["promote"] == canaries.AUTO else "waits until you promote it"
@@ -87,6 +89,7 @@ def _obstacles(app: Application, before: Spec) -> Iterator[str]:
         "`ports`": list(app.ports)[: len(old.ports)] != list(old.ports),
         "`edge.http2`": app.edge.http2 != old.edge.http2,
         "`edge.allow`": set(app.edge.allow) != set(old.edge.allow),
+        "`edge.strict_headers`": app.edge.strict_headers and not old.edge.strict_headers,
     }
     if names := [name for name, is_changed in differs.items() if is_changed]:
         yield f"it changes {joined(names)}, and the edges serve a canary with the settings of the old release"

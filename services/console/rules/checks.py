@@ -47,6 +47,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     edge.has_router,
     edge.leaves_platform_hosts,
     edge.keeps_protocol,
+    edge.sticks_from_the_start,
     edge.keeps_port_order,
     neighbours.used_exist,
     calls.have_scheduler,

@@ -52,6 +52,14 @@ def keeps_protocol(proposal: Proposal) -> Iterator[Finding]:
         yield Finding("edge.http2", what, refuses=False)
 
 
+def sticks_from_the_start(proposal: Proposal) -> Iterator[Finding]:
+    """Warn if `sticky` comes with a canary: the edges serve that with the settings of the old release."""
+    app, before = proposal.spec.application, proposal.before
+    if before and app.edge.sticky and not before.application.edge.sticky and app.update.canary:
+        what = "`edge.sticky` applies only after this canary; until then, each request chooses its side anew"
+        yield Finding("edge.sticky", what, refuses=False)
+
+
 def keeps_port_order(proposal: Proposal) -> Iterator[Finding]:
     """Warn if a route will reach another port of the old instances: the edges know ports by their position."""
     app = proposal.spec.application

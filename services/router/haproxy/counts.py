@@ -6,11 +6,12 @@ import hashlib
 import re
 from collections import Counter
 
-from services.common.canary_counts import Counts, Side, bucket
+from services.common.canary_counts import GROUPS, Counts, Group, Side, bucket
 from services.router.haproxy import runtime
 
 # SIDE has all requests and the failures. SIDE:DIGITS:FIRST has the answers by microseconds: new:5:12 is 12000 to 12999.
 _ENTRY = re.compile(r" key=(old|new)(?::(\d+):(\d+))? .*\bgpc0=(\d+) .*\bhttp_req_cnt=(\d+)")
+_GROUP = re.compile(r" key=(\d+) .*\bgpt0=(\d+) .*\bgpc0=(\d+) .*\bhttp_req_cnt=(\d+) .*\bgpc1=(\d+)")
 _PID = re.compile(r"^Pid: (\d+)$", re.MULTILINE)
 
 
@@ -21,7 +22,8 @@ def table(app: str, release: str) -> str:
 
 async def read(worker: runtime.Runtime, name: str) -> Counts | None:
     """Return the counts of the present process, or None if it has no such table. Raises RuntimeSocketError."""
-    info, entries = await worker.run(["show info", runtime.command("show", "table", name)])
+    tables = [runtime.command("show", "table", each) for each in (name, f"{name}-groups")]
+    info, entries, of_groups = await worker.run(["show info", *tables])
     pid = _PID.search(info)
     if not pid or not entries.startswith("# table:"):
         return None
@@ -32,4 +34,15 @@ async def read(worker: runtime.Runtime, name: str) -> Counts | None:
             times[side][bucket((int(first) + 0.5) * 10 ** (int(digits) - len(first)))] += int(requests)
         else:
             totals[side] = int(requests), int(failed)
-    return Counts(Side(*totals["old"], times["old"]), Side(*totals["new"], times["new"]), int(pid[1]))
+    groups = _groups(of_groups)
+    old, new = Side(*totals["old"], times["old"], groups[GROUPS:]), Side(*totals["new"], times["new"], groups[:GROUPS])
+    return Counts(old, new, int(pid[1]))
+
+
+def _groups(entries: str) -> tuple[Group, ...]:
+    """Return the groups of the canary, and then those of the old release. Only sticky applications have the table."""
+    if not entries.startswith("# table:"):
+        return ()
+    rows = (map(int, row) for row in _GROUP.findall(entries))
+    found = {number: Group(requests, failed, timed, logs) for number, logs, failed, requests, timed in rows}
+    return tuple(found.get(number, Group()) for number in range(2 * GROUPS))

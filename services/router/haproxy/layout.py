@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
 
-from services.router.haproxy.model import PLAIN, Backend, Layout, Maps, Section, Server, Slot, Wanted
+from services.router.haproxy import _stickiness
+from services.router.haproxy.model import PLAIN, Backend, Layout, Maps, Section, Server, Shape, Slot, Wanted
 
 STEP = 8  # slots are declared in multiples of it
 
@@ -102,7 +103,7 @@ def change(layout: Layout, wanted: Wanted, certificates: str = "") -> Change:
             result.reload.append(f"other settings for {backend.app}")
         filled, drained, missing = _servers(section, backend.servers)
         # A new task must not be served with the restrictions or the protocol of the old ones. It waits for the reload.
-        if (section.shape.networks, section.shape.http2) == (backend.shape.networks, backend.shape.http2):
+        if _guards(section.shape) == _guards(backend.shape):
             result.steps += filled
         drains += drained
         if missing:
@@ -118,9 +119,33 @@ def change(layout: Layout, wanted: Wanted, certificates: str = "") -> Change:
         "certificates": layout.certificates != certificates,
     }
     result.reload += filter(differs.get, differs)
-    result.steps += _map_steps(layout.maps, maps(wanted, claimed, layout.maps))
+    then = _with_sticky(maps(wanted, claimed, layout.maps), layout, [*result.steps, *drains])
+    result.steps += _map_steps(layout.maps, then)
     result.steps += drains
     return result
+
+
+def _guards(shape: Shape) -> tuple[object, ...]:
+    return shape.networks, shape.http2, shape.strict_headers
+
+
+def _with_sticky(routes: Maps, layout: Layout, steps: Iterable[Step] = ()) -> Maps:
+    """Return the maps with the entries of sticky sections, for the tasks that serve after the steps."""
+    tasks = {
+        name: {slot.name: slot.server.task for slot in section.slots if slot.server and slot.state == "ready"}
+        for name, section in layout.sections.items()
+        if section.shape.sticky
+    }
+    for step in steps:
+        if isinstance(step, Drain) and step.section in tasks:
+            del tasks[step.section][step.slot]
+        elif isinstance(step, Fill | Revive) and step.section in tasks:
+            server = step.server if isinstance(step, Fill) else layout.sections[step.section].slot(step.slot).server
+            tasks[step.section].update({step.slot: server.task} if server else {})
+    apps = dict(routes.apps)
+    for name, serving in tasks.items():
+        apps |= _stickiness.entries(name, layout.sections[name].shape, {task: slot for slot, task in serving.items()})
+    return replace(routes, apps=apps)
 
 
 def maps(wanted: Wanted, claims: Mapping[str, str], before: Maps | None = None) -> Maps:
@@ -162,7 +187,7 @@ def fresh(
     for number in range(spare_backends):
         name = f"spare-{number}"
         layout.sections[name] = Section(name, PLAIN, _slots(max(STEP, spare_slots)), spare=True)
-    layout.maps = maps(wanted, layout.claims)
+    layout.maps = _with_sticky(maps(wanted, layout.claims), layout)
     return layout
 
 
@@ -198,7 +223,7 @@ def note_maps(layout: Layout, wanted: Wanted) -> None:
             section_of.app = backend.app
     if layout.acls == wanted.acls and layout.listeners == wanted.listeners:
         layout.acls, layout.listeners = wanted.acls, wanted.listeners  # only their applications may differ
-    layout.maps = maps(wanted, layout.claims, layout.maps)
+    layout.maps = _with_sticky(maps(wanted, layout.claims, layout.maps), layout)
 
 
 def faults(layout: Layout) -> list[str]:

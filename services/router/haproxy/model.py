@@ -41,6 +41,10 @@ class Shape:
     internal: str = ""  # the host name for other applications. No certificate has it, so `https_only` spares it
     redirect: str = ""  # a host name. Such a backend has no servers
     names_prefix: bool = False  # `strip` is in the header X-Forwarded-Prefix
+    cookie: str = ""  # its name, if `sticky` is that of utopia.yaml: it then also identifies the visitor
+    compress: bool = False
+    strict_headers: bool = False
+    maintenance: str = ""  # the page that answers instead, in base64. It spares `internal`
 
 
 PLAIN = Shape()
@@ -84,19 +88,24 @@ class Acl:
 
 @dataclass(frozen=True, slots=True)
 class Split:
-    """The backend `old` of an application gives a share of its requests to `new`, of its canary. `table` counts."""
+    """The backend `old` of an application gives a share of its requests to `new`, of its canary. `table` counts.
+
+    `visitors`: the percentage of the canary, if visitors stay on their side. They are then also counted in groups.
+    """
 
     app: str
     old: str
     new: str
     table: str
+    visitors: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class Maps:
     """Keys to backends (`apps`: backends to application ids). A path key is host + path; both are prefixes.
 
-    `apps` also leads from `share:ID` to the share of a canary. An operator's older template would not load a new map.
+    `apps` also leads from `share:ID` to the share of a canary, and has the entries of sticky sections.
+    An operator's older template would not load a new map.
     """
 
     hosts: Mapping[str, str] = field(default_factory=dict)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import re
 from dataclasses import replace
@@ -9,8 +10,11 @@ from pathlib import Path
 
 from jinja2 import Environment, StrictUndefined, Template, TemplateError
 
+from services.common.canary_counts import GROUPS
+from services.router.haproxy import _forwarding, _stickiness
 from services.router.haproxy.model import Layout, Maps
 from services.router.settings import Settings, SettingsError
+from utopia.definition import _maintenance
 
 MANAGED = "# managed by utopia-router"
 REFUSED = frozenset("'\"\\ #\t$`{}%")
@@ -25,6 +29,7 @@ class Renderer:
         try:
             language = Environment(undefined=StrictUndefined, keep_trailing_newline=True)  # noqa: S701 - not HTML
             language.filters["literal"] = re.escape  # in an expression
+            language.filters |= {"spellings": _forwarding.spellings, "decoded": _decoded}
             self._template: Template = language.from_string(text)
         except TemplateError as error:
             raise SettingsError(f"{settings.template}: {error}") from error
@@ -54,10 +59,19 @@ class Renderer:
                 check=settings.check_milliseconds,
                 fingerprint=self.fingerprint(layout),
                 stats_login=self._login,
+                forwarding=_forwarding,
+                buckets=_stickiness.BUCKETS,
+                groups=GROUPS,
+                maintenance_header=_maintenance.HEADER,
                 https_suffix="" if settings.https_port == 443 else f":{settings.https_port}",
             )
         except TemplateError as error:
             raise SettingsError(f"{settings.template}: {error}") from error
+
+
+def _decoded(text: str) -> str:
+    """Return what is given in base64 as one word of HAProxy's language. Only letters and digits stay as they are."""
+    return re.sub(rb"[^A-Za-z0-9]", lambda byte: rb"\x%02x" % byte[0][0], base64.b64decode(text)).decode()
 
 
 def map_texts(maps: Maps) -> dict[str, str]:

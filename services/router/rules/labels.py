@@ -5,6 +5,8 @@ A label that is not understood may restrict access. Its port is then not served 
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -16,14 +18,17 @@ from services.common.numbers import whole
 from services.router.haproxy.model import BALANCE, HOST, PATH, PLAIN, Shape
 from services.router.marathon.view import App
 from services.router.rules import ways
-from utopia.definition import routes
+from utopia.definition import _maintenance, routes
 
 LABEL = re.compile(r"HAPROXY_(?:([0-9]{1,3})_)?([A-Z][A-Z0-9_]*)")
 ROUTES = "UTOPIA_ROUTES"  # see utopia.definition.labels
 _OPTIONS = "UTOPIA_ROUTE_OPTIONS"
+_MAINTENANCE = "UTOPIA_MAINTENANCE"
+_SWITCHES = ("UTOPIA_STICKY", "UTOPIA_COMPRESS", "UTOPIA_STRICT_HEADERS")
+_OURS = (ROUTES, _OPTIONS, _MAINTENANCE, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2", *_SWITCHES)
 KNOWN = frozenset(
     {
-        *(ROUTES, _OPTIONS, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
+        *_OURS,
         *("GROUP", "ENABLED", "VHOST", "PATH", "MODE", "PORT", "BIND_ADDR", "BALANCE", "STICKY", "REDIRECT_TO_HTTPS"),
         *("USE_HSTS", "BACKEND_NETWORK_ALLOWED_ACL"),
         *("HTTP_BACKEND_PROXYPASS_PATH", "HTTP_BACKEND_REVPROXY_PATH", "HTTP_BACKEND_REDIR"),
@@ -31,7 +36,7 @@ KNOWN = frozenset(
 )
 HTTP_ONLY = frozenset(
     {
-        *(ROUTES, _OPTIONS, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2"),
+        *_OURS,
         *("VHOST", "PATH", "STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS"),
         *("HTTP_BACKEND_PROXYPASS_PATH", "HTTP_BACKEND_REVPROXY_PATH", "HTTP_BACKEND_REDIR"),
     }
@@ -132,7 +137,7 @@ def read(app: App, groups: Collection[str]) -> Labels:
                 refused, understood = True, False
                 held.append(own)
             else:
-                ports.append(_with_internal_name(port, app))
+                ports.append(_with_names(port, app))
         if own or index == 0:
             default = default and meant and not refused
         restricted = found.keys() & {"GROUP", "BACKEND_NETWORK_ALLOWED_ACL"}
@@ -144,10 +149,13 @@ def read(app: App, groups: Collection[str]) -> Labels:
     return Labels(ports, problems, closed, default, _sites(held))
 
 
-def _with_internal_name(port: Port, app: App) -> Port:
+def _with_names(port: Port, app: App) -> Port:
+    """Add what follows from the id. Applications that share a host name need cookies of their own."""
     name = ".".join(reversed(app.id.strip("/").split("/")))
-    is_spared = port.routes is not None and port.shape.https_only and HOST.fullmatch(name)
-    return replace(port, shape=replace(port.shape, internal=name)) if is_spared else port
+    is_spared = port.routes is not None and (port.shape.https_only or port.shape.maintenance) and HOST.fullmatch(name)
+    cookie = port.shape.cookie and f"{port.shape.cookie}_{hashlib.sha256(app.id.encode()).hexdigest()[:8]}"
+    options = {key: replace(way, shape=replace(way.shape, cookie=cookie)) for key, way in port.options.items()}
+    return replace(port, shape=replace(port.shape, cookie=cookie, internal=name if is_spared else ""), options=options)
 
 
 def _too_much() -> Labels:
@@ -311,7 +319,19 @@ def _shape(prefix: str, found: Mapping[str, str], mode: str, wrong: list[str]) -
         found.get(name, "false").lower() in TRUE for name in ("STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS", "UTOPIA_HTTP2")
     )
     shape = Shape("http", balance or "leastconn", sticky, https_only, hsts, networks, strip.rstrip("/"), root, location)
+    by_visitor, compress, strict = (found.get(name, "false").lower() in TRUE for name in _SWITCHES)
+    shape = replace(shape, sticky=True, cookie="UTOPIA_SERVER") if by_visitor else shape
+    if _MAINTENANCE in found and not _is_page(found[_MAINTENANCE]):
+        wrong.append(f"{prefix}{_MAINTENANCE} is not a text of at most {_maintenance.MOST_BYTES} bytes in base64")
+    shape = replace(shape, compress=compress, strict_headers=strict, maintenance=found.get(_MAINTENANCE, ""))
     return replace(shape, timeout=timeout or 0, http2=http2)
+
+
+def _is_page(text: str) -> bool:
+    try:
+        return bool(_maintenance.checked(base64.b64decode(text, validate=True)))
+    except ValueError:
+        return False
 
 
 def _is_network(text: str) -> bool:

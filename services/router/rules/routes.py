@@ -224,7 +224,8 @@ class _Builder:
         """Give the canary a backend with the same settings as one of its parent."""
         new, parent, servers = f"{old}-canary", canary.parent.id, self._servers(canary.app, claim.index)
         self._backends[new] = Backend(new, canary.app.id, claim.shape, servers)
-        self._splits[old] = Split(parent, old, new, counts.table(parent, canary.release))
+        visitors = canary.percent if claim.shape.cookie else 0
+        self._splits[old] = Split(parent, old, new, counts.table(parent, canary.release), visitors)
         self._shares[parent] = max(self._shares.get(parent, 0), canary.share(len(servers)))
         for app in (parent, canary.app.id):
             self.names.setdefault(app, [])

@@ -44,7 +44,7 @@ def test_what_a_shape_asks_for():
     shape = Shape(balance="source", sticky=True, https_only=True)
     found = lines(renderer(certificates_dir="/c", https_port=8443).config(made(shape=shape, certificates="x")))
     assert "hash-type consistent" in found
-    assert "server s1 10.0.0.1:31000 cookie s1" in found
+    assert "use-server %[var(txn.slot)] if { var(txn.slot) -m found }" in found
     assert "bind *:8443 ssl crt-list /etc/haproxy/maps/certificates-x.list alpn h2,http/1.1" in found
     assert any(line.startswith("http-request redirect location https://%[var(txn.host)]:8443") for line in found)
     plain = renderer(certificates_dir="/c").config(made(shape=shape))

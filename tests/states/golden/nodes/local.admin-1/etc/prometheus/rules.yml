@@ -302,7 +302,8 @@ groups:
       summary: "{{ printf \"%.3g\" $value }} of the requests at {{ $labels.node }} end in 5xx"
       runbook: "GET /haproxy_stats on the edge names the backend; bootstrap status --env local"
     expr: >-
-      sum by (node) (rate(haproxy_frontend_http_responses_total{code="5xx"}[5m])) / sum by (node) (rate(haproxy_frontend_http_requests_total[5m])) > 0.05
+      sum by (node) (rate(haproxy_frontend_http_responses_total{code="5xx"}[5m]) or -rate(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[5m]))
+      / sum by (node) (rate(haproxy_frontend_http_requests_total[5m])) > 0.05
 - name: logs
   rules:
   - alert: ElasticsearchRed
