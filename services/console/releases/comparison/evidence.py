@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from statistics import fmean
 from typing import Any
 
 from services.common import canary_counts
 from services.common.canary_counts import Counts
-from services.console.releases.comparison import bets
+from services.console.releases.comparison import _visitors, bets
 
 FAILURES, TIMES = "failures", "times"
 _BLOCK_REQUESTS, _BLOCK_SECONDS = 20, 3.0  # at least, on each side
@@ -17,6 +17,7 @@ _WARM_UP_SECONDS = 20.0
 _CERTAIN = 1000.0  # a fair bet ever multiplies its capital by this in at most 1 of 1000 cases
 _LEAST_FAILURES = 10  # one broken connection can fail several requests
 _RECENT_BLOCKS = 8
+_SLOW_SECONDS = 40.0  # as long as 14 blocks: one pause of an instance delays many visitors
 
 
 @dataclass
@@ -36,6 +37,13 @@ class Evidence:
     failure_capital: list[float] = field(default_factory=lambda: [0.0] * len(bets.RATIOS))
     time_capital: list[float] = field(default_factory=lambda: [0.0, 0.0])
     worse: str = ""  # FAILURES or TIMES
+    cold: Counts = field(default_factory=Counts)  # with groups of visitors: `total` at the end of the warm-up
+    slow_at: float = 0.0  # since when these groups are certainly slower
+
+    @property
+    def warm(self) -> Counts:
+        """Return the counts after the warm-up, if there are groups of visitors."""
+        return Counts(self.total.old - self.cold.old, self.total.new - self.cold.new)
 
     def with_open_block(self) -> list[float]:
         """Return the capital of the bets on failures, as if the block ended now."""
@@ -47,7 +55,7 @@ class Evidence:
 
 def read(document: Mapping[str, Any]) -> Evidence:
     """Return the evidence that `add` has returned, or none for {}."""
-    counts = {name: canary_counts.read(document[name]) for name in ("total", "block") if name in document}
+    counts = {name: canary_counts.read(document[name]) for name in ("total", "block", "cold") if name in document}
     fields: dict[str, Any] = {**document, **counts}
     return Evidence(**fields)
 
@@ -70,11 +78,32 @@ def add(document: Mapping[str, Any], readings: Mapping[str, Counts | str], now: 
     is_full = min(known.block.old.requests, known.block.new.requests) >= _BLOCK_REQUESTS
     if is_full and now - known.block_at >= _BLOCK_SECONDS:
         _end_block(known, now)
-    if known.total.new.failed >= _LEAST_FAILURES and fmean(known.with_open_block()) >= _CERTAIN:
+    if known.total.new.groups:
+        _judge_visitors(known, now)
+    elif known.total.new.failed >= _LEAST_FAILURES and fmean(known.with_open_block()) >= _CERTAIN:
         known.worse = FAILURES
     elif max(known.time_capital) >= _CERTAIN:
         known.worse = TIMES
-    return vars(known) | {"total": known.total.document(), "block": known.block.document()}
+    stored = {name: value.document() if isinstance(value, Counts) else value for name, value in vars(known).items()}
+    if not known.total.new.groups:  # a console of 0.4.0 can then continue
+        del stored["cold"], stored["slow_at"]
+    return stored
+
+
+def _judge_visitors(known: Evidence, now: float) -> None:
+    """Stop the canary only for what many visitors see. The bets on single requests take each for a new draw."""
+    known.failure_capital = [0.0] * len(bets.RATIOS)
+    known.time_capital = [min(capital, 2 * _CERTAIN) for capital in known.time_capital]
+    known.block = replace(known.block, old=replace(known.block.old, groups=()), new=replace(known.block.new, groups=()))
+    if now - known.began_at < _WARM_UP_SECONDS:
+        known.cold = known.total
+    known.slow_at = (known.slow_at or now) if _visitors.on_times(known.warm) >= _CERTAIN else 0.0
+    if known.total.new.failed >= _LEAST_FAILURES and _visitors.on_failures(known.total) >= _CERTAIN:
+        known.worse = FAILURES
+    elif (known.slow_at and now - known.slow_at >= _SLOW_SECONDS) or (
+        max(known.time_capital) >= _CERTAIN and _visitors.on_times(known.warm, _visitors.SOME_TOLERANCE) >= _CERTAIN
+    ):
+        known.worse = TIMES
 
 
 def _end_block(known: Evidence, now: float) -> None:

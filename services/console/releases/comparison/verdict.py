@@ -9,10 +9,11 @@ from statistics import fmean
 from typing import Any
 
 from services.common.canary_counts import Side
-from services.console.releases.comparison import bets, evidence
+from services.console.releases.comparison import _visitors, bets, evidence
 
 WORSE, SAME, TOO_FEW = "worse", "same", "too few"
 _LEAST_REQUESTS = 100  # on each side
+_LEAST_VISITORS = 30  # groups of them, on each side
 _LEAST_BLOCKS = 4
 _UNSEEN_FAILURES = 0.05  # a pass rules out that this share of the requests fails, beyond the tolerance
 _SUSPICIOUS = 10.0  # capital of the bets on failures
@@ -69,14 +70,39 @@ def _doubt(known: evidence.Evidence, failures: str, times: str) -> str:
         return f"too few requests: {counted}; each needs at least {_LEAST_REQUESTS}"
     if known.asked_at - known.heard_at > _STALE_SECONDS:
         return f"too few recent requests: no edge has reported for {known.asked_at - known.heard_at:.0f} s"
+    return (_doubt_of_visitors if new.groups else _doubt_of_requests)(known, failures, times)
+
+
+def _doubt_of_requests(known: evidence.Evidence, failures: str, times: str) -> str:
+    old, new = known.total.old, known.total.new
     tolerated = bets.TOLERANCE * old.failed / old.answered + _UNSEEN_FAILURES
     if _most_failures(new) > tolerated or fmean(known.with_open_block()) >= _SUSPICIOUS:
         return f"too few requests to say whether the canary fails more often: {failures}"
     if known.timed_blocks < _LEAST_BLOCKS:
         return f"too few requests after the warm-up to compare response times: {times}"
-    if any(fmean(scores) >= 0 for scores in zip(*known.scores, strict=True)):
+    if _has_slow_requests(known):
         return f"too few requests to say whether the canary is slower: {times}"
     return ""
+
+
+def _doubt_of_visitors(known: evidence.Evidence, failures: str, times: str) -> str:
+    warm = known.warm
+    old, new = _visitors.active(warm.old.groups), _visitors.active(warm.new.groups)
+    if min(old, new) < _LEAST_VISITORS:
+        counted = f"after the warm-up, the canary has served at least {new}, and the old release {old}"
+        return f"too few visitors for `edge.sticky`: {counted}; each needs {_LEAST_VISITORS}; {failures}"
+    if _visitors.further_failures(known.total) > _UNSEEN_FAILURES or _visitors.on_failures(known.total) >= _SUSPICIOUS:
+        return f"too few visitors to say whether the canary fails more often: {failures}"
+    if known.timed_blocks < _LEAST_BLOCKS:
+        return f"too few requests after the warm-up to compare response times: {times}"
+    is_suspect = _has_slow_requests(known) and _visitors.on_times(warm, _visitors.SOME_TOLERANCE) >= _SUSPICIOUS
+    if is_suspect or known.slow_at or _visitors.is_slower(warm):
+        return f"too few visitors to say whether the canary is slower: {times}"
+    return ""
+
+
+def _has_slow_requests(known: evidence.Evidence) -> bool:
+    return any(fmean(scores) >= 0 for scores in zip(*known.scores, strict=True))
 
 
 def _most_failures(side: Side) -> float:
