@@ -10,28 +10,33 @@ from services.backup.repository import _states
 from services.backup.repository._batches import Batches
 from services.backup.repository._chains import chains
 from services.backup.repository._states import State
-from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import DamagedError
 from services.backup.repository.manifest import Manifest
 
 
 @dataclass(frozen=True, slots=True)
 class Saved:
-    """`own`: in the backup, unless it was created later. `newer`: what `--newest` loads. `last`: of any version."""
+    """`own`: in the backup, unless it was created later. `newer`: what `--newest` loads. `last`: of any version.
+
+    `unreadable`: the backups that may have a still newer state.
+    """
 
     app: str
     own: State | None
     newer: State | None
     last: State
+    unreadable: tuple[str, ...] = ()
 
 
 def saved(catalogue: Catalogue, chosen: Manifest) -> list[Saved]:
     """Return the databases that were saved with this backup, or after it. Raise BackupError."""
     own = {each.key: each for each in chosen.of("data")}
     since = min((each.backup for each in own.values()), default=chosen.name)
+    skipped: list[Entry] = []
     streams = {
         app: every
-        for app, every in sorted(_states.streams(catalogue, chosen.lineage, since).items())
+        for app, every in sorted(_states.streams(catalogue, chosen.lineage, since, skipped).items())
         if any(each.facts.get("database") and (app in own or each.backup > chosen.name) for each in every)
     }
     if not streams:
@@ -39,7 +44,13 @@ def saved(catalogue: Catalogue, chosen: Manifest) -> list[Saved]:
     batches = Batches(catalogue, chosen.lineage)
     newer = _states.newest(catalogue, chosen, batches)
     return [
-        Saved(app, _states.latest([], [own[app]] if app in own else []), newer.get(app), last)
+        Saved(
+            app,
+            _states.latest([], [own[app]] if app in own else []),
+            newer.get(app),
+            last,
+            tuple(_states.hiding(skipped, app, last)),
+        )
         for app, every in streams.items()
         if (last := _states.latest(chains(batches.of.get(app, ()), every), every))
     ]

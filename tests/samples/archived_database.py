@@ -12,6 +12,8 @@ from utopia_mesos import data_stream
 from services.backup import store
 from services.backup.parts import Source
 from services.backup.repository import _batches
+from services.backup.repository.catalogue import MANIFEST, Entry
+from services.backup.repository.manifest import APPLICATION, name_at
 from services.backup.repository.restic import Restic
 
 
@@ -33,3 +35,11 @@ def store_wal(settings, app, start, end):
         file.write(_batches.HEADER + f"{json.dumps(mark)}\n{json.dumps(segment)}\nWAL".encode())
         _batches.store(Restic(settings.access), settings.lineage, batch, file)
     store.note_change(settings)
+
+
+def store_unreadable(settings, app, second):
+    """Store a backup whose manifest is damaged, and return its name."""
+    entry = Entry("", MANIFEST, name_at(second), APPLICATION, settings.environment, settings.lineage, app)
+    Restic(settings.access).store_whole(b"no manifest", entry.tags(), second)
+    store.note_change(settings)
+    return entry.name

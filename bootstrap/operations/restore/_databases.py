@@ -38,6 +38,16 @@ def left_out(saved: Saved, env: str, *, newest: bool) -> str:
     )
 
 
+def doubt(saved: Saved) -> str:
+    """Return the warning about later backups that cannot be read, or an empty text."""
+    if not saved.unreadable:
+        return ""
+    return (
+        f"database {saved.app} may have a newer state in {', '.join(saved.unreadable)}, which cannot be read. "
+        "Look for an intact copy of the destination first"
+    )
+
+
 def _loaded(saved: Saved, *, newest: bool) -> State | None:
     return saved.newer if newest and saved.newer else saved.own
 

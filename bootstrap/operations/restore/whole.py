@@ -44,6 +44,7 @@ class Whole(Proposal):
         placed = [each for app, each in databases.items() if app not in hosts or hosts[app] in agents]
         self.effects += [_databases.taken(each, newest=newest) for each in placed]
         self.newer = [line for each in placed if (line := _databases.left_out(each, request.env, newest=newest))]
+        self.newer += filter(None, map(_databases.doubt, databases.values()))
         self.newer += [
             f"{app} has a newer backup of its own, which this restore leaves out. "
             f"To load it afterwards: utopia data restore {name} -a {app} -e {request.env}"

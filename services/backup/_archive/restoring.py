@@ -13,7 +13,7 @@ from services.backup.parts import Say, Stored
 from services.backup.repository import _chains, _states
 from services.backup.repository._batches import Batches
 from services.backup.repository._states import State
-from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import DamagedError, NoSuchBackupError
 from services.backup.repository.manifest import PLATFORM, Manifest
 from services.backup.settings import Settings
@@ -26,8 +26,9 @@ def is_virtual(name: str) -> bool:
 
 def choose(settings: Settings, app: str, second: int | None) -> Json:
     """Return {"backup"} for a time or for the newest state, or else {"error", "periods"}."""
+    skipped: list[Entry] = []
     with places.reading(settings) as (catalogue, batches):
-        saved = _states.streams(catalogue, settings.lineage).get(app, [])
+        saved = _states.streams(catalogue, settings.lineage, skipped=skipped).get(app, [])
     chains = _chains.chains(batches.of.get(app, ()), saved)
     state = _states.latest(chains, saved) if second is None else _states.at(chains, second)
     if state is None:
@@ -36,6 +37,8 @@ def choose(settings: Settings, app: str, second: int | None) -> Json:
     base, kinds = state.base, {each.name: each.kind for each in catalogue.entries(lineage=settings.lineage)}
     entry = {"name": state.name, "at": state.at, "by": "", "bytes": state.bytes}
     entry |= {key: base.facts[key] for key in ("host", "command", "changed", "paths", "database") if key in base.facts}
+    if second is None and (unreadable := _states.hiding(skipped, app, state)):
+        entry["unreadable"] = unreadable
     if state.batches:
         return {"backup": {**entry, "kind": "archive", "sha256": "", "base": base.backup}}
     return {"backup": {**entry, "kind": kinds.get(base.backup, PLATFORM), "sha256": base.sha256}}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import calendar
-import contextlib
 import math
 import time
 from collections.abc import Iterator, Sequence
@@ -11,7 +10,7 @@ from dataclasses import dataclass
 
 from services.backup.repository._batches import Batch, Batches
 from services.backup.repository._chains import Chain, chains, end_of
-from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import DamagedError, NewerFormatError
 from services.backup.repository.manifest import Manifest, Stream, name_at
 
@@ -40,22 +39,34 @@ def time_of(name: str) -> int:
     return calendar.timegm(time.strptime(name, "%Y%m%d-%H%M%S"))
 
 
-def manifests(catalogue: Catalogue, lineage: str, since: str = "") -> Iterator[Manifest]:
-    """Yield the readable backups from the name `since` on. The list of backups reports the others."""
+def manifests(
+    catalogue: Catalogue, lineage: str, since: str = "", skipped: list[Entry] | None = None
+) -> Iterator[Manifest]:
+    """Yield the readable backups from the name `since` on, and add the others to `skipped`."""
     for entry in catalogue.entries(lineage=lineage):
         if entry.name >= since:
-            with contextlib.suppress(DamagedError, NewerFormatError):
+            try:
                 yield catalogue.manifest(entry)
+            except (DamagedError, NewerFormatError):
+                if skipped is not None:
+                    skipped.append(entry)
 
 
-def streams(catalogue: Catalogue, lineage: str, since: str = "") -> dict[str, list[Stream]]:
-    """Return the saved folders of each application."""
+def streams(
+    catalogue: Catalogue, lineage: str, since: str = "", skipped: list[Entry] | None = None
+) -> dict[str, list[Stream]]:
+    """Return the saved folders of each application. Add the unreadable backups to `skipped`."""
     found: dict[str, list[Stream]] = {}
-    every = {one.snapshot: one for each in manifests(catalogue, lineage, since) for one in each.of("data")}
+    every = {one.snapshot: one for each in manifests(catalogue, lineage, since, skipped) for one in each.of("data")}
     for snapshot, stream in every.items():
         if snapshot in catalogue.tags:
             found.setdefault(stream.key, []).append(stream)
     return found
+
+
+def hiding(skipped: Sequence[Entry], app: str, state: State) -> list[str]:
+    """Return the names of those unreadable backups that may have a newer state of TEAM/NAME."""
+    return [each.name for each in skipped if each.application in ("", app) and time_of(each.name) > state.at]
 
 
 def at(found: Sequence[Chain], second: int) -> State | None:

@@ -52,6 +52,8 @@ async def chosen(console: Console, app: str, reader: Application, request: Reque
             f"utopia database restore {app} --backup {entry['base']}    needs no archive",
         )
     warnings = [*origin.warnings, *_conversion(database, reader.image, entry, strict=bool(request.at or request.of))]
+    if names := ", ".join(entry.get("unreadable", ())):
+        warnings.append(f"a newer state may be in {names}, which cannot be read; first ask an operator to verify it")
     if not (request.at or request.backup):
         warnings += await _newer(console, app, entry["at"])
     return replace(origin, warnings=tuple(warnings))

@@ -172,6 +172,12 @@ def test_without_an_archive_status_counts_from_the_last_backup(redis, utopia):
     assert "Redis 7.0 has only backups" in redis.restore("--at '1s ago' --yes", Exit.INVALID)
 
 
+def test_latest_names_a_later_backup_that_cannot_be_read(lab, redis):
+    assert "cannot be read" not in redis.restore("--at latest --plan")
+    damaged = archived_database.store_unreadable(lab.platform.settings, redis.app, int(time.time()) + 5)
+    assert f"a newer state may be in {damaged}, which cannot be read" in redis.restore("--at latest --plan")
+
+
 def test_postgres_returns_to_a_second(lab, utopia, app):
     def at(seconds):
         return f"--at {_times.word(now + seconds)}"

@@ -155,6 +155,11 @@ def test_the_plan_names_the_state_of_each_database_and_the_way_to_a_newer_one(la
         assert about("homeless", lines).endswith("utopia database restore shop/homeless --at latest --to HOST")
     assert "cannot be used with" in laptop.restore("--newest", "--part", "admin", status=ExitStatus.USAGE)["what"]
 
+    archived_database.store_unreadable(settings, "shop/orders", now + 90)  # the archive reaches further
+    damaged = archived_database.store_unreadable(settings, "shop/idle", now + 95)
+    [doubt] = [each for each in laptop.restore("--plan", "--newest")["effects"] if "cannot be read" in each]
+    assert doubt.startswith(f"database shop/idle may have a newer state in {damaged},")
+
     batch = _batches.Batch("shop/orders", now * 1000, 3, 3, now + 200, "tail")
     with (tmp_path / "wal").open("w+b") as file:
         file.write(b"no WAL")
