@@ -79,7 +79,7 @@ def of_node(cluster: Cluster, node: Node, secrets: Iterable[str]) -> dict[str, A
 
 
 def of_server(cluster: Cluster, node: Node, exporters: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """Return Prometheus's targets on `node`: job -> path and targets, and the expected number per role."""
+    """Return Prometheus's targets on `node`: job -> path and targets, the number per role, and who logs."""
     if SERVER_ROLE not in node.roles:
         return {}
     own = {each.name: settings for each in cluster.with_role(EXPORTER_ROLE) if (settings := exporters[each.name])}
@@ -97,6 +97,7 @@ def of_server(cluster: Cluster, node: Node, exporters: Mapping[str, Mapping[str,
             for job, (path, nodes) in jobs.items()
         },
         "wanted": {role: len(having) for role in cluster.roles if (having := cluster.with_role(role))},
+        "logging": [each.name for each in cluster.with_role(_LOGS_ROLE)],
     }
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from services.scheduler import clock
 from services.scheduler.deployments.manager import DeploymentManager
 from services.scheduler.instances.instance import Condition
 from services.scheduler.launching.engine import Engine
@@ -55,6 +56,10 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
         "utopia_app_crashes_total", lambda: {app: engine.failures.crashes[app] for app in root.group.all_apps()}
     )
     metrics.gauge("utopia.instances.newer.gauge", lambda: len(engine.registry.newer()))
+    metrics.gauge(
+        "utopia.deployments.oldest-seconds.gauge",
+        lambda: max([0.0, *(clock.since(each.plan.version) for each in deployments.all()[:1])]),
+    )
     metrics.gauge("utopia.drains.hosts.gauge", lambda: len(engine.drains.all()))
     metrics.gauge(
         "utopia.drains.instances.gauge",

@@ -210,8 +210,11 @@ CASES: dict[str, tuple[Series, Series]] = {
     "LogsWait": ({"utopia_log_lines_waiting": "20000x120"}, {"utopia_log_lines_waiting": "200x120"}),
     "LogsFull": ({"utopia_log_buffer_full_share": "1x120"}, {"utopia_log_buffer_full_share": "0.9x120"}),
     "NoCanary": (
-        {'utopia_log_canary_found_seconds{source="s"}': "60x120"},
-        {'utopia_log_canary_found_seconds{source="s"}': "0+60x120"},
+        {'utopia_log_canary_found_seconds{source="agent-2"}': "60x120"},
+        {
+            'utopia_log_canary_found_seconds{source="agent-2"}': "0+60x120",
+            'utopia_log_canary_found_seconds{source="agent-22"}': "60x120",  # a removed node
+        },
     ),
     "BackupOld": gauge("utopia_backup_old"),
     "BackupFailed": gauge("utopia_backup_failed"),
@@ -252,6 +255,21 @@ MORE: list[tuple[str, Series, Series]] = [
         "JobFailed",  # it ends when the job is removed
         {FAILING.format("a"): "1x86 stale", FAILING.format("b"): "_x88 1x9", "utopia_runs_active_gauge": "0x120"},
         {FAILING.format("a"): "1x88 stale", "utopia_runs_active_gauge": "0x120"},
+    ),
+    (
+        "DeploymentStuck",  # short deployments overlap
+        {"marathon_deployments_active_gauge": "1x120", "utopia_deployments_oldest_seconds_gauge": growing(60)},
+        {"marathon_deployments_active_gauge": "2x120", "utopia_deployments_oldest_seconds_gauge": "90x120"},
+    ),
+    (
+        "DeploymentStuck",  # the same with the original Marathon
+        {"marathon_deployments_active_gauge": "1x120", "marathon_deployments_counter": "0+1x50 50x70"},
+        {"marathon_deployments_active_gauge": "2x120", "marathon_deployments_counter": growing(1)},
+    ),
+    (
+        "DeploymentStuck",  # a young cluster
+        {"marathon_deployments_active_gauge": "_x55 1x65"},
+        {"marathon_deployments_active_gauge": "_x78 1x42"},
     ),
     ("LogsWait", {"utopia_log_buffer_full_share": "0.6x120"}, {"utopia_log_buffer_full_share": "0.4x120"}),
 ]

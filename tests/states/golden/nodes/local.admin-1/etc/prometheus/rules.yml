@@ -221,10 +221,12 @@ groups:
     for: 10s
     labels: {severity: warning}
     annotations:
-      summary: "deployments that have run for over half an hour: {{ printf \"%.3g\" $value }}"
+      summary: "a deployment has run for over half an hour"
       runbook: "GET /v2/deployments and /v2/queue show the reason; DELETE /v2/deployments/<id> rolls back"
     expr: >-
-      max(marathon_deployments_active_gauge) > 0
+      max(utopia_deployments_oldest_seconds_gauge) > 1800
+      or (max(marathon_deployments_active_gauge > 0 and marathon_deployments_active_gauge offset 30m > 0)
+      unless on () (utopia_deployments_oldest_seconds_gauge or changes(marathon_deployments_counter[31m]) > 0))
   - alert: ApplicationRestarts
     for: 10s
     labels: {severity: warning}
@@ -417,4 +419,4 @@ groups:
       summary: "the newest test line of {{ $labels.source }} is {{ printf \"%.3g\" $value }} s old"
       runbook: "lines from there do not reach the log index: bootstrap ssh --env local {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
     expr: >-
-      time() - max by (source) (utopia_log_canary_found_seconds) > 600
+      time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600

@@ -218,13 +218,15 @@ groups:
     expr: >-
       max(utopia_store_lost_gauge) == 1
   - alert: DeploymentStuck
-    for: 30m
+    for: 1m
     labels: {severity: warning}
     annotations:
-      summary: "deployments that have run for over half an hour: {{ printf \"%.3g\" $value }}"
+      summary: "a deployment has run for over half an hour"
       runbook: "GET /v2/deployments and /v2/queue show the reason; DELETE /v2/deployments/<id> rolls back"
     expr: >-
-      max(marathon_deployments_active_gauge) > 0
+      max(utopia_deployments_oldest_seconds_gauge) > 1800
+      or (max(marathon_deployments_active_gauge > 0 and marathon_deployments_active_gauge offset 30m > 0)
+      unless on () (utopia_deployments_oldest_seconds_gauge or changes(marathon_deployments_counter[31m]) > 0))
   - alert: ApplicationRestarts
     for: 0s
     labels: {severity: warning}
@@ -417,7 +419,7 @@ groups:
       summary: "the newest test line of {{ $labels.source }} is {{ printf \"%.3g\" $value }} s old"
       runbook: "lines from there do not reach the log index: bootstrap ssh --env prod {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
     expr: >-
-      time() - max by (source) (utopia_log_canary_found_seconds) > 600
+      time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-01|agent-02|agent-03|agent-04|agent-05|agent-06|agent-07|agent-08|agent-09|agent-10|agent-11|agent-12|agent-13|agent-14|agent-15|agent-16|agent-17|agent-18|agent-19|agent-20|agent-21|agent-22|agent-23|agent-24|edge-1|edge-2"}) > 600
 - name: backup
   rules:
   - alert: BackupNotConfigured
