@@ -1,8 +1,9 @@
-"""Report on the packet filter of this node."""
+"""Report on the packet filter of this node, and note whether it is new."""
 
 from pathlib import Path
 
 CONTROL = "/usr/lib/utopia/firewall"
+AT_BOOT = Path("/etc/systemd/system/multi-user.target.wants/utopia-firewall.service")
 
 
 def in_force(name):
@@ -17,6 +18,21 @@ def in_force(name):
         "comment": comment,
         "changes": {},
     }
+
+
+def noted_if_new(name: str) -> dict[str, object]:
+    """Create the file `name` on a node that has no filter yet. Its first rules then wait for their confirmation.
+
+    Without that file, missing rules count as lost, and the ports are shut.
+    """
+    note, answer = Path(name), {"name": name, "result": True, "comment": "needs no note", "changes": {}}
+    if note.exists() or note.with_name("kept.nft").exists() or AT_BOOT.is_symlink():
+        return answer
+    if __opts__["test"]:
+        return answer | {"result": None, "comment": "would be created"}
+    note.parent.mkdir(parents=True, exist_ok=True)
+    note.touch()
+    return answer | {"comment": "created", "changes": {name: "created"}}
 
 
 def _status(command):

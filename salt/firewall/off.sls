@@ -6,6 +6,8 @@ stop filtering packets:
 forget the rules of the packet filter:
   file.absent:
     - names:
+      - /etc/systemd/system/sysinit.target.wants/utopia-firewall-shut.service
+      - /etc/systemd/system/utopia-firewall-shut.service
       - /etc/utopia/firewall.nft
       - /etc/systemd/system/utopia-firewall.service
       - /usr/lib/utopia/firewall

@@ -145,12 +145,14 @@ class Network:
         if not home.exists():
             (home / "bin").mkdir(parents=True)
             source = (paths.SALT / "firewall/files/firewall").read_text()
-            for path in ("/etc/utopia", "/var/lib/utopia", "/run/utopia"):
+            for path in ("/etc/utopia", "/var/lib/utopia", "/run/utopia", "/etc/ssh"):
                 source = source.replace(f"={path}", f"={home}{path}")
                 (home / path.lstrip("/")).mkdir(parents=True)
             for name, text in {"firewall": source, "systemd-run": SYSTEMD_RUN, "systemctl": SYSTEMCTL}.items():
                 (home / "bin" / name).write_text(text)
                 (home / "bin" / name).chmod(0o755)
+            self.file(host, "/var/lib/utopia/firewall").mkdir()
+            self.file(host, "/var/lib/utopia/firewall/new").touch()
             self.write(host, of_node(GOLDEN / "nodes", GOLDEN_OF[host])["/etc/utopia/firewall.nft"])
         return self.run(host, f"{self._environment(host)}; {home}/bin/firewall {command}", check=check)
 
@@ -161,6 +163,10 @@ class Network:
     def _environment(self, host: str) -> str:
         home = self._folder / host
         return f"export TIMER={home}/timer PATH={home}/bin:$PATH"
+
+    def file(self, host: str, path: str) -> Path:
+        """Return where the node's program finds this file."""
+        return self._folder / host / path.lstrip("/")
 
     def written(self, host: str) -> str:
         return (self._folder / host / "etc/utopia/firewall.nft").read_text()

@@ -16,7 +16,7 @@ TABLE = re.compile(
     r"(<!-- made by tests/states/test_sandboxes.py [^\n]*systemd (\d+):[^\n]*-->\n)(.*?)(<!-- end -->)", re.DOTALL
 )
 WITHOUT = {"mesos-agent", "mesos-tasks", "utopia-hosts", "utopia-firewall", "container-names", "bamboo-reload"}
-WITHOUT |= {"utopia-hosts-late"}
+WITHOUT |= {"utopia-hosts-late", "utopia-firewall-shut"}
 
 
 def units() -> dict[str, Path]:

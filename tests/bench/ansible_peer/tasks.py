@@ -30,6 +30,7 @@ SPARED = {
     *("originals.kept", "engine.shared", "engine.connected"),  # keep an owner's files, repair a network
     *("restart.marked", "restart.joined", "restart.pending", "restart.performed", "restart.done", "restart.reloaded"),
     "units.reread",  # `systemctl enable` does it
+    "packet_filter.noted_if_new",  # the playbook does not try its rules first
 }
 _PROBES = yaml.safe_load(Path(__file__).with_name("probes.yaml").read_text())
 _CONDITIONS = {"onlyif", "unless", "creates", "onfail", "prereq"}
