@@ -55,6 +55,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--no-pull", action="store_true", help="inspect only those Compose images that this machine has"
     )
+    parser.add_argument("--no-trial", action="store_true", help="start nothing, and write only what the files show")
 
 
 def _variable(text: str) -> tuple[str, str] | Path:
@@ -76,7 +77,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.screen import layout
 
     newer = {"team": "", "compose": [], "profile": [], "no_compose": False, "no_pull": False}  # than 0.3.0's callers
-    args = argparse.Namespace(**newer | {"project": "", "keep_names": False} | vars(args))
+    args = argparse.Namespace(**newer | {"project": "", "keep_names": False, "no_trial": False} | vars(args))
     args.env_files = [str(each) for each in args.config if isinstance(each, Path)]
     args.config = [each for each in args.config if not isinstance(each, Path)]
     if args.source and args.env_files:

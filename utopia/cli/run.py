@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import signal
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -34,7 +32,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Show the log until Ctrl-C."""
     from utopia.cli import _context, _image
-    from utopia.machine import docker, local, secrets
+    from utopia.machine import _signals, docker, local, secrets
 
     saved = _context.environment(args)
     app = _context.checked(args, screen, _context.text(args), saved.name)
@@ -51,7 +49,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         screen.line(f"  {path} is kept between runs; to empty it: {docker.command_name()} volume rm {volume}")
     if app.disk:
         screen.line("  `disk` is a limit only on the platform")
-    with _hangup_interrupts(), _started(screen, app, saved, image, values=values, original=original) as running:
+    with _signals.hangup_interrupts(), _started(screen, app, saved, image, values=values, original=original) as running:
         health, shown = "", 0
         try:
             health = local.wait_until_healthy(running, app, saved.domains, screen.warn)
@@ -81,24 +79,6 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
                 screen.line(f"Stopped after a shutdown of {seconds:.0f} s.")
             return Exit.OK
         raise local.ended(running, app)
-
-
-@contextmanager
-def _hangup_interrupts() -> Iterator[None]:
-    """Treat a closed terminal like Ctrl-C, so that no container stays. `nohup` keeps its effect."""
-    if sys.platform == "win32" or signal.getsignal(signal.SIGHUP) != signal.SIG_DFL:
-        yield
-    else:
-
-        def interrupt(number: int, _frame: object) -> None:
-            signal.signal(number, signal.SIG_IGN)  # both the shell and the kernel send it
-            raise KeyboardInterrupt
-
-        signal.signal(signal.SIGHUP, interrupt)
-        try:
-            yield
-        finally:
-            signal.signal(signal.SIGHUP, signal.SIG_DFL)
 
 
 @contextmanager

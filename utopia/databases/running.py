@@ -9,13 +9,13 @@ from dataclasses import replace
 from secrets import token_hex
 
 from utopia import definition
-from utopia.databases import _tags, building, server
+from utopia.databases import _images, server
 from utopia.databases.server import Server
 from utopia.definition import Application, databases
 from utopia.definition._database_options import by_server, lacking
 from utopia.definition.application import Database
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container, docker, images, local, secrets
+from utopia.machine import container, docker, local, secrets
 from utopia.machine.images import Registry
 from utopia.screen.output import Screen
 
@@ -38,7 +38,7 @@ def _pinned(screen: Screen, app: Application, wanted: Database, registry: Regist
     volume = local.volume(replace(app, name=wanted.name))
     found = docker.attempt(["volume", "inspect", "--format={{if .Labels}}{{.Labels.database}}{{end}}", volume])
     if found.returncode:
-        made = server.new(app, wanted, "" if wanted.version else _release(screen, registry))
+        made = server.new(app, wanted, "" if wanted.version else _images.release(screen, registry))
         label = f"--label=database={made.engine}:{made.version}"
         docker.run(["volume", "create", label, volume], what="the volume of the database cannot be created")
         return made
@@ -55,12 +55,6 @@ def _pinned(screen: Screen, app: Application, wanted: Database, registry: Regist
     return server.new(app, replace(wanted, version=version), "")
 
 
-def _release(screen: Screen, registry: Registry) -> str:
-    with screen.progress("Pulling the base image...") as show:
-        words = ["run", "--rm", _base(registry, show), "sh", "-c", ". /etc/os-release; echo $VERSION_CODENAME"]
-    return docker.run(words, what="the base image does not start").strip()
-
-
 @contextmanager
 def _one(screen: Screen, database: Server, registry: Registry) -> Iterator[None]:
     """Enter the block when the database is healthy."""
@@ -72,7 +66,7 @@ def _one(screen: Screen, database: Server, registry: Registry) -> Iterator[None]
         else:
             options = local.options(app, {databases.PASSWORD: _password(app.id)})
             options = replace(options, more=[*options.more, _NETWORK])
-            running = stack.enter_context(container.started(_image(screen, database, registry), options))
+            running = stack.enter_context(container.started(_images.of(screen, database, registry), options))
             stack.callback(running.stop, app.update.stop)
             remark = f"kept between runs; to empty it: {docker.command_name()} volume rm {volume}"
         local.wait_until_healthy(running, app)
@@ -105,34 +99,6 @@ def _watched(screen: Screen, running: container.Container, app: Application) -> 
     finally:
         waiting.terminate()
         watcher.join()
-
-
-def _base(registry: Registry, show: docker.Show) -> str:
-    try:
-        return building.base(registry, show)
-    except UtopiaError as error:
-        if not registry.address and error.status == Exit.INVALID:
-            error.cause = "without a login, a database is built from Debian's public image"
-            error.next_steps += ("utopia login URL    then the images come from the platform's registry",)
-        raise
-
-
-def _image(screen: Screen, database: Server, registry: Registry) -> str:
-    """Return this machine's image, else that of the environment, else a new one."""
-    name = building.local_name(database.engine, tag := _tags.of(database))
-    if not docker.attempt(["image", "inspect", name]).returncode:
-        return name
-    with screen.progress(f"Getting the image of {database.title}...") as show:
-        for team in (server.SHARED, database.team) if registry.address else ():
-            offered = f"{registry.address}/{server.repository(team, database.engine)}:{tag}"
-            try:
-                images.pull(offered, registry, show)
-            except UtopiaError:
-                show(f"{offered} is not available")
-            else:
-                docker.run(["tag", offered, name], what="the image gets no name")
-                return name
-        return building.build(database.engine, tag, _base(registry, show), show)
 
 
 def _password(app: str) -> bytes:

@@ -9,7 +9,7 @@ import socket
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -21,6 +21,7 @@ from utopia.machine import _image_settings, container_files, docker, probes
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
 _LOOPBACK = re.compile(r"(0{16}FFFF0000)?.{6}7F|0{24}01000000")  # 127.0.0.0/8, also as IPv6, and ::1
+_RESOLVER = "0B00007F"  # 127.0.0.11, where Docker itself listens in a network of its user
 _OF_CLIENT = re.compile(r"(DOCKER|CONTAINERS?|PODMAN|XDG|SSL|SSH)_.*|.*_PROXY|HOME|TMPDIR|GO[A-Z]+", re.IGNORECASE)
 _STAMPED = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)[.\d]*(Z|[+-]\d\d:\d\d) ?(.*)")
 
@@ -38,6 +39,7 @@ class Options:
     files: Mapping[str, bytes] = field(default_factory=dict, repr=False)  # by their path in the container
     access: Mapping[str, Access] = field(default_factory=dict)  # for some of the files
     owned: Sequence[str] = ()  # folders that the container's user gets
+    prepare: Callable[[str], None] | None = None  # gets the container's id before the start
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,6 +127,8 @@ def started(image: str, options: Options) -> Iterator[Container]:
     try:
         if options.files or options.owned:
             container_files.copy(container.id, options.files, options.access, options.owned)
+        if options.prepare:
+            options.prepare(container.id)
         docker.run(["start", container.id], what="the container cannot be started")
         yield container
     finally:
@@ -154,7 +158,7 @@ def ports_in(table: str) -> tuple[list[int], list[int]] | None:
     if "local_address" not in table:
         return None
     rows = [line.split() for line in table.splitlines() if re.match(r"\s*\d+:", line)]
-    sockets = [row[1].partition(":") for row in rows if row[3] == _LISTENS]
+    sockets = [row[1].partition(":") for row in rows if row[3] == _LISTENS and not row[1].startswith(_RESOLVER)]
     reachable = {int(port, 16) for address, _, port in sockets if not _LOOPBACK.fullmatch(address)}
     return sorted(reachable), sorted({int(port, 16) for _, _, port in sockets} - reachable)
 

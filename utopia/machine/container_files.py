@@ -35,6 +35,33 @@ def copy(container: str, files: Mapping[str, bytes], access: Mapping[str, Access
     docker.send(["cp", *as_written, "-", f"{container}:/"], buffer.getvalue(), what="a file cannot be copied")
 
 
+def copy_tree(container: str, source: Path, target: str) -> None:
+    """Copy a folder or file of this machine for the container's user. Links stay links. Raise UtopiaError, OSError."""
+    ids = _ids(container, "")
+
+    def owned(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
+        (entry.uid, entry.gid), entry.uname, entry.gname = ids, "", ""
+        return None if entry.isdev() else entry
+
+    with tempfile.TemporaryFile() as buffer:
+        with tarfile.open(fileobj=buffer, mode="w") as archive:
+            archive.add(source.resolve(), target.lstrip("/"), filter=owned)
+        buffer.seek(0)
+        words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-", f"{container}:/"]
+        docker.pipe(words, pieces=iter(lambda: buffer.read(1 << 20), b""), what=f"{source} cannot be copied")
+
+
+def missing(image: str, paths: Sequence[str]) -> list[str]:
+    """Return the paths that the image lacks. It is not started."""
+    if not paths:
+        return []
+    container = docker.run(["create", "--pull=never", image, "true"], what="the image cannot be read").strip()
+    try:
+        return [path for path in paths if not _exists(container, path)]
+    finally:
+        docker.attempt(["rm", "--volumes", container])
+
+
 def _add(archive: tarfile.TarFile, path: str, ids: tuple[int, int], mode: int, content: bytes | None = None) -> None:
     """Add a file, or a folder if there is no content."""
     entry = tarfile.TarInfo(path.lstrip("/"))

@@ -16,6 +16,7 @@ PORT = 8080  # in the variable PORT, which many applications read
 PATHS = ("/health", "/healthz", "/ping", "/health/", "/healthz/", "/")
 START_SECONDS = 30.0
 _SETTLE_SECONDS = 1.0  # after the first answer, for the memory
+_REJECTED = (400, 421)  # statuses for an unknown host name
 _SMALLEST = 64  # MiB
 _FOR_DATABASES = Application("", "").memory  # an empty one says little about its needs
 
@@ -164,10 +165,24 @@ def protocol(port: int, outside: int, host: str) -> Detected:
         if root.is_late:
             notes.append(f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `private`")
         return Detected(port, "", 0, 0, 0.0, tcp=TCP_PORTS[0] + port % 1000, notes=tuple(notes))
+    statuses = {path: answer.status for path, answer in answers.items()}
     # A redirect to HTTPS or to a login comes for paths that do not exist, too.
-    path = next((path for path, answer in answers.items() if 200 <= answer.status < 300), "/")
-    status = answers[path].status
-    if health_request.passes(status):
+    path = _failing(statuses, outside, host) or next((path for path in PATHS if 200 <= statuses[path] < 300), "/")
+    status = statuses[path]
+    rejects_all = all(each in _REJECTED for each in statuses.values())
+    if health_request.passes(status) or rejects_all or _is_error(status):  # a check of the port would hide a failure
         return Detected(port, path, status, 0, 0.0, notes=tuple(notes))
     notes.append(f"no usual health path works (/ returned {status}), so only the port is checked; add `health: PATH`")
     return Detected(port, "", 0, 0, 0.0, notes=tuple(notes))
+
+
+def _failing(statuses: Mapping[str, int], outside: int, host: str) -> str:
+    """Return the application's own health path, if it reports an error. A route for all paths is none."""
+    path = next((path for path in PATHS[:-1] if 200 <= statuses[path] < 300 or _is_error(statuses[path])), "")
+    is_failing = path and _is_error(statuses[path])
+    return path if is_failing and probes.request(outside, "/no-such-page", host).status != statuses[path] else ""
+
+
+def _is_error(status: int) -> bool:
+    """501 only means that the server has no GET."""
+    return status >= 500 and status != 501

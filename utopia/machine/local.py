@@ -2,28 +2,18 @@
 
 from __future__ import annotations
 
-import base64
 import subprocess
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from utopia.definition import (
-    Application,
-    Health,
-    container_setup,
-    databases,
-    health_request,
-    labels,
-    marathon,
-    references,
-)
+from utopia.definition import Application, Health, health_request
 from utopia.definition.marathon import health_host
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container, docker, neighbours, probes
+from utopia.machine import _as_on_platform, container, docker, neighbours, probes
 from utopia.machine.container import Container, Options
 
-LIMITS = ("--pids-limit=4096", "--security-opt=no-new-privileges")  # the scheduler's default policy adds these
+LIMITS = _as_on_platform.LIMITS
 _PAUSE = 0.2  # s between health checks
 _NOT_FOUND = (126, 127)  # exit statuses for a program that cannot be started
 
@@ -68,32 +58,17 @@ def _exists(name: str) -> bool:
 
 def options(app: Application, secrets: Mapping[str, bytes] | None = None, original: str = "") -> Options:
     """Return how to start the container. `secrets`: the values of those that the file names."""
-    secrets = secrets or {}
-    definition = marathon(app, "", lasting_name=True)
-    more = [f"--{each['key']}={each['value']}" for each in definition["container"]["docker"]["parameters"]]
-    more += [f"--volume={name}:{path}" for path, name in volumes(app, original).items()]
-    definition["env"].pop(labels.SETUP, None)
-    texts = {name: value.decode(errors="replace") for name, value in secrets.items()}
-    definition["env"] |= {
-        name: references.filled(value, texts) for name, value in (*app.config.items(), *databases.urls(app).items())
-    }
+    found = _as_on_platform.options(app, secrets or {})
+    more = [f"--volume={name}:{path}" for path, name in volumes(app, original).items()]
     if app.tcp:  # other applications that run here find it at this address
         more.append(f"--publish={container.shared_address()}:{app.tcp}:{app.port}")
     more += neighbours.options(app)
     more += [f"--publish=127.0.0.1::{app.ports[name]}/udp" for name in app.udp]
     ports = [port for name, port in (("", app.port), *app.ports.items()) if port and name not in app.udp]
-    return Options(
+    return replace(
+        found,
         ports={port: port if port != app.tcp and container.is_free(port) else 0 for port in ports},
-        variables={name: value for name, value in definition["env"].items() if isinstance(value, str)}
-        | {name: value.decode() for name, value in secrets.items() if app.secrets.get(name) == ""},
-        files={app.secrets[name]: value for name, value in secrets.items() if app.secrets.get(name)}
-        | {path: base64.b64decode(file.content or "") for path, file in app.files.items()},
-        access=container_setup.access(app),
-        owned=app.folders if app.user else (),
-        memory=app.memory,
-        cpu=app.cpu if app.cpu_capped else 0.0,
-        command=definition.get("args", ()),
-        more=[*more, *LIMITS],
+        more=[*found.more, *more],
     )
 
 
@@ -101,16 +76,9 @@ def released(
     image: str, app: Application, secrets: Mapping[str, bytes], original: str, more: Sequence[str]
 ) -> Iterator[tuple[float, str]]:
     """Run the release command, and yield its log. `more`: options of the container. Raise UtopiaError if it fails."""
-    if (release := app.release) is None:
+    if app.release is None:
         return
-    once = replace(
-        app,
-        command=release.command,
-        entrypoint=app.entrypoint_of(release),
-        config={**app.config, **release.config},
-        memory=release.memory or app.memory,
-        tcp=None,
-    )
+    once = _as_on_platform.release_of(app, app.release)
     found = options(once, secrets, original)
     with container.started(image, replace(found, ports={}, more=[*found.more, *more])) as running:
         yield from running.follow()

@@ -14,26 +14,15 @@ from pathlib import Path
 import pytest
 from harness.free_ports import free_port
 from harness.waiting import eventually
+from samples.busybox_image import BASE, base_image  # noqa: F401 - a fixture
 
-from bootstrap.base import engine, paths
+from bootstrap.base import paths
 from utopia import cli, definition
 from utopia.definition import Application, Health
 from utopia.errors import UtopiaError
 from utopia.machine import container, detection, images, local
 
 pytestmark = pytest.mark.services
-
-BASE = "utopia/task:1"  # busybox
-
-
-@pytest.fixture(scope="module", autouse=True)
-def base_image(tmp_path_factory):
-    engine.ensure(lambda _node, _text: None)
-    if subprocess.run(["docker", "image", "inspect", BASE], capture_output=True, check=False).returncode:
-        build = paths.CHECKOUT / "packaging" / "image" / "task" / "build.py"
-        folder = tmp_path_factory.mktemp("image")
-        subprocess.run([sys.executable, build, "--output", folder], check=True, capture_output=True)
-        subprocess.run(["docker", "load", "--input", next(folder.glob("*.tar"))], check=True, capture_output=True)
 
 
 @pytest.fixture
