@@ -60,6 +60,7 @@ class Observed:
     """One container. `app` is TEAM/NAME. `process`: web, release or a worker's name. `peak` is in MiB, or 0 if unknown.
 
     `ports` are reachable, and `port` is the main one. `is_http` is None if that is unknown.
+    `is_page`: GET / returns HTML or a redirect.
     `path` is the health path, also a failing one, and `status` its answer. `check`: whether `health.command` passed.
     `outside`: the line of the log that shows a blocked connection. `lines`: the end of the log, without secrets.
     """
@@ -73,6 +74,7 @@ class Observed:
     ports: tuple[int, ...] = ()
     loopback: tuple[int, ...] = ()
     is_http: bool | None = None
+    is_page: bool = False
     path: str = ""
     status: int = 0
     check: bool | None = None

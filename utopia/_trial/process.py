@@ -146,7 +146,10 @@ class Process:
                 self._set(port=self.app.port or (self._published[0] if self._has_moved else None))
                 return is_late
             self._set(port=port)
-            if not self._answers(running, port, host):
+            is_final = self._answers(running, port, host)
+            if self._seen.is_http:
+                self._set(is_page=probes.request(running.port(port), "/", host).is_page)
+            if not is_final:
                 return is_late if health and health.path else time.monotonic() > self._opened + ERROR_SECONDS
         if health and health.command:
             self._set(check=_passes(running, health.command))

@@ -18,6 +18,7 @@ class Answer:
     status: int = 0
     is_late: bool = False
     hint: str = ""
+    is_page: bool = False  # HTML or a redirect
 
 
 def request(port: int, path: str, host: str, seconds: float = ANSWER_SECONDS) -> Answer:
@@ -26,7 +27,8 @@ def request(port: int, path: str, host: str, seconds: float = ANSWER_SECONDS) ->
     try:
         connection.request("GET", health_request.target(path), headers=health_request.headers(host))
         with connection.getresponse() as response:
-            return Answer(response.status, hint=_hint(response, path, host))
+            is_page = "html" in response.getheader("Content-Type", "") or bool(response.getheader("Location"))
+            return Answer(response.status, hint=_hint(response, path, host), is_page=is_page and response.status < 400)
     except TimeoutError:
         return Answer(is_late=True)
     except http.client.BadStatusLine as error:

@@ -60,10 +60,10 @@ def test_no_process_reaches_this_machine_or_another_container():
         address = docker.inspect("container", other.id, what="gone")["NetworkSettings"]["Networks"]["bridge"]
         port = own.getsockname()[1]
         targets = [f"{address['IPAddress']} 80", f"{container.gateway()} {port}"]
-        usual = " ".join(f"nc -w 1 {each} </dev/null && echo reached;" for each in targets)
+        usual = " ".join(f"nc -w 1 {each} -e true && echo reached;" for each in targets)
         # Also the first address of each own network, and each gateway.
         near = "$(ip route | awk '/via/ {print $3} /link/ {sub(/0\\/.*/, 1, $1); print $1}')"
-        calls = f"{usual} for each in {near}; do nc -w 1 $each {port} </dev/null && echo reached; done; echo done"
+        calls = f"{usual} for each in {near}; do nc -w 1 $each {port} -e true && echo reached; done; echo done"
         joined = "until ip link show eth1 >/dev/null 2>&1; do sleep 0.1; done"
         settings = {
             "command": f"({joined}; {calls}; touch /done) & {SERVE} 80",

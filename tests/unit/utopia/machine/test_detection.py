@@ -41,8 +41,27 @@ def test_a_server_with_production_settings_gets_a_path_that_exists():
 
 def test_a_rejected_host_name_is_named():
     found = detected(strict, host="cart.localhost")
-    assert (found.path, found.tcp) == ("", None)
+    assert (found.path, found.tcp) == ("/", None)
     assert "host name cart.localhost" in found.notes[0]
+
+
+@pytest.mark.parametrize(
+    ("statuses", "others", "path"),
+    [
+        ({}, 400, "/"),
+        ({}, 421, "/"),
+        ({}, 500, "/"),
+        ({"/": 502}, 404, "/"),
+        ({"/health": 503, "/": 200}, 404, "/health"),
+        ({"/": 200}, 500, "/"),  # a route such as /:id
+        ({"/ping": 200, "/": 500}, 404, "/ping"),
+        *(({}, status, "") for status in (401, 403, 404, 426, 501)),  # these may be normal
+        ({"/": 400}, 404, ""),
+    ],
+)
+def test_a_failing_check_is_not_replaced_by_a_weaker_one(statuses, others, path):
+    found = detected(lambda request: f"HTTP/1.0 {statuses.get(request.split()[1], others)} -\r\n\r\n")
+    assert found.path == path
 
 
 def test_an_endless_redirect_is_named():
