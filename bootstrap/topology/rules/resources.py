@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any
@@ -85,6 +86,19 @@ def _attribute(draft: Draft, entry: Entry, key: str, value: Any) -> Iterator[Fil
             "Mesos cannot read this value of an attribute",
             "letters, digits, dots, slashes, hyphens and underscores",
         )
+    elif _is_unusable_number(str(value)):
+        yield draft.finding(
+            keys, value, "Mesos reads this as a number that it rejects", f"put a letter first, as in x{value}"
+        )
+
+
+def _is_unusable_number(text: str) -> bool:
+    """Return whether the agent would crash on this attribute: it is infinite, not a number, negative or subnormal."""
+    if re.fullmatch(r"-?(inf|infinity|nan)", text, re.IGNORECASE):
+        return True
+    if not re.fullmatch(r"-?([0-9]+\.?[0-9]*|\.[0-9]+)(e-?[0-9]+)?", text, re.IGNORECASE):
+        return False
+    return float(text) != 0 and -sys.float_info.max <= float(text) < sys.float_info.min
 
 
 def _quoted(key: str, value: Any) -> str:

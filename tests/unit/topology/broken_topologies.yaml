@@ -1220,6 +1220,19 @@ cases:
       - 'nodes.agent-[1:2].attributes.rack: Mesos cannot read this value of an attribute (found a:b); letters,
         digits, dots, slashes, hyphens and underscores'
 
+  - case: attributes that crash the agent
+    change:
+      nodes/agent-[1:2]/attributes:
+        floor: -1
+        rack: inf
+        row: info
+        slot: 0
+    expect:
+      - 'nodes.agent-[1:2].attributes.floor: Mesos reads this as a number that it rejects (found -1); put a letter
+        first, as in x-1'
+      - 'nodes.agent-[1:2].attributes.rack: Mesos reads this as a number that it rejects (found inf); put a letter
+        first, as in xinf'
+
   - case: attribute with a semicolon in its name
     change:
       nodes/agent-[1:2]/attributes:
