@@ -9,6 +9,13 @@ write the {{ unit }} unit:
     - context: {{ {'flags': mesos_agent.flags} | json }}
 {%- endfor %}
 
+install what repairs the state of the mesos agent:
+  file.managed:
+    - name: /usr/lib/utopia/repair-agent-state
+    - source: salt://mesos-agent/files/repair_agent_state.py
+    - makedirs: True
+    - mode: '0755'
+
 mark mesos-agent for a restart when it runs with old files:
   restart.marked:
     - name: mesos-agent
@@ -33,6 +40,7 @@ start mesos-agent:
       - file: write the mesos-agent unit
       - file: write the mesos-tasks unit
       - file: configure the mesos agent
+      - file: install what repairs the state of the mesos agent
 
 wait until mesos-agent is ready:
   readiness.wait:
