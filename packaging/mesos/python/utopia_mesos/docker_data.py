@@ -1,7 +1,8 @@
 """Give a new `data` folder the owner, mode and content that its path has in the image.
 
 Docker does that for volumes, but not for folders of the host. So the new folder is first the volume of a container
-that never starts. No program of the image runs.
+that never starts. No program of the image runs. Unlike a volume, the folder then goes to the container's user if that
+user could not write to it.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ import fcntl
 import io
 import json
 import os
+import stat
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from functools import partial
@@ -124,9 +126,18 @@ def _copy(docker: DockerClient, container: Json, inside: str, target: Path) -> N
     csv.writer(mount, quoting=csv.QUOTE_ALL, lineterminator="").writerow(["type=volume", f"target={inside}", *options])
     # The files stay afterwards: the volume only refers to them.
     with docker_image.opened(docker, container, f"--mount={mount.getvalue()}") as image:
-        if docker_image.parameter(container, "user"):  # the image has prepared the folder for another user
-            ids = image.ids()
+        if image.has_default_user:
+            return
+        ids, status = image.ids(), target.stat()
+        # With `user`, the image has prepared the folder for another user.
+        if docker_image.parameter(container, "user") or not _may_write(status, *ids):
             os.chown(target, *ids)
+            target.chmod(stat.S_IMODE(status.st_mode) | stat.S_IRWXU)
             for parent, folders, files in os.walk(target):
                 for name in (*folders, *files):
                     os.lchown(Path(parent, name), *ids)
+
+
+def _may_write(folder: os.stat_result, user: int, group: int) -> bool:
+    shift = 6 if folder.st_uid == user else 3 if folder.st_gid == group else 0
+    return user == 0 or folder.st_mode >> shift & 0o3 == 0o3

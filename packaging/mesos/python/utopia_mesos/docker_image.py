@@ -26,6 +26,11 @@ class Image:
         self._user = user or json.loads(docker.fetch("GET", f"{self._url}/json") or "{}").get("Config", {}).get("User")
         self._tables: dict[str, list[list[str]]] = {}
 
+    @property
+    def has_default_user(self) -> bool:
+        """Return whether the container runs as root, because nothing names a user."""
+        return not self._user
+
     def has(self, path: str) -> bool:
         """Return whether the path exists."""
         return self._docker.fetch("HEAD", f"{self._url}/archive?path={quote(path)}") is not None
