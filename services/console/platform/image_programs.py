@@ -1,4 +1,4 @@
-"""Read ENTRYPOINT, CMD and our labels of an image from its registry."""
+"""Read ENTRYPOINT, CMD, the place of the code and our labels of an image from its registry."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import aiohttp
 from services.console.platform import registries
 from services.console.platform.image_name import ImageName
 from services.console.settings import Settings
+from utopia._files import hidden
 
 log = logging.getLogger(__name__)
 
@@ -28,7 +29,7 @@ class Program(NamedTuple):
 
 
 # A digest never changes its content, and public registries count each request.
-_known: dict[str, tuple[Program, tuple[str, ...]]] = {}
+_known: dict[str, tuple[Program, tuple[str, ...], hidden.Layout]] = {}
 
 
 async def read(settings: Settings, image: str) -> Program | None:
@@ -43,7 +44,13 @@ async def own_labels(settings: Settings, image: str) -> tuple[str, ...] | None:
     return found[1] if found else None
 
 
-async def _configuration(settings: Settings, image: str) -> tuple[Program, tuple[str, ...]] | None:
+async def layout(settings: Settings, image: str) -> hidden.Layout | None:
+    """Return where it has its code, or None as `read` does."""
+    found = await _configuration(settings, image)
+    return found[2] if found else None
+
+
+async def _configuration(settings: Settings, image: str) -> tuple[Program, tuple[str, ...], hidden.Layout] | None:
     name = ImageName.of(image)
     if not name.digest or not registries.is_queried(settings, image):
         return None
@@ -60,12 +67,14 @@ async def _configuration(settings: Settings, image: str) -> tuple[Program, tuple
                 config, is_foreign = about.get("config") or {}, about.get("architecture") not in _RUNNABLE
                 program = Program(_words(config.get("Entrypoint")), _words(config.get("Cmd")), is_foreign)
                 labels = _words([each for each in config.get("Labels") or () if each.startswith("utopia.")])
+                steps = (str(each.get("created_by")) for each in about.get("history") or ())
+                code = hidden.layout(str(config.get("WorkingDir") or ""), steps)
         except (aiohttp.ClientError, TimeoutError, ValueError, LookupError, TypeError, AttributeError) as error:
             log.info("cannot read the configuration of %s: %s", image, type(error).__name__)
             return None
         if len(_known) >= _MOST_KNOWN:
             del _known[next(iter(_known))]
-        _known[name.pulled] = program, labels
+        _known[name.pulled] = program, labels, code
     return _known[name.pulled]
 
 

@@ -122,7 +122,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         overwrite=request.overwrite,
     )
     if request.kind.reads_file and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
-        proposal = replace(proposal, program=await image_programs.read(console.settings, spec.application.image))
+        proposal = await _with_image(console, proposal)
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
     findings += (
@@ -166,6 +166,14 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         outdated_image=bool(databases.generated(spec))
         and await _database_images.is_outdated(console.settings, spec.application.image),
     )
+
+
+async def _with_image(console: Console, proposal: Proposal) -> Proposal:
+    """Return it with what the image starts, and where it has its code. One answer of the registry has both."""
+    application = proposal.spec.application
+    program = await image_programs.read(console.settings, application.image)
+    layout = await image_programs.layout(console.settings, application.image) if program and application.data else None
+    return replace(proposal, program=program, layout=layout)
 
 
 async def _removal(console: Console, request: Request, facts: Facts, config: config_state.State) -> Plan:

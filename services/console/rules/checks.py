@@ -39,6 +39,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.follows_move,
     data.keeps_folders,
     data.keeps_identity,
+    data.leaves_code,
     databases.keep_server,
     neighbours.free_routes,
     _generated_hosts.stay_free,

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import permutations
 
-from services.console.records import migration
+from services.console.records import command_lines, migration
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.rules.finding import Finding, Proposal
+from utopia._files import hidden
 
 
 def one_writer(proposal: Proposal) -> Iterator[Finding]:
@@ -111,6 +112,16 @@ def keeps_identity(proposal: Proposal) -> Iterator[Finding]:
         yield Finding("hostname", text, refuses=False)
     if old.user != new.user:
         yield Finding("user", "the files in `data` keep their owner, so another `user` may lack access", refuses=False)
+
+
+def leaves_code(proposal: Proposal) -> Iterator[Finding]:
+    """Warn if a folder hides the code of the image, so that no later release takes effect."""
+    if proposal.layout is None:
+        return
+    image = proposal.layout._replace(command=command_lines.of(proposal.spec, proposal.program)[0].words)
+    for folder in proposal.spec.application.folders:
+        if text := hidden.warning(folder, image):
+            yield Finding("data", text, refuses=False)
 
 
 def loses_name(facts: Facts, spec: Spec | None) -> Iterator[Finding]:

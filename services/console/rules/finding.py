@@ -12,6 +12,7 @@ from services.console.records.actions import HasKind
 from services.console.records.documents import Json
 from services.console.records.spec import Spec
 from services.console.rules.surroundings import Surroundings
+from utopia._files.hidden import Layout
 from utopia.definition import Application
 
 
@@ -32,6 +33,7 @@ class Proposal(HasKind):
     program: Program | None = None  # of the image, if it is known
     holders: Mapping[str, Application] = field(default_factory=dict)  # of the names that a file would take
     overwrite: bool = False
+    layout: Layout | None = None  # of the image, if it is known and the application has `data`
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,6 +14,8 @@ from samples.self_signed import certificate
 
 from services.console.platform import image_programs, registries
 
+HISTORY = [{"created_by": "COPY . /app # buildkit"}, {"comment": "a step without text"}]
+
 
 @pytest.mark.parametrize(
     ("config", "damage", "expected"),
@@ -56,11 +58,12 @@ def test_read(tmp_path, monkeypatch, config, damage, expected):
             (app := web.Application()).router.add_get("/{path:.*}", answer)
             servers.append(TestServer(app))
             await servers[-1].start_server(ssl=tls)
-        ours = store({"config": store({"config": config, "architecture": "arm64"})}) | {
+        ours = store({"config": store({"config": config, "architecture": "arm64", "history": HISTORY})}) | {
             "platform": {"os": "linux", "architecture": "amd64"}
         }
         image = f"127.0.0.1:{servers[0].port}/app@{store({'manifests': [store({}), ours]})['digest']}"
         async with servers[0], servers[1]:
-            return await image_programs.read(replace(SETTINGS, other_registries=True), image)
+            settings = replace(SETTINGS, other_registries=True)
+            return await image_programs.read(settings, image), await image_programs.layout(settings, image)
 
-    assert asyncio.run(read()) == expected
+    assert asyncio.run(read()) == (expected, expected and ("/", ("/app",), ()))
