@@ -76,8 +76,7 @@ class Folder(NamedTuple):
 
     def advice(self, data: Sequence[str] = ()) -> str:
         """Return how to keep such files. `data`: the folders that the application has."""
-        # A name from a container is never offered for pasting unless it is plain.
-        if self.can_be_data and re.fullmatch(r"[\w/.-]{1,100}", self.path, re.ASCII):
+        if self.can_be_data and is_plain(self.path):
             listed = f"[{', '.join([*data, self.path])}]" if data else self.path
             keep = f"set `data: {listed}`"
         elif data:
@@ -85,6 +84,11 @@ class Folder(NamedTuple):
         else:
             keep = "let the application write to a folder of its own, such as /data, and set `data: /data`"
         return f"use `databases`, or {keep}" if self.kind == "database" else keep
+
+
+def is_plain(path: str) -> bool:
+    """Return whether a path from a container may be offered for pasting into a shell or utopia.yaml."""
+    return bool(re.fullmatch(r"[\w/.-]{1,100}", path, re.ASCII))
 
 
 def kind(file: File) -> Kind | None:

@@ -15,6 +15,7 @@ from services.console.api import _scope, private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, shown, source
 from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
+from services.console.data._at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
 from services.console.records import turns
 from services.console.records.actions import kind_of
@@ -43,14 +44,18 @@ async def planned(request: web.Request, app: str, wanted: Request) -> Json:
     # A file has values, too. Lines, title, number and warnings of its plan all show whether they are the live ones.
     if (wanted.file or wanted.config) and not belongs(request[PERSON], request.match_info["team"]):
         permit(request, "deploy", request.match_info["team"])
+    began = time.monotonic()
     try:
         make = _PLANS.get(wanted.do, planning.make)
-        found = planning.document(console, await make(console, app, wanted))
+        made = await make(console, app, wanted)
     except ConsoleError as error:
         if audit.broken_rules(error):  # `utopia` ends here, so no attempt to start follows
             who, what = request[PERSON].name, f"plan {wanted.do}"
             audit.record(who, what, audit.refusal(error), source=source(request), app=app, **_details(wanted))
         raise
+    found = planning.document(console, made)
+    if belongs(request[PERSON], request.match_info["team"]):
+        found = await at_risk.in_plan(console, made, wanted, found, time.monotonic() - began)
     return {**found, "changes": shown(request, found["changes"])}
 
 

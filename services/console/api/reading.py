@@ -8,10 +8,12 @@ from collections.abc import Mapping
 
 from aiohttp import web
 
+from services.common.accounts.people import belongs
 from services.common.numbers import whole
 from services.console.api import private_logs, streams
-from services.console.api.requests import CONSOLE, app_of, shown, shown_application, shown_definition
+from services.console.api.requests import CONSOLE, PERSON, app_of, shown, shown_application, shown_definition
 from services.console.data import _exposure
+from services.console.data._at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import (
     _open_calls,
@@ -30,6 +32,7 @@ from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.platform import drains
 from services.console.records import _sets, history, recent, specs, workers
+from services.console.records.documents import Json
 from services.console.records.unreleased import UnreleasedError
 from services.console.releases.stream import verdict as verdict_events
 from services.console.rules import house, waivers, way_back
@@ -53,10 +56,11 @@ async def apps(request: web.Request) -> web.Response:
 
 
 async def app(request: web.Request) -> web.Response:
-    """Show one application with its instances."""
+    """Show one application with its instances. Its team also gets `files_at_risk`: lasting files outside `data`."""
     console, name = request.app[CONSOLE], app_of(request)
     try:
-        document, found = await reports.application(console, name), await situation.existing(console, name)
+        document, files = await asyncio.gather(reports.application(console, name), _files(request))
+        found = await situation.existing(console, name)
     except UnreleasedError as error:
         tried = shown_application(request, first_release.settings(name, error.release))
         return web.json_response({**first_release.state(name, error.release), "application": tried})
@@ -78,9 +82,17 @@ async def app(request: web.Request) -> web.Response:
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]
     reminders += [f"{each.text} Next: utopia why" for each in await _open_calls.risks(console, spec.application)]
+    reminders += at_risk.reminders(files)
+    private |= {"files_at_risk": files} if files else {}
     reminders += await house.blocking(console, spec)
     reminders += drained.reminders(await drains.known(console)).get(name, [])
     return web.json_response({**document, **private, **({"reminders": reminders} if reminders else {})})
+
+
+async def _files(request: web.Request) -> Json:
+    """Return the lasting files outside `data`. Their names are only for the team."""
+    is_member = belongs(request[PERSON], request.match_info["team"])
+    return await at_risk.of_app(request.app[CONSOLE], app_of(request)) if is_member else {}
 
 
 async def explanation(request: web.Request) -> web.Response:

@@ -14,7 +14,6 @@ from services.console.pages import standing
 from services.console.pages.application import APP
 from services.console.records import running
 from services.console.records.actions import KINDS, kind_of
-from services.console.releases import plan as planning
 from services.console.releases import requests
 from services.console.releases.request import Request
 
@@ -24,11 +23,11 @@ _ACTION = APP + "/{do:" + "|".join(VERBS) + "}"
 
 async def confirmation(request: web.Request) -> web.Response:
     """Show what would change."""
-    console, name, do = request.app[CONSOLE], app_of(request), request.match_info["do"]
+    name, do = app_of(request), request.match_info["do"]
     permit(request, do, request.match_info["team"])
     instances, plan = request.query.get("instances", ""), None
     if not kind_of(do).scales or instances:
-        plan = planning.document(console, await planning.make(console, name, _wanted(do, request.query)))
+        plan = await deployments.planned(request, name, _wanted(do, request.query))
         if plan["stops"]:
             raise web.HTTPSeeOther(f"/apps/{name}/stop")
     return await standing.form(

@@ -8,9 +8,11 @@ from typing import Any
 
 from aiohttp import web
 
+from services.common.accounts.people import belongs
 from services.common.numbers import whole
 from services.console.api import private_logs
-from services.console.api.requests import CONSOLE, app_of, shown
+from services.console.api.requests import CONSOLE, PERSON, app_of, shown
+from services.console.data._at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
 from services.console.explain.situation import StartingError
@@ -47,8 +49,8 @@ async def _application(request: web.Request) -> web.Response:
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
     all_releases = request.query.get("releases") == "all"
     period = _period(request)
-    top, use, graphs, releases, lines, obstacles = await asyncio.gather(
-        standing.of_existing(request),
+    (top, files), use, graphs, releases, lines, obstacles = await asyncio.gather(
+        asyncio.gather(standing.of_existing(request), _files(request)),
         sections.get(("use", name), lambda: reports.use(console, name)),
         sections.get(("graphs", name, period), lambda: _graphs(console, name, period), every=period.every),
         sections.get(("releases", name, all_releases), lambda: _releases(console, name, every=all_releases)),
@@ -79,8 +81,18 @@ async def _application(request: web.Request) -> web.Response:
         more_releases=not all_releases and len(releases.data or ()) == recent.NUMBER,
         lines=lines if private_logs.readable(request) else None,
         obstacles=obstacles.data or {},
+        files=files,
         instances=cut(request, (top.app.data or {}).get("instances_list", [])),
     )
+
+
+async def _files(request: web.Request) -> dict[str, Any]:
+    """Return the report on lasting files outside `data`. Their names are only for the team."""
+    if not belongs(request[PERSON], request.match_info["team"]):
+        return {}
+    console, name = request.app[CONSOLE], app_of(request)
+    found = await request.app[SECTIONS].get(("files", name), lambda: at_risk.of_app(console, name))
+    return found.data or {}
 
 
 def _period(request: web.Request) -> Period:

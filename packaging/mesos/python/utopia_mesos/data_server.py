@@ -7,6 +7,7 @@
     /v1/backups/TEAM/NAME/...            see data_backups.py; only for the backup service
     GET /v1/cpu?task=ID&task=ID          {"tasks": {ID: {"seconds", "at"}}}, for autoscaling
     GET /v1/databases?of=TEAM/NAME:TASK  {"databases": {...}}; see _database_reports.py
+    GET /v1/written?task=ID&skip=NAME    {"tasks": {...}}; see _written_files.py
     POST /v1/exec                        101 and a session (exec_session.py, forward_session.py), or {"reason", "error"}
 
 A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
@@ -33,6 +34,7 @@ from urllib.parse import parse_qs
 
 from . import (
     _database_reports,
+    _written_files,
     data_backups,
     data_folders,
     data_loss,
@@ -142,6 +144,10 @@ class _Handler(BaseHTTPRequestHandler):
         if path == _database_reports.PATH:
             root, docker = Path(self._settings.root), self._settings.docker_socket
             self._answer(200, {"databases": _database_reports.read(root, docker, parse_qs(query).get("of", ()))})
+            return
+        if path == _written_files.PATH:
+            tasks, skipped = (parse_qs(query).get(key, ()) for key in ("task", "skip"))
+            self._answer(200, {"tasks": _written_files.read(self._settings.docker_socket, tasks, skipped)})
             return
         if path != PATH:
             self._answer(400, {"error": f"expected {PATH}"})

@@ -29,9 +29,15 @@ def may_have_quotas(mounts: Path = Path("/proc/mounts")) -> bool:
 
 def folders(inspected: Mapping[str, Any]) -> tuple[Path, ...]:
     """Return where the engine keeps the files that a container writes: its own ones, and volumes that end with it."""
+    return tuple(places(inspected).values())
+
+
+def places(inspected: Mapping[str, Any]) -> dict[str, Path]:
+    """Return those folders by their path in the container."""
     upper = ((inspected.get("GraphDriver") or {}).get("Data") or {}).get("UpperDir")
-    volumes = [mount["Source"] for mount in inspected.get("Mounts", []) if _ANONYMOUS.fullmatch(mount.get("Name", ""))]
-    return tuple(map(Path, [*([upper] if upper else []), *volumes]))
+    volumes = [mount for mount in inspected.get("Mounts", []) if _ANONYMOUS.fullmatch(mount.get("Name", ""))]
+    own = {"/": Path(upper)} if upper else {}
+    return own | {mount.get("Destination", mount["Name"]): Path(mount["Source"]) for mount in volumes}
 
 
 def _has_quotas(engine: Mapping[str, Any], mounts: Path) -> bool:

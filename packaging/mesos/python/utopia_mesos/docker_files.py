@@ -19,6 +19,7 @@ from .docker_run import RunSettings
 from .task import TaskError
 from .values import Json
 
+STORE = ".files-"  # starts the name of a folder in the sandbox
 _OF_THE_ENGINE = ("/dev", "/proc", "/sys")
 
 
@@ -46,7 +47,7 @@ def place(
         mounts[volume["container_path"]] = host if host.is_relative_to(root) and volume.get("mode") != "RO" else None
     try:
         # In the sandbox, what the application writes counts for its `disk`, and goes with the task.
-        store = Path(tempfile.mkdtemp(prefix=".files-", dir=settings.sandbox))
+        store = Path(tempfile.mkdtemp(prefix=STORE, dir=settings.sandbox))
         with docker_image.opened(docker, container) as image:
             for number, (path, wanted) in enumerate(sorted(setup["access"].items())):
                 access = placed.access[path] = Access(*image.ids(wanted["owner"]), int(wanted["mode"], 8) & 0o777)
