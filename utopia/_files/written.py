@@ -21,7 +21,7 @@ _KINDS: tuple[Kind, ...] = ("database", "uploads", "files")  # the most urgent f
 SKIPPED = (
     *("__pycache__", "node_modules", "site-packages", ".cache", "cache", "caches", ".npm", ".yarn", ".pnpm-store"),
     *(".next", ".nuxt", ".vite", ".pki", ".pm2", ".gunicorn", ".m2", ".gradle", ".pytest_cache", ".mypy_cache"),
-    *("/dev", "/proc", "/sys", "/run", "/var/run", "/var/lock", "/var/log", "/mnt/mesos"),
+    *("/dev", "/run", "/var/run", "/var/lock", "/var/log", "/mnt/mesos"),
     *("/bin", "/sbin", "/lib", "/lib64", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/local/bin", "/usr/local/lib"),
     *("/var/lib/apt", "/var/lib/dpkg", "/var/lib/rpm", "/var/lib/nginx", "/var/lib/php", "/usr/share/mime"),
 )
