@@ -3,6 +3,7 @@
 import json
 import subprocess
 import threading
+from types import MappingProxyType
 
 from harness.free_ports import listens
 from harness.waiting import eventually
@@ -13,7 +14,10 @@ from labs.console_lab import HEALTHY, ROOT, SECONDS, ConsoleLab
 
 
 class ServingLab(ConsoleLab):
-    """`port`: of the edge."""
+    """`port`: of the edge. `edge`: further settings of its router. `server` makes what a task runs."""
+
+    edge = MappingProxyType({})
+    server = staticmethod(canary_app.server)
 
     def __init__(self, folder, **settings):
         super().__init__(folder, agents=1, **settings)
@@ -42,7 +46,7 @@ class ServingLab(ConsoleLab):
     def _router(self, port):
         engine.install({"haproxy": "haproxy"}, lambda _node, _text: None, why="canaries are tested with real requests")
         program, file = super()._router(port), self._folder / "router.json"
-        self._edge = json.loads(file.read_text()) | {"maxconn": 2000, "service_ports": False}
+        self._edge = json.loads(file.read_text()) | {"maxconn": 2000, "service_ports": False, **self.edge}
         self.port = self._edge["http_port"]
         file.write_text(json.dumps(self._edge))
         subprocess.run([*program._command, "--render-initial"], cwd=ROOT, check=True)
@@ -62,7 +66,7 @@ class ServingLab(ConsoleLab):
         config = {each["name"]: each.get("value") for each in task.info["command"]["environment"]["variables"]}
         for address in ((task.agent.hostname, port) for port in task.ports):
             self._close(address)
-            self._servers[address] = made = canary_app.server(address, config, lambda: task.state == "TASK_RUNNING")
+            self._servers[address] = made = self.server(address, config, lambda: task.state == "TASK_RUNNING")
             threading.Thread(target=made.serve_forever, daemon=True).start()
         HEALTHY(mesos, task)
 

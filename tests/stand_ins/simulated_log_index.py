@@ -40,11 +40,18 @@ class SimulatedLogIndex(Service):
             raise AwayError(self.name, "no endpoint answers")
         found = [each for each in self.documents if all(map(_Matches(each), body["query"]["bool"]["filter"]))]
         answer: Json = {"hits": {"total": {"value": len(found)}}}
+        aggregations = {name: _aggregation(value, found) for name, value in body.get("aggs", {}).items()}
+        found = [each for each in found if "post_filter" not in body or _Matches(each)(body["post_filter"])]
         for order in body.get("sort", ()):
             found.sort(key=_time, reverse=order["@timestamp"]["order"] == "desc")
-        answer["hits"]["hits"] = [{**each, "sort": [_time(each)]} for each in found[: body["size"]]]
-        answer["aggregations"] = {name: _aggregation(value, found) for name, value in body.get("aggs", {}).items()}
-        return Answer(200, answer)
+        answer["hits"]["hits"] = [_hit(each) for each in found[: body["size"]]]
+        return Answer(200, answer | {"aggregations": aggregations})
+
+
+def _hit(document: Json) -> Json:
+    source = document["_source"]
+    fields = {name.removeprefix("json."): value for name, value in source.items() if name.startswith("json.")}
+    return {**document, "_source": {**source, "json": fields}, "sort": [_time(document)]}
 
 
 def _time(document: Json) -> str:
@@ -76,6 +83,8 @@ class _Matches:
     def __call__(self, condition: Json) -> bool:
         ((kind, detail),) = condition.items()
         ((field, wanted),) = detail.items()
+        if field == "filter":
+            return all(map(self, wanted))
         if kind == "bool":
             return any(map(self, wanted)) == (field == "should")  # or must_not
         if kind == "exists":

@@ -97,7 +97,10 @@ def _run(words: list[str], screen: Screen) -> int:
     team = getattr(args, "team", "") if words[0] != "admin" else ""
     secrets = next((f"--{name}" for name in ("local", "previews") if getattr(args, name, False)), "")
     screen.target = Target(args.env, args.file, args.app, team, secrets=secrets)
-    return _lost_output.run(args, screen)
+    try:
+        return _lost_output.run(args, screen)
+    finally:
+        screen.finish()
 
 
 def _overview() -> list[str]:

@@ -36,6 +36,7 @@ class Screen:
         self.target = Target()  # of the suggested commands
         self._decoders = [codecs.getincrementaldecoder("utf-8")("replace") for _ in range(2)]  # for `output`
         self.stops = False
+        self._last_warnings: list[str] = []
         self.lost: OSError | None = None if sys.stdout else BrokenPipeError(errno.EPIPE, "it is closed")
         for name in ("stdin", "stdout", "stderr"):
             if getattr(sys, name) is None:  # closed before the start, as with `>&-`
@@ -158,6 +159,16 @@ class Screen:
     def warn(self, text: str, findings: Iterable[layout.Json] = ()) -> None:
         """Print a likely mistake that does not stop the command."""
         self._errors([f"warning: {text}", *layout.findings(self.file, findings)])
+
+    def warn_last(self, text: str, lines: Iterable[str]) -> None:
+        """Keep a warning for `finish`, so that no good news follows it."""
+        self._last_warnings += hints.lines(["", f"warning: {text}", *lines], self.target)
+
+    def finish(self) -> None:
+        """Print the warnings that were kept for the end of the command."""
+        for line in self._last_warnings:
+            self._write(sys.stderr, f"{harmless.coloured(line)}\n")
+        self._last_warnings = []
 
     def remark(self, text: str) -> None:
         """Print a line that is not part of the result."""

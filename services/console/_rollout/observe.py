@@ -9,6 +9,7 @@ from typing import Any
 
 from services.console._rollout import questions
 from services.console._rollout.snapshot import Part, Role, Snapshot
+from services.console._visit.release import visited
 from services.console.data.move_state import State
 from services.console.errors import AwayError
 from services.console.explain import evidence, failing_hosts, traffic
@@ -17,8 +18,8 @@ from services.console.logs.last import last_lines
 from services.console.platform import certificates, drains, edge, marathon, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import _steps, specs
-from services.console.records.documents import Job, Journal
+from services.console.records import _steps, history, specs
+from services.console.records.documents import Job, Journal, Json
 from services.console.records.progress import Event
 from services.console.releases import blame, canary_instances, promotion, release_command
 from services.console.rules import house
@@ -70,6 +71,8 @@ async def answer(console: Console, snapshot: Snapshot, question: questions.Quest
             found = shortage(console, app)
         case questions.Edges(settings):
             found = _probe(console, job, settings)
+        case questions.Visit(settings, failing):
+            found = _visit(console, job, settings, failing)
         case questions.RefusedRoutes(app, settings):
             found = evidence.unrouted(console, app, settings)
         case questions.Certificates():
@@ -125,6 +128,14 @@ async def _stop_seconds(console: Console, snapshot: Snapshot) -> float:
 async def _probe(console: Console, job: Job, settings: Application) -> edge.Probe | None:
     edges = console.settings.edges
     return await edge.probe_application(edges, job.host, settings, console.settings.internal_port) if edges else None
+
+
+async def _visit(console: Console, job: Job, settings: Application, failing: tuple[str, ...]) -> Json | None:
+    url = job.url
+    if not job.makes_release:  # a restart only checks whether the faults of its release are gone
+        record = await history.read(console.store, job.app, job.release)
+        url = record.visit["pages"][0]["url"] if record and record.visit and record.visit["faults"] else ""
+    return await visited(console.settings, url, settings, failing) if url and console.settings.edges else None
 
 
 async def _output(console: Console, run: Run, before: Shown) -> tuple[list[str], Shown] | None:

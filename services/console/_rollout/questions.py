@@ -8,6 +8,7 @@ from services.common.canary_counts import Counts
 from services.console._rollout.snapshot import Request, T
 from services.console.platform.edge import Probe
 from services.console.platform.marathon import App
+from services.console.records.documents import Json
 from services.console.records.progress import Event, Failed
 from services.console.records.spec import Spec
 from services.console.runs.excerpt import Shown
@@ -61,6 +62,14 @@ class Edges(Question[Probe | None]):
     """Which edges lead a request to the application. None: the platform has no edges."""
 
     settings: Application
+
+
+@dataclass(frozen=True)
+class Visit(Lasting[Json | None]):
+    """What a browser gets at the address. `failing`: edges to avoid. None: no visit is due."""
+
+    settings: Application
+    failing: tuple[str, ...]
 
 
 @dataclass(frozen=True)

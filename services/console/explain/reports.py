@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection, Sequence
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from services.console import moved
@@ -28,6 +29,7 @@ from services.console.explain import (
     why,
 )
 from services.console.explain._databases import documents as databases
+from services.console.explain._symptoms import report as symptoms
 from services.console.explain.routing import summary
 from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
@@ -164,10 +166,14 @@ async def _state(console: Console, name: str) -> Json:
     }
 
 
-async def explanation(console: Console, name: str) -> Json:
-    """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError."""
+async def explanation(console: Console, name: str, *, for_team: bool = False) -> Json:
+    """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError.
+
+    With `private_teams`, only an answer `for_team` quotes the logs.
+    """
+    of_process = partial(_explanation, quotes=for_team or not console.settings.private_teams)
     found, failed, scalings = await asyncio.gather(
-        _with_workers(console, name, _explanation), jobs.failed(console, name), autoscaling.read(console, name)
+        _with_workers(console, name, of_process), jobs.failed(console, name), autoscaling.read(console, name)
     )
     active = await running.read(console.store, name)
     document = in_explanation(*found, has_canary=bool(active and active.canary))
@@ -181,9 +187,11 @@ async def explanation(console: Console, name: str) -> Json:
     return certificates.in_explanation(document, await verdicts(console.router, name), time.time())
 
 
-async def _explanation(console: Console, name: str) -> Json:
+async def _explanation(console: Console, name: str, *, quotes: bool) -> Json:
+    began = time.monotonic()
     found = await situation.gather(console, name)
     document, bypass = why.explain(found), await _open_calls.risks(console, found.settings)
+    document = await symptoms.in_explanation(console, found, document, quotes=quotes, spent=time.monotonic() - began)
     return document | {"risks": [*document["risks"], *(each.document() for each in bypass)]}
 
 

@@ -15,6 +15,7 @@ from services.console.platform.context import Console
 MINUTES = 5
 _MOST_APPS = 10_000
 _FAILED = {"range": {"json.st": {"gte": "500", "lt": "600"}}}  # compared as text, so all have three digits
+_REJECTED = {"range": {"json.st": {"gte": "400", "lt": "500"}}}
 
 
 async def of_all(console: Console) -> dict[str, str]:
@@ -45,13 +46,16 @@ async def between(console: Console, app: str, since: float, until: float) -> Req
 
 async def of_app(console: Console, app_id: str) -> str | None:
     """Return the requests of the last MINUTES for one application, or None if they are unknown."""
-    query = _query(f"now-{MINUTES}m", app_id)
+    query = _query(f"now-{MINUTES}m", app_id, {"failed": {"filter": _FAILED}, "rejected": {"filter": _REJECTED}})
     try:
         answer = await console.shared.get(("requests", app_id), lambda: log_index.search(console, query))
     except AwayError:
         return None
     total, failed = _counts(answer)
-    return _text(total, failed) if total else "none"
+    if not total:
+        return "none"
+    rejected = answer["aggregations"]["rejected"]["doc_count"]
+    return _text(total, failed) + (f", {rejected:,} with a 4xx status" if rejected else "")
 
 
 async def during_deployment(console: Console, app: str, since: float) -> str:

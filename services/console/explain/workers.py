@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from services.console.explain._symptoms.worker import ONLY_ERRORS
 from utopia.definition.canaries import PROCESS
 from utopia.definition.processes import MAIN
 
@@ -32,8 +33,15 @@ def in_explanation(main: Json, workers: Mapping[str, Json], *, has_canary: bool 
         for name, each in workers.items()
         for problem in each["problems"]
     ]
+    risks = [_of_process(name, risk, is_canary=False) for name, each in workers.items() for risk in _own_risks(each)]
     titles = [f"{name}: {each['title']}" for name, each in workers.items()]
-    return {**main, "title": "; ".join([main["title"], *titles]), "problems": [*main["problems"], *problems]}
+    more = {"risks": [*risks, *main["risks"]]} if risks else {}
+    return {**main, "title": "; ".join([main["title"], *titles]), "problems": [*main["problems"], *problems], **more}
+
+
+def _own_risks(explanation: Json) -> list[Json]:
+    """Return the risks that a worker's log shows. Its other risks repeat those of the main process."""
+    return [each for each in explanation.get("risks", ()) if each["text"] == ONLY_ERRORS]
 
 
 def _of_process(name: str, problem: Json, *, is_canary: bool) -> Json:

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from aiohttp import web
 
+from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, app_of
 from services.console.errors import ConsoleError
 from services.console.explain import reports
@@ -27,10 +28,14 @@ class Standing(NamedTuple):
 async def of_existing(request: web.Request) -> Standing:
     """Return the standing of the application in the path. Raise ConsoleError if Marathon does not know it."""
     console, sections, name = request.app[CONSOLE], request.app[SECTIONS], app_of(request)
+    for_team = console.settings.private_teams and private_logs.readable(request)
     return Standing(
         *await asyncio.gather(
             sections.get(("app", name), lambda: reports.state(console, name)),
-            sections.get(("why", name), lambda: reports.explanation(console, name)),
+            sections.get(
+                ("why for the team" if for_team else "why", name),
+                lambda: reports.explanation(console, name, for_team=for_team),
+            ),
             sections.get(("running", name), lambda: running.read(console.store, name)),
         )
     )

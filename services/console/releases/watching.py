@@ -11,6 +11,7 @@ import time
 from dataclasses import asdict, replace
 
 from services.console import audit
+from services.console._visit.texts import with_fault
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import evidence
 from services.console.logs.last import last_lines
@@ -90,7 +91,7 @@ async def check(console: Console, watch: Watch, now: float) -> None:
             await history.change(store, watch.app, watch.release, result=FAILED)
         verdict = None if job else await _roll_back(console, watch, record, app, now)
     if verdict:
-        await _end(console, watch, verdict, now)
+        await _end(console, watch, with_fault(verdict, record.visit), now)
 
 
 async def abandon(console: Console, watch: Watch, reason: str) -> None:

@@ -14,10 +14,12 @@ from real_servers.small_log_index import SmallLogIndex
 from stand_ins.small_console import small_console
 
 from services.console.explain import traffic, usage
+from services.console.explain._symptoms import answers
 from services.console.logs import audit_trail, stream
 from services.console.logs.audit_trail import Wanted as Records
 from services.console.logs.lines import Wanted, moment
 from services.console.logs.viewer import Viewer
+from services.console.platform import log_index
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.platform.service import Service
@@ -121,7 +123,31 @@ def test_requests_and_failures(console: Console) -> None:
             assert console.index
             await console.index.close()
 
-    assert asyncio.run(measure()) == {"requests": "5, 2 failed"}
+    assert asyncio.run(measure()) == {"requests": "5, 2 failed, 1 with a 4xx status"}
+
+
+def test_what_an_application_has_answered(console, index):
+    def request(status, method="GET", uri="/", srv="s1"):
+        fields = {"st": status, "method": method, "uri": uri, "host": "Web.example:443", "srv": srv}
+        return line(1e6, "", app="/shop/web", stream="access", json=fields)
+
+    good, form = request(200, uri="https://web.example/a.js"), request(403, "POST", "/login?next=/")
+    index.add([good, form, request(400), request(404, "POST"), request(502), request(-1), request(403, srv="<NOSRV>")])
+
+    async def search(*queries):
+        try:
+            return [await log_index.search(console, each, 30) for each in queries]
+        finally:
+            await console.index.close()
+
+    successes = (answers.successes_query("/shop/web", 0, f"https://web.example{path}") for path in ("/a.js", "/"))
+    answer, *repaired = asyncio.run(search(answers.query("/shop/web", 0), *successes))
+    found = answers.parse(answer)
+    expected = answers.Answers(total=5, rejected=3, unusual=1, failed=1, forms=1, forbidden_forms=1)
+    assert replace(found, samples=()) == expected
+    assert sorted(each.status for each in found.samples) == [400, 403, 404, 502]
+    assert (403, "POST", "web.example", "/login") in found.samples
+    assert [len(each["hits"]["hits"]) for each in repaired] == [1, 0]
 
 
 def test_requests_of_all_applications(console: Console) -> None:

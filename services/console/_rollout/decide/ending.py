@@ -42,6 +42,8 @@ def unlock(turn: Turn) -> None:
     elif job.kind.adjusts and result == documents.LIVE and not job.process:
         scaled = {"scaled": {"instances": job.instances, "by": job.by, "at": job.at}} if job.kind.scales else {}
         turn.do(effects.Record({"adjusted": job.at + seconds, **scaled}))
+    if "visit" in stored and (stored["visit"]["faults"] or not job.makes_release):  # a restart may have repaired it
+        turn.do(effects.Record({"visit": stored["visit"]}))
     if result == documents.LIVE and job.pauses is not None:
         turn.do(effects.RecordPause())
     turn.do(effects.Announce(stored), effects.Unlock())

@@ -5,6 +5,7 @@ from __future__ import annotations
 from services.console._rollout import effects, questions
 from services.console._rollout.decide import back, canary, ending, parts, removal, stalled
 from services.console._rollout.decide.turn import Turn
+from services.console._visit import texts
 from services.console.errors import Exit
 from services.console.explain.routing import OTHER_ROUTES
 from services.console.platform.marathon import App, RejectedError
@@ -106,9 +107,23 @@ def _complete(turn: Turn, app: App) -> None:
         turn.say(*turn.get(questions.Certificates()))
     requests = turn.get(questions.Traffic()) if turn.main.had_instances and not job.process else ""
     end = ends.live(job, turn.now - job.at, requests, tcp_address(settings), jobs=bool(settings.jobs))
+    if visit := _visit(turn, app):  # before the watch, which must not count these requests
+        turn.say(*texts.events(visit))
+        end = texts.with_fault(end, visit) | {"visit": visit}
     if job.watch and (announcement := turn.get(effects.BeginWatch(app))):
         end["watch"] = announcement
     ending.end(turn, documents.LIVE, end)
+
+
+def _visit(turn: Turn, app: App) -> documents.Json | None:
+    """Return what a browser gets from new instances. It changes no result: an API needs no working `GET /`."""
+    job, settings = turn.job, parts.settings(turn, app)
+    if job.process or not app.wanted or not (job.url if job.makes_release else job.kind.restarts):
+        return None
+    probe = turn.get(questions.Edges(settings)) if job.url and not turn.journal.final else None
+    if probe and not probe.serving:  # an event says so
+        return None
+    return turn.get(questions.Visit(settings, tuple(probe.failing if probe else ())))
 
 
 def _is_reached(turn: Turn, app: App) -> bool:

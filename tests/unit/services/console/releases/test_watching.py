@@ -10,6 +10,7 @@ from stand_ins.shop_console import Answers, task
 from stand_ins.simulated_log_index import SimulatedLogIndex
 from stand_ins.small_console import small_console
 
+from services.console._rollout import observe
 from services.console._rollout.decide.forward import PROBES
 from services.console.explain import reports
 from services.console.platform import edge, marathon, registries
@@ -229,10 +230,17 @@ def test_a_release_that_no_edge_reaches_is_not_live(statuses, step, monkeypatch)
             await conducted.advance()
         return recorder.journal
 
+    async def visited(_settings, url, _app, failing):
+        assert failing == tuple(str(each) for each in statuses if each != 200)
+        return {"pages": [{"url": url, "text": "500"}], "faults": [{"text": "it returns 500"}]}
+
     monkeypatch.setattr(edge, "probe", probe)
+    monkeypatch.setattr(observe, "visited", visited)
     journal = asyncio.run(conduct())
     assert journal.step == step
     assert journal.end["watch"]["seconds"] == 30 if journal.end else journal.failure["cause"] == "cart.example.com"
+    if journal.end:  # a fault of the visit changes no result
+        assert (journal.end["status"], journal.events[-1]["text"]) == (0, "GET https://cart.example.com: 500")
 
 
 @pytest.mark.parametrize("crashes", [False, True])

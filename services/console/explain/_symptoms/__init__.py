@@ -1,0 +1,1 @@
+"""Explain an application that runs but does not work, from the edges' log and its own."""

@@ -1,0 +1,123 @@
+"""What `deploy` and `why` report for an application that is healthy but does not work, through a real HAProxy."""
+
+import json
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+from harness.free_ports import free_port
+from labs.console_lab import HOST, utopia_yaml
+from labs.serving_lab import ServingLab
+from samples.self_signed import certificate
+
+pytestmark = pytest.mark.nightly
+
+
+def server(address, config, _is_alive):
+    """Return a site with one script. FAULT chooses what is wrong with it."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            status, kind, body, fault = 200, "text/html", b'<script src="/app.js"></script>', config.get("FAULT")
+            if fault == "host":
+                status, body = 400, b"<h1>Bad Request (400)</h1>"
+            elif fault == "scheme" and self.path == "/":
+                status = 307
+            elif fault != "fallback" and self.path == "/app.js":
+                kind, body = "text/javascript", b"1"
+            self.send_response(status)
+            self.send_header("Location", f"http://{self.headers['Host']}/start")
+            self.send_header("Content-Type", kind)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        def log_message(self, *_):
+            """Log no requests."""
+
+    return ThreadingHTTPServer(address, Handler)
+
+
+@pytest.fixture(scope="module")
+def platform(tmp_path_factory):
+    folder, http, https = tmp_path_factory.mktemp("visit"), free_port(), free_port()
+    (folder / "certificates").mkdir()
+    (pem := folder / "certificates" / "edge.pem").write_bytes(certificate("utopia.localhost"))
+    lab = ServingLab(
+        folder,
+        consoles=1,
+        edges=[f"{HOST}:{http}"],
+        url=f"https://utopia.localhost:{https}",
+        apps_url=f"http://{{name}}.localhost:{http}",
+    )
+    lab.server = server
+    lab.edge = {"http_port": http, "https_port": https, "certificates_dir": str(pem.parent)}
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("SSL_CERT_FILE", str(pem))
+        with lab:
+            patch.undo()
+            lab.https = https
+            yield lab
+
+
+@pytest.fixture
+def lab(platform):
+    yield platform
+    print(platform.logs())  # noqa: T201 - pytest shows it for a failed test only
+
+
+def write(app, fault="", file="utopia.yaml", **more):
+    Path(file).write_text(utopia_yaml(app, instances=1, config=json.dumps({"FAULT": fault}), **more))
+
+
+def test_a_release_its_repair_and_the_way_back(lab, utopia):
+    plain, secure = f"http://cart.localhost:{lab.port}", f"https://cart.localhost:{lab.https}"
+    write("shop/cart", "host", update="{watch: 1s}")
+    shown = utopia("deploy")
+    assert f"GET {plain}: 400\n" in shown
+    assert f"GET {secure}: 400\n" in shown
+    assert f"does not answer).\nBut {plain}/ returns 400.\n" in shown
+    assert shown.splitlines()[-4] == "warning: release 1 of shop/cart is live, but does not work in a browser"
+    assert "add cart.localhost to the host names" in shown.splitlines()[-1]
+    assert "1 of 1 running, its address had faults" in utopia("why")
+    assert "does not work in a browser" in utopia("restart")
+
+    write("shop/cart", edge="{https_only: true}")
+    shown = utopia("deploy")
+    assert f"GET {plain}: 301 to {secure}/, 200\n" in shown
+    assert f"GET {secure}: 200; scripts and style sheets: 1 of 1 load\n" in shown
+    assert "browser" not in shown + utopia("why")
+
+    documents = [json.loads(line) for line in utopia("rollback 1 --json").splitlines() if line.startswith("{")]
+    end = next(each["end"] for each in documents if "end" in each)
+    assert (end["status"], [page["status"] for page in end["visit"]["pages"]]) == (0, [400, 400])
+
+
+def test_a_set_and_its_preview_end_with_the_faults(lab, utopia):
+    write("shop/front", "fallback", "front.utopia.yaml")
+    write("shop/login", "scheme", "login.utopia.yaml")
+    write("shop/store", "host", "store.utopia.yaml", private="true")
+    for command, suffix in (("deploy --all", ""), ("preview pr-1 --all", "-preview--pr-1")):
+        last = utopia(command).partition("\nwarning: release 1 of")[2]
+        front, login = f"front{suffix}.localhost", f"login{suffix}.localhost"
+        assert f"https://{front}:{lab.https}/ needs /app.js, which returns an HTML page" in last
+        assert f"https://{login}:{lab.https}/ redirects to http://{login}:{lab.https}/start, without HTTPS" in last
+        assert "store" not in last
+
+
+def test_a_canary_is_visited_after_its_promotion(utopia):
+    write("shop/tried")
+    utopia("deploy")
+    write("shop/tried", "fallback", update="{watch: 0, canary: 0%}")
+    assert "GET http" not in utopia("deploy")
+    assert "release 2 of shop/tried is live, but does not work" in utopia("promote")
+
+
+@pytest.mark.parametrize(
+    ("edge", "text"),
+    [("allow: 192.0.2.0/24", "403 (`edge.allow` may"), ("maintenance: true", "503 (the maintenance page)")],
+)
+def test_what_the_edge_answers_on_purpose_is_no_fault(utopia, edge, text):
+    write("shop/closed", edge=f"{{{edge}}}")
+    shown = utopia("deploy")
+    assert (text in shown, "browser" in shown) == (True, False), shown

@@ -1,0 +1,184 @@
+"""`why` for an application that runs but does not work. Marathon reports no problem in any of these."""
+
+import asyncio
+import random
+import time
+from dataclasses import replace
+
+import pytest
+from clients.browser import ask, login
+from stand_ins import shop_console
+from stand_ins.shop_console import CART, MARATHON, Answers, task
+from stand_ins.simulated_log_index import SimulatedLogIndex
+
+from services.console.explain import reports
+from services.console.explain._symptoms import causes
+from services.console.records import history
+
+HOST = "cart.example.com"
+DISALLOWED = f"Invalid HTTP_HOST header: '{HOST}'. You may need to add '{HOST}' to ALLOWED_HOSTS."
+ORIGIN = f"Forbidden (Origin checking failed - https://{HOST} does not match any trusted origins.): /login/"
+TRACE = (
+    'Traceback (most recent call last):\n  File "/app/a.py", line 1\nsqlite3.OperationalError: no such table: auth_user'
+)
+
+
+def got(number, status, method="GET", uri="/", host=HOST, srv="s1"):
+    fields = {"st": str(status), "method": method, "uri": uri, "host": host, "srv": srv}
+    return [{f"json.{name}": value for name, value in fields.items()}] * number
+
+
+async def platform(requests=(), log=(), *, deployed_ago=7000, visit=None, **settings):
+    tasks = [task(f"000{number}", host=f"agent-{number}") for number in (1, 2)]
+    marathon = Answers({**MARATHON, "/v2/apps/shop/cart": {"app": {**CART, "instances": 2, "tasks": tasks}}})
+    console = replace(await shop_console.console(), marathon=marathon, index=SimulatedLogIndex())
+    await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago, seconds=0, visit=visit)
+    for fields in requests:
+        console.index.add(time.time() - 10, "", stream="access", **fields)
+    for text in log:
+        console.index.add(time.time() - 10, text)
+    return replace(console, settings=replace(console.settings, **settings))
+
+
+def why(*arguments, **more):
+    return asyncio.run(reports.explanation(asyncio.run(platform(*arguments, **more)), "shop/cart"))
+
+
+def test_all_requests_get_400():
+    found = why(got(30, 400, uri=f"https://{HOST}/?key=hunter2"), [DISALLOWED])
+    (problem,) = found["problems"]
+    assert found["title"] == "2 of 2 running, 30 of 30 requests rejected"
+    assert problem["text"] == "It rejects all requests: 30 of 30 got a status from 400 to 499."
+    assert problem["lines"] == [f"400 GET {HOST}/", DISALLOWED]
+    assert problem["next"][0].startswith(f"add {HOST} to the host names")
+
+
+def test_status_counts_them():
+    document = asyncio.run(reports.application(asyncio.run(platform(got(30, 400) + got(2, 200))), "shop/cart"))
+    assert document["metrics"]["requests"] == "32, no 5xx status, 30 with a 4xx status"
+
+
+def test_numbers_are_enough_also_behind_the_edges_own_redirects():
+    (problem,) = why(got(30, 400) + got(30, 301, srv="<NOSRV>"))["problems"]
+    assert "ALLOWED_HOSTS" in problem["next"][0]
+
+
+@pytest.mark.parametrize("status", [401, 403, 404, 429])
+def test_ordinary_statuses_are_never_a_problem(status):
+    found = why(got(300, status), [DISALLOWED, "open /data/x: permission denied"])
+    assert found["problems"] == []
+    assert found["risks"][0]["text"].startswith("It rejects all requests")
+
+
+@pytest.mark.parametrize(
+    "requests",
+    [
+        got(20, 200) + got(60, 404) + got(20, 401) + got(3, 400),
+        got(3, 404),
+        got(2, 400),
+        got(50, 200) + got(9, 403, "POST") + got(9, 404, "POST", "/xmlrpc.php"),
+        got(50, 200, "POST", "/order") + got(5, 403, "POST", "/order"),
+        got(5, 200) + got(500, 403, srv="<NOSRV>"),
+        got(50, 200) + got(1, 500),
+    ],
+    ids=["noise", "few", "two", "scanner", "some forms", "edge.allow", "a stray error"],
+)
+def test_a_healthy_site_stays_healthy(requests):
+    found = why(requests, ["Invalid HTTP_HOST header: '10.0.0.5:31000'.", "Not Found: /.env"])
+    assert (found["title"], found["problems"], found["risks"]) == ("2 of 2 healthy", [], [])
+
+
+def test_requests_before_a_repair_do_not_count():
+    assert why(got(30, 400), [DISALLOWED], deployed_ago=5)["title"] == "2 of 2 healthy"
+
+
+def test_one_of_two_host_names_is_rejected():
+    found = why(got(90, 200, host="cart.example.org") + got(2, 400), [DISALLOWED])
+    assert (found["title"], found["problems"]) == (f"2 of 2 running, rejects {HOST}", [])
+
+
+@pytest.mark.parametrize("log", [[ORIGIN], []], ids=["logged", "silent"])
+def test_a_login_that_fails_over_https(log):
+    found = why(got(20, 200) + got(1, 302, "POST", "/login/") + got(1, 403, "POST", "/login/"), log)
+    (risk,) = found["risks"]
+    assert (found["problems"], risk["text"][:16]) == ([], "It rejects forms")
+    assert risk["lines"] == [f"403 POST {HOST}/login/", *log]
+    assert "X-Forwarded-Proto" in risk["next"][0]
+
+
+def test_only_uploads_fail():
+    found = why(got(40, 200) + got(1, 500, "POST", "/upload"), ["open /data/a.png: permission denied"])
+    assert found["title"] == "2 of 2 running, 1 of 41 requests failed"
+    assert found["risks"][0]["lines"] == [f"500 POST {HOST}/upload", "open /data/a.png: permission denied"]
+
+
+def test_many_failures_get_their_cause():
+    first, second = why(got(40, 500), [TRACE])["problems"]
+    assert first["text"].startswith("Users get errors")
+    assert (second["text"], second["lines"]) == ("Its log shows a missing table or column.", TRACE.splitlines()[-1:])
+
+
+def fault(kind):
+    return {"faults": [{"kind": kind, "url": f"https://{HOST}/a.js", "text": "it is bad", "next": ["mend it"]}]}
+
+
+def test_a_fault_of_the_visit_stays_until_the_address_works():
+    (risk,) = why(got(9, 200), visit=fault("status"))["risks"]
+    assert (risk["facts"][0]["text"], risk["next"][0]) == ("it is bad", "mend it")
+    assert why(got(1, 200, uri="/a.js"), visit=fault("status"))["risks"] == []
+    assert why(got(1, 200, uri="/a.js"), visit=fault("file"))["risks"] == [risk]  # HTML has status 200, too
+    assert why(visit=fault("certificate"))["risks"] == []
+
+
+def test_the_requests_of_the_visit_are_evidence():
+    found = why(got(2, 400), [DISALLOWED], deployed_ago=9, visit=fault("status"))
+    assert (len(found["problems"]), found["risks"]) == (1, [])
+
+
+def test_without_the_index_it_is_unknown():
+    console = asyncio.run(platform())
+    console.index.away = True
+    found = asyncio.run(reports.explanation(console, "shop/cart"))
+    assert "were not checked, because the log index" in found["notes"][0]["text"]
+
+
+@pytest.mark.parametrize("path", ["/apps/shop/cart"])
+def test_with_private_teams_only_the_team_reads_the_lines(path):
+    console = asyncio.run(platform(got(30, 400, uri="/reset/<b>"), [DISALLOWED], private_teams=True))
+    own, other = (
+        ask(console, path, headers={"Authorization": f"Bearer {token}"}).html
+        for token in (login(console), login(console, "dev3", "pay"))
+    )
+    assert [text in own for text in ("It rejects all", "You may need", "/reset/")] == [True, True, True]
+    assert [text in other for text in ("It rejects all", "You may need", "/reset/")] == [True, False, False]
+
+
+@pytest.mark.parametrize(
+    ("line", "cause"),
+    [
+        ('django.db.utils.ProgrammingError: relation "orders_order" does not exist', "missing table"),
+        ("Error: Table 'shop.users' doesn't exist", "missing table"),
+        ("PermissionError: [Errno 13] Permission denied: '/data/a'", "folder"),
+        ("Error: EACCES: permission denied, open '/data/a'", "folder"),
+        ("sqlite3.OperationalError: attempt to write a readonly database", "folder"),
+        ("\x1b[31mError: connect ECONNREFUSED 127.0.0.1:6379\x1b[0m", "cannot reach"),
+        ('could not translate host name "db" to address: Name or service not known (postgres)', "cannot reach"),
+        ('FATAL:  password authentication failed for user "app"', "rejects its login"),
+        ("Worker (pid:7) was sent SIGKILL! Perhaps out of memory?", "memory"),
+        ("Forbidden (Permission denied): /admin/", None),
+        ("webhook to https://example.org failed: connection refused", None),
+    ],
+)
+def test_causes(line, cause):
+    found = causes.find([line])
+    assert cause in found.cause.text if cause else found is None
+
+
+def test_any_log_is_searched_quickly_and_quoted_as_plain_text():
+    chance = random.Random(1)
+    words = ["redis ", "/", "relation ", "Table ", "This host (", "Origin header (", "\x1b]0;x\x07", "a" * 50, "\r"]
+    log = ["".join(chance.choices(words, k=5000)) for _ in range(200)]
+    began = time.process_time()
+    found = causes.find([*log, f"no such table {log[0]}"])
+    assert time.process_time() - began < 2
+    assert (found.line.isprintable(), len(found.line) < 250) == (True, True)
