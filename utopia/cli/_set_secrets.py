@@ -6,6 +6,7 @@ import argparse
 import base64
 from collections.abc import Mapping, Sequence
 
+from utopia import definition
 from utopia.console.client import Console, app_path
 from utopia.definition import Application
 from utopia.errors import DeclinedError, Exit, UtopiaError
@@ -54,3 +55,20 @@ def copy(screen: Screen, console: Console, names: Names) -> None:
             }
             console.request("PATCH", app_path(app, "secrets"), {"set": values})
             screen.line(f"Set {', '.join(values)} for {app}.")
+
+
+def for_one(args: argparse.Namespace, screen: Screen, console: Console, text: str) -> None:
+    """Before the deployment of one file, copy the missing secrets if the developer wants that."""
+    try:
+        if not secrets.read(definition.identity(text, args.file)):
+            return
+        environment = console.get("/v1/about")["environment"]
+        app = definition.read(text, args.file, environment)
+    except definition.DefinitionError:
+        return  # the deployment reports all its findings
+    if names := offered(console, app):
+        what = f"{environment} lacks {', '.join(names)}, which this machine has."
+        if getattr(args, "local_secrets", False) or (screen.asks and screen.confirm(f"{what} Copy the values?")):
+            copy(screen, console, {app.id: names})
+        else:
+            screen.remark(f"{what} `utopia deploy --local-secrets` copies the values.")

@@ -13,7 +13,7 @@ _OF_PREVIEW = ("life", "tag", "build", "why", "wait", "no_rollback")
 _NEVER = {"login": ("app", "file"), "admin": ("app", "file"), "completion": ("env", "app", "file")}
 _READ_THE_FILE = ("init", "validate", "run", "plan", "deploy", "preview")  # the others need only the name in it
 _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> those that it overrules
-    "deploy": {"plan": ("tag", "build", "overwrite", "file"), "detach": ("timeout", "verdict")},
+    "deploy": {"plan": ("tag", "build", "overwrite", "file", "local_secrets"), "detach": ("timeout", "verdict")},
     "login": {"list": ("url", "env", *_OF_LOGIN), "url": ("env",), "token_stdin": ("user", "password_stdin")},
     "preview": {"list": (*_OF_PREVIEW, "timeout"), "end": _OF_PREVIEW},
     "rollback": {"stop": ("why", "wait")},
@@ -82,8 +82,6 @@ def options(parser: argparse.ArgumentParser, args: argparse.Namespace) -> Iterat
     reasons = dict.fromkeys(_NEVER.get(command, ()), f"on `{parser.prog}`")
     if "app" in given and command not in _READ_THE_FILE:
         reasons.setdefault("file", "with --app")
-    if "all" not in given:
-        reasons["local_secrets"] = "without --all"
     for stronger, weaker in _REPLACES.get(command, {}).items():
         if stronger in given:
             reasons = dict.fromkeys(weaker, f"with {_spelled(stronger)}") | reasons

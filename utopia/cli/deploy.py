@@ -27,14 +27,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--no-rollback", action="store_true", help="keep failing instances, to inspect them")
     parser.add_argument("--overwrite", action="store_true", help="undo changes that were made outside `utopia`")
     all_option(parser)
-    parser.add_argument(
-        "--local-secrets", action="store_true", help="with --all: copy missing secrets from this machine"
-    )
+    parser.add_argument("--local-secrets", action="store_true", help="copy missing secrets from this machine")
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the deployment."""
-    from utopia.cli import _context, _from_environment, _plan_file, _request
+    from utopia.cli import _context, _from_environment, _plan_file, _request, _set_secrets
     from utopia.cli._deployment import Deployment
 
     _from_environment.check(args)
@@ -50,6 +48,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         _context.aim(args, screen, app)
     else:
         text = _context.text(args)
+        _set_secrets.for_one(args, screen, console, text)
         app = _context.identity(text, args.file) if args.wait else ""
     deployment = Deployment(
         screen=screen,
