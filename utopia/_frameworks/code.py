@@ -84,7 +84,7 @@ class Code:
             return frozenset([*self.package.get(dict, "dependencies"), *self.package.get(dict, "devDependencies")])
         if self.language == "Go":
             return frozenset(
-                re.findall(r"(?m)^(?:require)?[ \t]+(\S+?)(?:/v\d+)? v\S+$", _plain(self.project.text("go.mod")))
+                re.findall(r"(?m)^(?:require)?[ \t]+(\S+?)(?:/v\d+)? v\S+", _plain(self.project.text("go.mod")))
             )
         if self.manager and self.manager.packages - {""}:
             return self.manager.packages
@@ -115,6 +115,12 @@ class Code:
             file for name in sorted(names) if re.fullmatch(r"[\w.-]+", name) for file in self.project.below(name, 3)
         ]
         return _plain(f"{text}\n{self.project.text(*scripts)}")
+
+    @property
+    def is_site(self) -> bool:
+        """Return whether Node only builds files, which a web server then serves."""
+        last_stage = re.split(r"(?im)^FROM ", self.dockerfile)[-1]
+        return self.language == "Node" and bool(re.search("nginx|caddy|httpd", last_stage)) and "node" not in self.start
 
     def uses(self, *names: str) -> bool:
         """Return whether one of these is a dependency."""

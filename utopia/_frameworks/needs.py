@@ -2,9 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+import re
+from collections.abc import Callable, Mapping
+from typing import Any, NamedTuple
 
+from utopia._frameworks import (
+    django,
+    express,
+    fastapi,
+    flask,
+    folders,
+    go,
+    migrations,
+    nextjs,
+    public_values,
+    python_servers,
+    secret_keys,
+    servers,
+    sqlite,
+    vite,
+)
 from utopia._frameworks.code import Code
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Needs
@@ -12,12 +29,84 @@ from utopia.dockerfiles import languages
 from utopia.dockerfiles.project import Project
 
 
+class _Framework(NamedTuple):
+    """`packages`: one of these dependencies shows it. Without any, the language does."""
+
+    name: str
+    language: str
+    packages: tuple[str, ...]
+    add: Callable[[Code, Proposal], None]
+
+
+_FRAMEWORKS = (
+    _Framework("Django", "Python", ("django", "wagtail"), django.add),
+    _Framework("Flask", "Python", ("flask",), flask.add),
+    _Framework("FastAPI", "Python", ("fastapi", "starlette"), fastapi.add),
+    _Framework("Express", "Node", ("express",), express.add),
+    _Framework("Next", "Node", ("next",), nextjs.add),
+    _Framework("Vite", "Node", ("vite",), vite.add),
+    _Framework("Go", "Go", (), go.add),
+)
+# Their clients send several requests that must reach the same process.
+_STICKY = re.compile(r"socket\.io|sockjs|(flask|python)-socketio|streamlit|gradio|nicegui|.*/go-socket\.io")
+_MODE = re.compile(r"((APP|FLASK|DJANGO|GO|FASTAPI)_)?(ENV|ENVIRONMENT|CONFIG)")
+_SHOWN = 12
+
+
 def of(project: Project, dockerfile: str, given: Mapping[str, Any], *, original: bool = False) -> Needs:
     """Return the needs. `dockerfile` has each instruction on one line, and `given` has settings of utopia.yaml."""
-    if next(iter(languages.found(project)), "") != "Python":
+    if not (code := code_of(project, dockerfile)):
         return Needs(settings=given)
-    code = Code(project, "Python", dockerfile)
     proposal = Proposal(given, code.image.variables, original=original)
-    if (code.uses("gunicorn", "uvicorn") or "corn" in code.start) and proposal.trusts_edge():
-        proposal.config("FORWARDED_ALLOW_IPS", "*", "the server believes the edge about HTTPS and the client")
+    found = [each for each in _FRAMEWORKS if each.language == code.language and _is_used(code, each)]
+    found = found[:1] if code.language == "Python" else found
+    proposal.found += [each.name for each in found]
+    has_database = not code.is_site and "Django" not in proposal.found and _storage(code, proposal)
+    for each in found:
+        each.add(code, proposal)
+    if code.language == "Node":
+        public_values.add(code, proposal)
+    if has_database:
+        migrations.add(code, proposal)
+    if not code.is_site:
+        _any_server(code, proposal)
     return proposal.result()
+
+
+def code_of(project: Project, dockerfile: str) -> Code | None:
+    """Return the code of the project's language, if it is a known one."""
+    language = next(iter(languages.found(project)), "")
+    return Code(project, language, dockerfile) if language in {each.language for each in _FRAMEWORKS} else None
+
+
+def _is_used(code: Code, framework: _Framework) -> bool:
+    if framework.language == "Python":  # it may come with another package, or with Debian's
+        return bool(code.first(rf"^[ \t]*(from|import) ({'|'.join(framework.packages)})\b"))
+    return not framework.packages or code.uses(*framework.packages)
+
+
+def _storage(code: Code, proposal: Proposal) -> bool:
+    """Add what Django has settings for. Return whether there is an SQL database."""
+    has_server = servers.add_sql(code, proposal)
+    has_file = not has_server and sqlite.add(code, proposal)
+    folders.add_uploads(code, proposal)
+    secret_keys.replace_literals(code, proposal)
+    return has_server or has_file
+
+
+def _any_server(code: Code, proposal: Proposal) -> None:
+    servers.add_redis(code, proposal)
+    secret_keys.add(code, proposal)
+    if code.language == "Python" and not proposal.found:
+        python_servers.trust_edge(code, proposal)
+    if code.language == "Node":
+        proposal.config("NODE_ENV", "production", "production mode")
+    if code.first(r"""["']production["']"""):
+        for name in (each.name for each in code.reads if _MODE.fullmatch(each.name)):
+            proposal.config(name, "production", "production mode")
+    if sticky := sorted(filter(_STICKY.fullmatch, code.packages)):
+        proposal.edge("sticky", f"{sticky[0]} needs it with several instances")
+    required = dict.fromkeys(each.name for each in code.reads if each.is_required and each.name != "PORT")
+    if missing := [name for name in required if not proposal.has(name) and name not in code.image.variables]:
+        names = ", ".join(missing[:_SHOWN]) + (" and more" if missing[_SHOWN:] else "")
+        proposal.note(f"the code reads {names} without a default; add each that it needs to `config` or `secrets`")

@@ -54,7 +54,7 @@ class Proposal:
             self.settings["secrets"] = [*self.settings.get("secrets", ()), name]
             self._facts.append(("secrets", f"{name} (a random value, which is not in the file)"))
 
-    def database(self, name: str, engine: str, why: str, **options: Any) -> None:
+    def database(self, name: str, engine: str, why: str, /, **options: Any) -> None:
         """Ask for a database whose URL is in this variable."""
         parts = {key: part for key, part in options.pop("variables", {}).items() if self._is_free(key) and key != name}
         options = {key: value for key, value in {**options, "variables": parts}.items() if value not in ("", {})}

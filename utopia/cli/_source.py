@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from secrets import token_hex
 from typing import Any
 
 from utopia import definition
+from utopia._files.hidden import printable
+from utopia._frameworks import building
 from utopia._frameworks import needs as frameworks
 from utopia._frameworks.result import Needs
 from utopia.dockerfiles import languages
 from utopia.dockerfiles.draft import Draft
 from utopia.dockerfiles.project import Project
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import build_context, recipe, secrets, starter
+from utopia.machine import _local_files, build_context, recipe, secrets, starter
 from utopia.screen.output import Screen
 
 
@@ -25,7 +29,8 @@ def drafted(folder: Path, command: str, registry: str) -> Draft:
     if own := project.having("Containerfile", "[dD]ockerfile"):
         raise UtopiaError(what, Exit.INVALID, cause=f"found {own[0]}", next_steps=["make it a file named Dockerfile"])
     if draft := languages.draft(project):
-        return draft
+        project = replace(project, building=building.of(project, recipe.joined(draft.dockerfile)))
+        return _without_local_files(folder, languages.draft(project) or draft)
     found = " and ".join(f"{name} ({file})" for name, file in languages.found(project).items())
     inner = [each.name for each in sorted(folder.glob("[!.]*")) if not found and each.is_dir() and _is_project(each)]
     steps = ["add a Dockerfile", *([f"or run `utopia init` in {', '.join(inner[:10])}"] if inner else [])]
@@ -36,6 +41,23 @@ def drafted(folder: Path, command: str, registry: str) -> Draft:
         cause=f"found {found or 'no known project'}; `init` writes one only for Python, Node, Go and static sites",
         next_steps=[*steps, "or copy from a running application: utopia init --from TEAM/NAME"],
     )
+
+
+def _without_local_files(folder: Path, draft: Draft) -> Draft:
+    found, notes = _local_files.of(folder), list(draft.notes)
+    if found.private and not (folder / ".dockerignore").exists():
+        names = ", ".join(map(printable, found.private[:5])) + (", ..." if found.private[5:] else "")
+        notes.append(
+            f"keys and local databases stay out of the image: {names}. "
+            "A key belongs in `secrets`, and a database in `databases` or `data`, where it starts empty"
+        )
+    lines = [*_local_files.PATTERNS, *map(_pattern, found.private), *(f"!{_pattern(each)}" for each in found.shared)]
+    return replace(draft, notes=notes, private=lines)
+
+
+def _pattern(name: str) -> str:
+    """Return a line of .dockerignore for a file with any name."""
+    return re.sub(r"[^\w./@+ -]|^ | $", "?", name)
 
 
 def _is_project(folder: Path) -> bool:

@@ -22,12 +22,16 @@ _IGNORED = (
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """`found`: the kind of project, for people. `ignored`: patterns of its language. `notes`: what to check."""
+    """`found`: the kind of project, for people. `ignored`: patterns of its language. `notes`: what to check.
+
+    `private`: the lines of .dockerignore for keys and databases.
+    """
 
     found: str
     lines: Sequence[str]
     ignored: Sequence[str] = ()
     notes: Sequence[str] = ()
+    private: Sequence[str] = ()
 
     @property
     def dockerfile(self) -> str:
@@ -40,7 +44,8 @@ class Draft:
     def dockerignore(self) -> str:
         """Return the text of .dockerignore."""
         own = ["# These belong to your machine.", *self.ignored] if self.ignored else []
-        return "\n".join([*_IGNORED, *own, ""])
+        private = ["# Keys and local databases. A line with ! lets a file in.", *self.private] if self.private else []
+        return "\n".join([*_IGNORED, *private, *own, ""])
 
 
 def debian(registry: str) -> tuple[list[str], str]:

@@ -12,14 +12,13 @@ from utopia.dockerfiles.versions import Version
 
 _NEEDS_C = re.compile(r'mattn/go-sqlite3|confluent-kafka-go|^import "C"', re.MULTILINE)
 _NO_PROGRAM = re.compile(r"_test\.go$|(^|/)(_|(examples?|tools|scripts|hack|tests?)/)")
-_FIRST_BINDING = 21  # before Go 1.21, the line `go` did not say which compiler a module needs
 
 
 def draft(project: Project) -> Draft:
     """Return the draft. Raise UnclearError."""
     module = project.text("go.work", "go.mod")
     code = {name: project.text(name) for name in project.below("*.go", 3) if not _NO_PROGRAM.search(name)}
-    version, programs = _version(project, module), _programs(project, code)
+    version, programs = _version(project), _programs(project, code)
     command = project.command or _main(programs)
     needs_c = any(map(_NEEDS_C.search, [module, *code.values()]))
     before, base = ([], f"golang:{version.tag}") if needs_c or project.program == "go" else debian(project.registry)
@@ -41,12 +40,13 @@ def draft(project: Project) -> Draft:
     return Draft(f"Go {version}", [*lines, *starting(command)], notes=[slow] if project.program == "go" else [])
 
 
-def _version(project: Project, module: str) -> Version:
-    toolchain = Version(search(r"^[ \t]*toolchain[ \t]+(go\S+)", module), project.having("go.work", "go.mod")[0])
-    if (pin := next(versions.pins(project, (".go-version",), "go", "golang"), toolchain)).tag:
-        return versions.exact(pin, "1")
-    minor = int(search(r"^[ \t]*go[ \t]+1\.([0-9]{1,4})", module) or 0)
-    return Version(f"1.{minor}", pin.source) if minor >= _FIRST_BINDING else Version("1")
+def _version(project: Project) -> Version:
+    """Return the newest Go, unless a version manager pins one.
+
+    The lines `go` and `toolchain` of go.mod are only minimums, and an old compiler gets no security fixes.
+    """
+    pin = next(versions.pins(project, (".go-version",), "go", "golang"), None)
+    return versions.exact(pin, "1") if pin else Version("1")
 
 
 def _programs(project: Project, code: dict[str, str]) -> dict[str, str]:

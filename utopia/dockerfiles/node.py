@@ -50,8 +50,12 @@ def draft(project: Project) -> Draft:
     else:
         found = f"a static site, built by {found}"
         lines = [*debian(project.registry)[0], *lines, "", *static.served(project, result, built_in="/app")]
-    if project.having(".env", ".env.production") and package.find("scripts", "build"):
-        notes.append("the build gets no .env files; pass public values with `build.args`, or edit .dockerignore")
+    if (
+        project.having(".env", ".env.production")
+        and package.find("scripts", "build")
+        and not project.building.arguments
+    ):
+        notes.append("the build gets no .env files; for a public value, add `ARG NAME` before it, and `build.args`")
     return Draft(found, lines, [*_IGNORED, *private], notes)
 
 
@@ -70,8 +74,14 @@ def _built(project: Project, package: Document, manager: Manager, private: list[
     manifests = project.below(package.name, 3 if is_workspace else 0)
     has_hooks = any(each.find("scripts", hook) for each in map(project.json, manifests) for hook in _HOOKS)
     scripts = [name for name in ("heroku-postbuild", "build") if package.find("scripts", name)]
-    builds, install = [f"RUN {manager.name} run {name}" for name in scripts[:1]], manager.install
-    if only_runs and not (builds or has_hooks):
+    building, install = project.building, manager.install
+    builds = [f"ARG {name}" for name in building.arguments if scripts]
+    if building.first:
+        builds.append(building.run(f"{'npx --no --' if manager.name == 'npm' else manager.name} {building.first}"))
+    builds += [building.run(f"{manager.name} run {name}") for name in scripts[:1]]
+    if builds and building.stand_ins:
+        builds.insert(0, "# The build has no secrets and no database, so their variables get stand-ins.")
+    if only_runs and not (builds or has_hooks or building.keeps_tools):
         install = f"{install} {manager.no_development}".strip()
     if len(manifests) > _MOST_MEMBERS or re.search(r': *"(file|link|portal):', project.text(*manifests)):
         return [*layers("node", None, [install]), *builds]
@@ -84,7 +94,12 @@ def _built(project: Project, package: Document, manager: Manager, private: list[
     if not has_hooks:
         return [*layers("node", needed, [install]), *builds]
     lines = layers("node", needed, [f"{install} {manager.no_scripts} && rm -rf node_modules"])
-    return [*lines, "# Your install scripts need the code. The downloads are cached above.", f"RUN {install}", *builds]
+    return [
+        *lines,
+        "# Your install scripts need the code. The downloads are cached above.",
+        building.run(install),
+        *builds,
+    ]
 
 
 def _started(project: Project, package: Document, manager: Manager, command: str) -> list[str]:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 import sys
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -59,6 +60,26 @@ class Document:
         return value
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Building:
+    """What a framework needs from the build. `arguments`: public variables. `stand_ins`: values for the others.
+
+    `first`: a tool of Node that runs before the build. `collects`: Django has a folder for its static files.
+    `keeps_tools`: the release command needs the dependencies for development.
+    """
+
+    arguments: Sequence[str] = ()
+    stand_ins: Mapping[str, str] = field(default_factory=dict)
+    first: str = ""
+    collects: bool = True
+    keeps_tools: bool = False
+
+    def run(self, command: str) -> str:
+        """Return the instruction that runs a command with the stand-ins."""
+        values = [f"{name}={shlex.quote(value)}" for name, value in self.stand_ins.items() if value.isprintable()]
+        return " ".join(["RUN", *values, command])
+
+
 @dataclass(frozen=True, slots=True)
 class Project:
     """`command`: that of the Procfile or of `--command`. `registry`: that of the platform, if there is one."""
@@ -66,6 +87,7 @@ class Project:
     folder: Path
     command: str = ""
     registry: str = ""
+    building: Building = field(default_factory=Building, compare=False)
 
     @property
     def program(self) -> str:

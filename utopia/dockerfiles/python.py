@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 
-from utopia.dockerfiles import python_managers, versions
+from utopia.dockerfiles import _python_age, python_managers, versions
 from utopia.dockerfiles.draft import Draft, layers, starting
 from utopia.dockerfiles.project import Document, NoCommandError, Project, is_plain, search
 from utopia.dockerfiles.python_managers import PIP, VENV, Manager
@@ -24,7 +24,8 @@ _APPLICATION = re.compile(
 def draft(project: Project) -> Draft:
     """Return the draft. Raise UnclearError."""
     pyproject = project.toml("pyproject.toml")
-    manager, version = python_managers.of(project, pyproject), _version(project, pyproject)
+    manager = python_managers.of(project, pyproject)
+    version = _version(project, pyproject, manager)
     command = project.command or _command(project, pyproject, manager)
     lines = _base(manager, version)
     lines += layers("app", manager.needed, manager.install) + [f"RUN {each}" for each in manager.finish]
@@ -35,14 +36,15 @@ def draft(project: Project) -> Draft:
         )
         last = len(lines) if manager.finish or manager.needed is None else len(lines) - 2  # `uv sync` would remove it
         lines.insert(last, f"RUN {manager.add} {server}")
-    if "whitenoise" in manager.packages and (manage := project.below("manage.py", 1)):
-        lines += ["# If your settings need variables, put stand-ins before `python`, such as SECRET_KEY=build."]
-        lines += [f"RUN python {manage[0]} collectstatic --no-input"]
+    if "whitenoise" in manager.packages and project.building.collects and (manage := project.below("manage.py", 1)):
+        lines += ["# The build has no secrets and no database, so variables that your settings need get stand-ins."]
+        lines += [project.building.run(f"python {manage[0]} collectstatic --no-input")]
     own = [name.partition("/")[0] for name in project.having("*/pyvenv.cfg") if is_plain(name)]
     ignored = dict.fromkeys([".venv", "venv", *own, "**/__pycache__", ".*_cache", ".tox", "db.sqlite3"])
-    if project.having("db.sqlite3"):
+    if not version.source and "==" in manager.listed:
         notes.append(
-            "db.sqlite3 is left out of the image, where each restart would reset it; use `databases` or `data`"
+            f"no file names a version of Python, so the image has {version.tag}; "
+            "if a pinned package fails to install, choose an older one in the Dockerfile's line FROM"
         )
     return Draft(f"Python {version} with {manager.name}", [*lines, *starting(command)], [*ignored], notes)
 
@@ -61,13 +63,15 @@ def _base(manager: Manager, version: Version) -> list[str]:
     return [*lines, f"ENV VIRTUAL_ENV={VENV} PATH={VENV}/bin:$PATH PYTHONUNBUFFERED=1"]
 
 
-def _version(project: Project, pyproject: Document) -> Version:
+def _version(project: Project, pyproject: Document, manager: Manager) -> Version:
     if pin := next(versions.pins(project, (".python-version", "runtime.txt"), "python"), None):
         return versions.exact(pin, "3")
     wanted = pyproject.get(str, "tool", "poetry", "dependencies", "python")  # if both exist, this one is narrower
-    return versions.within(
-        wanted or pyproject.get(str, "project", "requires-python"), pyproject.name, _USUAL, pads=True
-    )
+    wanted = wanted or pyproject.get(str, "project", "requires-python")
+    newest, package = _python_age.newest(manager.listed)
+    usual = sorted(_USUAL, key=lambda tag: bool(package) and int(tag.partition(".")[2]) > newest)
+    found = versions.within(wanted, pyproject.name, usual, pads=True)
+    return Version(found.tag, f"the age of {package}") if package and found.tag == usual[0] else found
 
 
 def _command(project: Project, pyproject: Document, manager: Manager) -> str:

@@ -17,12 +17,20 @@ http {
   include mime.types; types { text/javascript mjs; } default_type application/octet-stream;
   access_log /dev/stdout; absolute_redirect off; server_tokens off;
   gzip on; gzip_vary on; gzip_types text/css text/javascript application/javascript image/svg+xml;
+  # A browser must ask again for each file without a hash in its name, or it mixes two releases.
+  map $uri $caching { "~[.-](?=[a-z_-]*[A-Z0-9])[A-Za-z0-9_-]{8,}[.](?!html)[a-z0-9]+$" ""; default no-cache; }%s
   server {
-    listen %d; root /site; error_page 404 /404.html;
+    listen %d; root /site; error_page 404 /404.html; add_header Cache-Control $caching always;
     location ~ /[.](?!well-known/)|utopia[.]yaml$|^/Dockerfile$ { return 404; }
     location / { try_files $uri $uri.html $uri/ %s; }
   }
 }"""
+
+_ONE_PAGE = r"""
+  # An unknown path gets the page, but a missing script or picture gets 404.
+  map "$uri $http_accept" $page {
+    "~^[^ ]*[.](m?js|css|map|wasm) " /.none; ~text/html /index.html; "~^[^ ]*[.][^/ ]* " /.none; default /index.html;
+  }"""
 
 
 class Site(NamedTuple):
@@ -50,7 +58,7 @@ def served(project: Project, site: Site, built_in: str = "") -> list[str]:
     if not is_plain(site.folder):
         cause = f"the site is in {site.folder[:80]!r}"
         raise UnclearError(cause, "use a folder inside the project, with a name of letters, digits, '-' and '_'")
-    settings = _NGINX % (PORT, "/index.html" if site.one_page else "=404")
+    settings = _NGINX % ((_ONE_PAGE, PORT, "$page =404") if site.one_page else ("", PORT, "=404"))
     source = posixpath.normpath(posixpath.join(built_in, site.folder))
     return [
         f"FROM {debian(project.registry)[1]}",

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from utopia import reading_files
+from utopia.machine import _local_files
 
 _ENV_FILES = (".env", ".env.*", "*.env")
 _WITHOUT_VALUES = frozenset({"example", "sample", "template", "dist"})
@@ -27,11 +28,20 @@ def copied_env_files(context: Path, folder: Path, dockerfile: Path, text: str) -
         for path in found
         if _WITHOUT_VALUES.isdisjoint(path.name.split(".")) and posixpath.isfile(path)  # a virtualenv may be `.env`
     )
+    return _copied(context, dockerfile, text, names)
+
+
+def _copied(context: Path, dockerfile: Path, text: str, names: Iterable[str]) -> list[str]:
     return [
         name
         for name in names
         if any(_matches(source, name) for source in _sources(text)) and not is_ignored(context, dockerfile, name)
     ]
+
+
+def copied_local_files(context: Path, dockerfile: Path, text: str) -> list[str]:
+    """Return the private keys and local databases that the instructions in `text` copy."""
+    return _copied(context, dockerfile, text, _local_files.of(context).private if any(_sources(text)) else ())
 
 
 def ignore_file(context: Path, dockerfile: Path) -> Path:

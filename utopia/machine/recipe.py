@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from utopia import reading_files
+from utopia._files.hidden import printable
 from utopia.definition import Build, BuildSecret
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import build_context
@@ -79,6 +80,14 @@ class Recipe:
             yield (
                 f"{self.dockerfile.name} copies {name}, and every login can pull the image and read it; "
                 f"add the line `{name}` to {build_context.ignore_file(self.context, self.dockerfile)}"
+            )
+        own = {_path(self.folder, each.file) for each in self.settings.secrets.values() if each.file}  # named above
+        local = build_context.copied_local_files(self.context, self.dockerfile, self.text)
+        if names := [printable(name) for name in local if self.context / name not in own]:
+            yield (
+                f"{self.dockerfile.name} copies keys or local databases, which every login can read in the image: "
+                f"{', '.join(names[:5])}{', ...' if names[5:] else ''}; "
+                f"name them in {build_context.ignore_file(self.context, self.dockerfile)}"
             )
 
     def _may_be_copied(self, file: Path) -> bool:

@@ -5,7 +5,9 @@ from pathlib import Path
 import pytest
 
 from utopia import cli
-from utopia.machine import detection
+from utopia._frameworks.result import Needs
+from utopia.cli import _source
+from utopia.machine import detection, secrets
 
 
 @pytest.fixture(autouse=True)
@@ -43,3 +45,13 @@ def test_another_language_is_named(capsys):
     Path("Gemfile").touch()
     assert cli.main(["init", "--command", "puma"]) == 3
     assert "found Ruby (Gemfile) and Node (package.json)" in capsys.readouterr().err
+
+
+def test_a_generated_secret_is_random_and_never_replaced():
+    needed = Needs(generated=("KEY", "OTHER"))
+    _source.keep_secrets("shop/cart", needed)
+    first = secrets.read("shop/cart")
+    _source.keep_secrets("shop/cart", needed)
+    assert secrets.read("shop/cart") == first
+    assert len({first["KEY"], first["OTHER"]}) == 2
+    assert len(first["KEY"]) >= 50  # what Django's check asks for

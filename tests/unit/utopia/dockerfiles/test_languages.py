@@ -59,15 +59,15 @@ CASES = {  # files, and what the Dockerfile has in this order
     ),
     "a site instead of its development server": (
         node("vite", scripts={"start": "vite", "build": "b"}) | {"index.html": "", "vite.config.ts": "outDir: './www'"},
-        ["ARG REGISTRY", "AS build", "run build", "$REGISTRY/base/debian", "$uri/ /index.html", " /app/www /site"],
+        ["ARG REGISTRY", "AS build", "run build", "$REGISTRY/base/debian", "$uri/ $page", " /app/www /site"],
     ),
     "static": ({"public/index.html": ""}, ["=404", " public /site"]),
     "Go": (
         {"go.mod": "module a/shop/v2\ngo 1.23.1\n", "a.go": MAIN, "cmd/work/a.go": MAIN, "package.json": "{}"},
-        ["golang:1.23 ", "go mod download", CODE, "CGO_ENABLED=0", "bin/ . ./cmd/work\n", "base/debian", '["shop"]'],
+        ["golang:1 ", "go mod download", CODE, "CGO_ENABLED=0", "bin/ . ./cmd/work\n", "base/debian", '["shop"]'],
     ),
     "Go with C": (
-        {"go.mod": "module a\ngo 1.23\ntoolchain go1.24.2\n", "a.go": MAIN + 'import "C"'},
+        {"go.mod": "module a\ngo 1.23\ntoolchain go1.23.2\n", ".go-version": "1.24.2", "a.go": MAIN + 'import "C"'},
         ["CGO_ENABLED=1", "FROM golang:1.24.2\n"],
     ),
 }
@@ -106,6 +106,35 @@ def test_nothing_is_guessed(cause, tmp_path):
     with pytest.raises(UnclearError) as raised:
         draft(tmp_path, UNCLEAR[cause])
     assert cause in raised.value.cause
+
+
+@pytest.mark.parametrize(
+    ("files", "version"),
+    [
+        ({"requirements.txt": "Flask==3.0.0\ngunicorn==21.2.0\npsycopg2-binary==2.9.9"}, "3.12"),
+        ({"requirements.txt": "psycopg2-binary==2.9.10\nnumpy>=1.0\npandas==2.*"}, "3.13"),
+        ({"requirements.txt": "Pillow == 9.5.0 ; python_version > '3'\npsycopg[binary]==3.1.18"}, "3.11"),
+        ({"requirements.txt": "numpy==1.19.5"}, "3.9"),
+        ({"requirements.txt": "PyYAML==5.3\nDjango==6.0"}, "3.12"),
+        ({"requirements.txt": "numpy==1.19.5", ".python-version": "3.12"}, "3.12"),
+        ({"pyproject.toml": "[project]\nrequires-python='>=3.10'", "uv.lock": "/a-1.0-cp311-cp311-manylinux"}, "3.11"),
+        ({"pyproject.toml": "[project]\nrequires-python='>=3.13'", "uv.lock": "/a-1.0-cp311-cp311-manylinux"}, "3.13"),
+        ({"pyproject.toml": "", "uv.lock": "/a-1.0-cp39-abi3-manylinux /b-1.0-cp314-cp314-manylinux"}, "3.13"),
+        ({"pyproject.toml": "", "poetry.lock": 'name = "asyncpg"\nversion = "0.29.0"'}, "3.12"),
+    ],
+)
+def test_python_is_no_newer_than_its_pinned_packages(files, version, tmp_path):
+    made = draft(tmp_path, files | {"main.py": ""})
+    assert f"FROM python:{version}-slim\n" in made.dockerfile
+
+
+def test_unknown_pins_get_advice(tmp_path):
+    assert "choose an older one" in draft(tmp_path, {"requirements.txt": "rare==0.1", "main.py": ""}).notes[0]
+
+
+@pytest.mark.parametrize("lines", ["go 1.16", "go 1.22", "go 1.23.1\ntoolchain go1.24.2"])
+def test_the_minimum_of_go_is_not_its_compiler(lines, tmp_path):
+    assert "FROM golang:1 AS" in draft(tmp_path, {"go.mod": f"module a\n{lines}\n", "a.go": MAIN}).dockerfile
 
 
 @pytest.mark.parametrize("sign", ["Gemfile", "login.php"])

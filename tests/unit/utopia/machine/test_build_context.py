@@ -1,8 +1,11 @@
-"""Which .env files a build would copy."""
+"""Which .env files, keys and databases a build would copy."""
 
 import pytest
+from samples import source_folders
 
-from utopia.machine import build_context
+from utopia.cli import _source
+from utopia.definition import Build
+from utopia.machine import build_context, recipe
 
 ALL = [".env", ".env.production", "web/.env"]
 
@@ -35,3 +38,30 @@ def test_the_ignore_file_of_a_dockerfile_replaces_that_of_the_context(tmp_path):
     (tmp_path / ".dockerignore").write_text(".env")
     (tmp_path / "Dockerfile.dockerignore").touch()
     assert not build_context.is_ignored(tmp_path, tmp_path / "Dockerfile", ".env")
+
+
+KEY = "-----BEGIN " + "PRIVATE KEY-----"
+LOCAL = {"instance/app.db": "", "db.sqlite3": "", "db.sqlite3-wal": "", "a [1].duckdb": "", "client.p12": ""}
+LOCAL |= {"key.pem": KEY, "deploy/id_rsa": KEY, "config/service-account.json": f'{{"private_key": "{KEY}"}}'}
+SHARED = {"ca.pem": "-----BEGIN CERTIFICATE-----", "places.db": "", "keys.json": "{}", "main.py": ""}
+
+
+@pytest.fixture
+def repository(tmp_path):
+    index = {".git/index": "DIRC..db.sqlite3\0..key.pem\0..places.db\0", "node_modules/a/test.pem": KEY}
+    return source_folders.write(tmp_path, LOCAL | SHARED | index)
+
+
+def test_a_build_warns_of_keys_and_local_databases(repository):
+    (repository / "Dockerfile").write_text("COPY . .")
+    assert set(build_context.copied_local_files(repository, repository / "Dockerfile", "COPY . .")) == LOCAL.keys()
+    assert build_context.copied_local_files(repository, repository / "Dockerfile", "COPY main.py .") == []
+    assert "copies keys or local databases" in next(recipe.of(repository, Build()).warnings())
+
+
+def test_the_written_dockerignore_keeps_out_those_and_later_ones(repository):
+    draft = _source.drafted(repository, "", "")
+    (repository / ".dockerignore").write_text(draft.dockerignore)
+    names = [*LOCAL, "later.sqlite", "tls/later.key", *SHARED]
+    assert [name for name in names if not build_context.is_ignored(repository, repository / "a", name)] == [*SHARED]
+    assert "stay out of the image" in draft.notes[-1]

@@ -1,0 +1,311 @@
+# Each project has `files`, and perhaps `given` settings. Then: all `settings` except `edge` and FORWARDED_ALLOW_IPS,
+# the keys of `edge`, texts that the `pasted` files have, and texts of its `notes`.
+Django as it is created:
+  files:
+    requirements.txt: Django
+    manage.py: &manage "import os\nimport django\nos.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings')"
+    shop/wsgi.py: *manage
+    shop/settings.py: &settings |
+      from pathlib import Path
+      BASE_DIR = Path(__file__).resolve().parent.parent
+      SECRET_KEY = 'hunter2'
+      DEBUG = True
+      ALLOWED_HOSTS = []
+      MIDDLEWARE = ['django.middleware.security.SecurityMiddleware']
+      DATABASES = {'default': {'ENGINE': 'django.db.backends.sqlite3', 'NAME': BASE_DIR / 'db.sqlite3'}}
+      STATIC_URL = 'static/'
+      MEDIA_ROOT = BASE_DIR / 'media'
+  settings:
+    secrets: [DJANGO_SECRET_KEY]
+    data: /data
+    config: {DJANGO_PRODUCTION: "1"}
+    release: &migrate python3 manage.py migrate --no-input
+  edge: [strict_headers, compress]
+  pasted:
+    shop/settings.py: [DEBUG = False, 'ALLOWED_HOSTS = ["*"]', /data/db.sqlite3, WhiteNoiseMiddleware]
+    requirements.txt: [whitenoise]
+Django with uploads:
+  files:
+    requirements.txt: Django
+    manage.py: *manage
+    shop/wsgi.py: *manage
+    shop/settings.py: *settings
+    shop/urls.py: urlpatterns = [] + static(settings.MEDIA_URL, document_root=settings.MEDIA_ROOT)
+    cart/models.py: "class Item(models.Model):\n    picture = models.ImageField()"
+    cart/migrations/0001_initial.py: ""
+  settings: {secrets: [DJANGO_SECRET_KEY], data: [/data, /app/media], config: {DJANGO_PRODUCTION: "1"}, release: *migrate}
+  edge: [strict_headers, compress]
+  pasted: {shop/urls.py: ["re_path(media, serve"]}
+Django with a worker, which cannot share SQLite or uploads:
+  given: {processes: {mail: ./mail}}
+  files:
+    requirements.txt: Django
+    manage.py: *manage
+    shop/wsgi.py: *manage
+    shop/settings.py: *settings
+    shop/views.py: request.FILES
+  settings:
+    secrets: [DJANGO_SECRET_KEY]
+    databases:
+      DATABASE_URL:
+        engine: postgres
+        variables: {DB_HOST: host, DB_PORT: port, DB_USER: user, DB_PASSWORD: password, DB_NAME: name}
+    config: {DJANGO_PRODUCTION: "1"}
+    release: *migrate
+  edge: [strict_headers, compress]
+  pasted: {shop/settings.py: ['os.environ["DB_HOST"]'], requirements.txt: [psycopg2-binary]}
+  notes: [DELETES uploads in /app/media]
+Django with a package of settings and django-environ:
+  files:
+    requirements.txt: "Django\ndjango-environ\npsycopg[binary]\nwhitenoise\ndjango-redis"
+    src/manage.py: "import django\nos.environ.setdefault('DJANGO_SETTINGS_MODULE', 'config.settings.local')"
+    src/config/wsgi.py: ""
+    src/config/settings/local.py: "from .base import *\nDEBUG = True\nMAIL = env('LOCAL_MAIL')"
+    src/config/settings/base.py: |
+      DEBUG = env.bool("DJANGO_DEBUG", False)
+      DATABASES = {"default": env.db()}
+      DATABASES["default"]["ATOMIC_REQUESTS"] = True
+      MIDDLEWARE = ["whitenoise.middleware.WhiteNoiseMiddleware"]
+      STATIC_URL = "/static/"
+      STATIC_ROOT = "collected"
+    src/config/settings/production.py: |
+      from .base import *
+      SECRET_KEY = env("SIGNING")
+      ALLOWED_HOSTS = env.list("DJANGO_ALLOWED_HOSTS", default=["example.com"])
+      CACHES = {"default": env.cache("REDIS_URL")}
+      MAIL = env("MAILGUN_API_KEY")
+  settings:
+    config: {DJANGO_SETTINGS_MODULE: config.settings.production, DJANGO_DEBUG: "False", DJANGO_ALLOWED_HOSTS: "*"}
+    secrets: [SIGNING]
+    databases: {DATABASE_URL: {engine: postgres, scheme: postgres}, REDIS_URL: redis}
+    release: python3 src/manage.py migrate --no-input
+  edge: [strict_headers, compress]
+  notes: [reads MAILGUN_API_KEY without]
+  dockerfile: [DATABASE_URL=postgres://build@, DJANGO_SETTINGS_MODULE=config.settings.production, MAILGUN_API_KEY=1]
+Django with decouple and its own Dockerfile:
+  files:
+    Dockerfile: |
+      FROM python
+      WORKDIR /srv
+      COPY ./app /srv/code
+      ENTRYPOINT ["daphne", "shop.asgi:application"]
+    requirements.txt: "Django\nmysqlclient"
+    app/manage.py: *manage
+    app/shop/settings.py: |
+      DEBUG = os.environ.get("DEBUG", True)
+      SECRET_KEY = config("SECRET_KEY")
+      ALLOWED_HOSTS = ["*"]
+      DATABASES = {"default": {"ENGINE": "django.db.backends.mysql", "NAME": config("SCHEMA"),
+          "USER": config("LOGIN"), "PASSWORD": config("DB_PASS"), "HOST": config("DB_HOST", default="db")}}
+  settings:
+    config: {DEBUG: "", DJANGO_PRODUCTION: "1"}
+    secrets: [SECRET_KEY]
+    databases:
+      DATABASE_URL: {engine: mariadb, variables: {SCHEMA: name, LOGIN: user, DB_PASS: password, DB_HOST: host}}
+    release: {command: python3 code/manage.py migrate --no-input, entrypoint: []}
+  edge: [compress]
+  pasted: {app/shop/settings.py: [SECURE_PROXY_SSL_HEADER]}
+Flask with a factory and Flask-Migrate:
+  files:
+    requirements.txt: "Flask\nFlask-SQLAlchemy\nFlask-Migrate\npsycopg[binary]\nFlask-SocketIO"
+    blog/__init__.py: "from flask import Flask\ndef create_app():\n    app = Flask(__name__)\n"
+    migrations/versions/a.py: ""
+    migrations/alembic.ini: ""
+    config.py: |
+      SECRET_KEY = os.environ.get('SECRET_KEY') or 'hunter2'
+      STRIPE = os.getenv('STRIPE_SECRET_KEY')
+      SQLALCHEMY_DATABASE_URI = os.environ.get('DATABASE_URL') or 'sqlite:///' + os.path.join(basedir, 'app.db')
+      TEST = os.environ.get('TEST_DATABASE_URL')
+  settings:
+    databases: {DATABASE_URL: {engine: postgres, scheme: postgresql+psycopg}}
+    config: {FLASK_APP: "blog:create_app()"}
+    release: flask db upgrade
+    secrets: [SECRET_KEY]
+  edge: [strict_headers, compress, sticky]
+Flask with SQLite in its instance folder:
+  files:
+    requirements.txt: "Flask\nFlask-SQLAlchemy"
+    app.py: |
+      from flask import Flask, request
+      app = Flask(__name__)
+      app.secret_key = "hunter2"
+      app.config["SQLALCHEMY_DATABASE_URI"] = "sqlite:///app.db"
+      app.config["UPLOAD_FOLDER"] = "static/pictures"
+      request.files["a"]
+      if __name__ == "__main__":
+          with app.app_context():
+              db.create_all()
+          app.run(debug=True)
+  settings:
+    data: [/app/instance, /app/static/pictures]
+    secrets: [SECRET_KEY]
+    release: python3 -c 'import app as m; m.app.app_context().push(); m.db.create_all()'
+  edge: [strict_headers, compress]
+  pasted: {app.py: ['app.secret_key = os.environ["SECRET_KEY"]', "import os\n"]}
+Flask's development server with SQLite beside the code:
+  given: {command: python app.py}
+  files:
+    requirements.txt: Flask
+    schema.sql: ""
+    app.py: |
+      from __future__ import annotations
+      from flask import Flask
+      app = Flask(__name__)
+      def rows():
+          return sqlite3.connect(os.path.join(HERE, "notes.db"))
+      app.run(host="0.0.0.0", debug=True)
+  settings: {data: /data, config: {SQLITE_DATABASE: /data/app.db, FLASK_DEBUG: "0"}}
+  edge: [strict_headers, compress]
+  pasted: {app.py: ['HERE, os.environ.get("SQLITE_DATABASE", "notes.db"))', debug=False, ProxyFix(app.wsgi_app)]}
+  notes: [tables of a new database from schema.sql]
+FastAPI with pydantic's settings and Alembic:
+  files:
+    requirements.txt: "fastapi\nsqlalchemy\nasyncpg\nalembic\npyjwt"
+    alembic.ini: ""
+    alembic/env.py: "from alembic import context\nconfig = context.config\n"
+    app/main.py: |
+      from fastapi import FastAPI
+      class Settings(BaseSettings):
+          model_config = SettingsConfigDict(env_prefix="app_")
+          database_url: str
+          secret_key: str = "hunter2"
+      app = FastAPI()
+      create_async_engine(Settings().database_url)
+  settings:
+    databases: {APP_DATABASE_URL: {engine: postgres, scheme: postgresql+asyncpg}}
+    release: alembic upgrade head
+    secrets: [APP_SECRET_KEY]
+  edge: [strict_headers, compress]
+  pasted: {alembic/env.py: ['set_main_option("sqlalchemy.url", os.environ["APP_DATABASE_URL"])']}
+FastAPI with a URL in its code:
+  files:
+    requirements.txt: "fastapi\nsqlalchemy\npymysql"
+    main.py: |
+      from fastapi import FastAPI
+      app = FastAPI()
+      Base.metadata.create_all(create_engine("mysql+pymysql://root:hunter2@localhost/shop"))
+  settings: {databases: {DATABASE_URL: {engine: mariadb, scheme: mysql+pymysql}}}
+  edge: [strict_headers, compress]
+  pasted: {main.py: ['create_engine(os.environ["DATABASE_URL"])']}
+FastAPI with SQLite in a variable:
+  files:
+    requirements.txt: "fastapi\nsqlmodel"
+    main.py: |
+      from fastapi import FastAPI
+      app = FastAPI()
+      SQLModel.metadata.create_all(create_engine(os.getenv("DB", "sqlite+aiosqlite:///./shop.db")))
+  settings: {data: /data, config: {DB: "sqlite+aiosqlite:////data/shop.db"}}
+  edge: [strict_headers, compress]
+a database that the developer chose:
+  given: {config: {DATABASE_URL: "postgres://db/a", SECRET_KEY: a}, release: ./migrate}
+  files:
+    requirements.txt: "fastapi\npsycopg2-binary\nalembic"
+    alembic.ini: ""
+    main.py: "from fastapi import FastAPI\napp = FastAPI()\nos.environ['DATABASE_URL'], os.environ['SECRET_KEY']"
+  settings: {}
+  edge: [strict_headers, compress]
+  notes: [you set DATABASE_URL]
+Express with a connection in its code:
+  files:
+    package.json: '{"main": "app.js", "dependencies": {"express": "5", "mysql2": "3", "express-session": "1", "multer": "2"}}'
+    app.js: |
+      const app = express();
+      const pool = mysql.createPool({
+        host: process.env.DB_HOST || 'localhost',
+        user: 'root', password: 'hunter2',
+        database: 'shop',
+      });
+      pool.query('CREATE TABLE IF NOT EXISTS a (b int)');
+      app.use(session({secret: 'hunter2', cookie: {secure: true}}));
+      const upload = multer({dest: path.join(__dirname, 'public', 'uploads')});
+      app.use('/uploads', express.static('public/uploads'));
+  settings:
+    databases:
+      DATABASE_URL: {engine: mariadb, variables: {DB_HOST: host, DB_USER: user, DB_PASSWORD: password, DB_NAME: name}}
+    data: /app/public/uploads
+    secrets: [SECRET_KEY]
+  edge: [strict_headers, compress, sticky]
+  pasted: {app.js: ['app.set("trust proxy", 1);', "password: process.env.DB_PASSWORD,", "secret: process.env.SECRET_KEY,"]}
+  notes: [logs all users out]
+Express with knex and a queue:
+  files:
+    package.json: |
+      {"main": "app.js", "dependencies": {"express": "5", "pg": "8", "bullmq": "5", "compression": "1"},
+       "devDependencies": {"knex": "3"}}
+    knexfile.js: "const {PGHOST, PGUSER, PGPASSWORD, PGDATABASE, REDIS_URL} = process.env"
+    app.js: ""
+  settings:
+    databases:
+      DATABASE_URL: {engine: postgres, variables: {PGHOST: host, PGUSER: user, PGPASSWORD: password, PGDATABASE: name}}
+      REDIS_URL: {engine: redis, evict: false}
+    release: npx --no -- knex migrate:latest
+  dockerfile: ["RUN npm install\n"]
+Sequelize with an image that lacks its tool:
+  files:
+    Dockerfile: "FROM node\nCOPY . .\nRUN npm ci --omit=dev\nCMD node app.js"
+    package.json: '{"dependencies": {"pg": "8"}, "devDependencies": {"sequelize-cli": "6"}}'
+    migrations/1.js: ""
+    config/config.json: "{\n  \"production\": {\n    \"password\": \"hunter2\"\n  }\n}"
+  settings: {databases: {DATABASE_URL: postgres}, config: {NODE_ENV: production}}
+  pasted: {config/config.json: ['"use_env_variable": "DATABASE_URL",']}
+  notes: [may lack the tools]
+Node with SQLite beside the code:
+  files:
+    package.json: '{"main": "app.js", "dependencies": {"better-sqlite3": "12"}}'
+    app.js: "const db = new Database(path.join(__dirname, 'app.db'));\ndb.exec('CREATE TABLE IF NOT EXISTS a (b)');"
+  settings: {data: /data, config: {SQLITE_DATABASE: /data/app.db}}
+  pasted: {app.js: ["new Database((process.env.SQLITE_DATABASE || path.join(__dirname, 'app.db')));"]}
+Next with Prisma on SQLite:
+  files:
+    package.json: '{"scripts": {"build": "next build"}, "dependencies": {"next": "16", "next-auth": "4", "prisma": "6"}}'
+    prisma/schema.prisma: "datasource db {\n  provider = \"sqlite\"\n  url = \"file:./dev.db\"\n}"
+    prisma/migrations/1/migration.sql: ""
+    app/page.tsx: process.env.NEXT_PUBLIC_TITLE
+  settings:
+    data: /data
+    config: {SQLITE_DATABASE_URL: "file:/data/app.db", AUTH_TRUST_HOST: "true"}
+    secrets: [NEXTAUTH_SECRET]
+    release: npx --no -- prisma migrate deploy
+  edge: [strict_headers]
+  pasted: {prisma/schema.prisma: ['url = env("SQLITE_DATABASE_URL")']}
+  notes: [pages read NEXT_PUBLIC_TITLE]
+  dockerfile: [ARG NEXT_PUBLIC_TITLE, prisma generate, "=file:/tmp/app.db npm run build"]
+Vite with public values:
+  files:
+    package.json: &vite '{"scripts": {"build": "vite build"}, "devDependencies": {"vite": "8"}}'
+    index.html: "<title>%VITE_TITLE%</title>"
+    src/main.js: "import.meta.env.VITE_API, import.meta.env.VITE_TOKEN"
+    .env: "VITE_API=http://localhost:3000\nVITE_TITLE=Shop\nVITE_TOKEN=hunter2hunter2\nPASSWORD=hunter2"
+    .env.production: VITE_API=/api
+  settings: {build: {args: {VITE_API: /api, VITE_TITLE: Shop}}}
+  edge: [sticky]
+  notes: [pages read VITE_TOKEN]
+  dockerfile: ["ARG VITE_API\nARG VITE_TITLE\nARG VITE_TOKEN\nRUN npm run build"]
+Vite with its own Dockerfile:
+  files:
+    Dockerfile: "FROM node AS a\nCOPY . .\nRUN npm run build\nFROM nginx\nCOPY --from=a dist /site"
+    package.json: *vite
+    src/main.js: import.meta.env.VITE_API
+    .env: VITE_API=http://localhost:3000
+  settings: {build: {args: {VITE_API: "http://localhost:3000"}}}
+  edge: [sticky]
+  pasted: {Dockerfile: ["ARG VITE_API\nRUN npm run build"]}
+  notes: [names localhost]
+Gin with PostgreSQL:
+  files:
+    go.mod: "module a\ngo 1.22\nrequire (\n\tgithub.com/gin-gonic/gin v1.1.0\n\tgithub.com/jackc/pgx/v5 v5.1.0 // indirect\n)"
+    main.go: &gin "package main\nfunc main() {\n\topen(getEnv(\"DB_DSN\", \"\")).AutoMigrate()\n\tr.Run()\n}"
+  settings: {databases: {DB_DSN: postgres}, config: {PGSSLMODE: disable, GIN_MODE: release}}
+  edge: [strict_headers, compress]
+Go with MySQL, whose driver takes no URL:
+  files: {go.mod: "module a\nrequire github.com/go-sql-driver/mysql v1.9.0", main.go: *gin}
+  settings:
+    databases: {MARIADB_SERVER: mariadb}
+    config: {DB_DSN: "app:${MARIADB_SERVER_PASSWORD}@tcp(cart-mariadb:3306)/app?parseTime=true"}
+  edge: [compress]
+Go with SQLite in a constant:
+  files:
+    go.mod: "module a\ngo 1.22\nrequire modernc.org/sqlite v1.30.0"
+    main.go: "package main\nimport \"os\"\nconst file = \"./a.db\"\nfunc main() { db.AutoMigrate() }"
+  settings: {data: /data, config: {SQLITE_DATABASE: /data/app.db}}
+  pasted: {main.go: ['import "cmp"', 'var file = cmp.Or(os.Getenv("SQLITE_DATABASE"), "./a.db")']}

@@ -1,0 +1,97 @@
+"""What projects of each framework get, and that the printed lines leave nothing to change."""
+
+import ast
+import random
+import time
+from pathlib import Path
+
+import pytest
+import yaml
+from samples import source_folders
+
+from utopia import definition
+from utopia.cli import _source
+from utopia.screen.output import Screen
+
+PROJECTS = yaml.safe_load(Path(__file__).with_name("projects.yaml").read_text())
+APP = {"name": "cart", "team": "shop", "port": 8080}
+
+
+def needs(folder, project, **how):
+    given = APP | project.get("given", {})
+    if not (source_folders.write(folder, project.get("files", {})) / "Dockerfile").exists():
+        (folder / "Dockerfile").write_text(_source.drafted(folder, given.get("command", ""), "").dockerfile)
+    return _source.needs(folder, given, **how)
+
+
+@pytest.mark.parametrize("name", PROJECTS)
+def test_settings(name, tmp_path):
+    project = PROJECTS[name]
+    found = needs(tmp_path, project)
+    definition.read(definition.file_text(found.settings), "utopia.yaml", "")
+    settings = dict(found.settings)
+    assert set(settings.pop("edge", ())) == set(project.get("edge", ()))
+    if settings.get("config", {}).pop("FORWARDED_ALLOW_IPS", ""):
+        assert "strict_headers" in project["edge"]
+    assert {key: value for key, value in settings.items() if value} == APP | project.get("given", {}) | project[
+        "settings"
+    ]
+    assert len(found.notes) == len(project.get("notes", ())), found.notes
+    assert all(text in note for text, note in zip(project.get("notes", ()), found.notes, strict=True)), found.notes
+    dockerfile = (tmp_path / "Dockerfile").read_text()
+    assert all(text in dockerfile for text in project.get("dockerfile", ())), dockerfile
+    assert "hunter2" not in f"{found}{dockerfile}"
+
+
+@pytest.mark.parametrize("name", PROJECTS)
+def test_pasted_lines_are_enough(name, tmp_path, capsys):
+    project = PROJECTS[name]
+    before = needs(tmp_path, project)
+    _source.advise(Screen(), before)
+    changed = source_folders.paste(tmp_path, capsys.readouterr().out)
+    assert bool(changed) == ("pasted" in project)
+    for file in changed:
+        text = (tmp_path / file).read_text()
+        assert not file.endswith(".py") or compile(ast.parse(text), file, "exec")
+    for file, texts in project.get("pasted", {}).items():
+        assert all(each in (tmp_path / file).read_text() for each in texts), (tmp_path / file).read_text()
+    after = needs(tmp_path, {"given": project.get("given", {})})
+    assert (after.changes, after.settings) == ((), before.settings)
+
+
+@pytest.mark.parametrize("created", ["Flask(__name__)", "FastAPI()", "Bottle()", "Litestar([])"])
+def test_each_server_that_init_chooses_notices_https(created, tmp_path):
+    main = f"import {created.partition('(')[0].lower()}\napp = {created}"
+    settings = needs(tmp_path, {"files": {"main.py": main}}).settings
+    assert (settings["config"]["FORWARDED_ALLOW_IPS"], settings["edge"]["strict_headers"]) == ("*", True)
+
+
+@pytest.mark.parametrize("name", PROJECTS)
+def test_the_original_marathon_gets_only_what_it_has(name, tmp_path):
+    given = PROJECTS[name].get("given", {})
+    found = needs(tmp_path, PROJECTS[name], original=True)
+    assert found.settings.keys() <= {*APP, *given, "config", "data", "build"}
+    assert isinstance(found.settings.get("data", ""), str)
+    assert "FORWARDED_ALLOW_IPS" not in found.variables  # its edge passes on a client's headers
+
+
+def test_damaged_code_gives_valid_settings(tmp_path):
+    chance = random.Random(64)
+    for number, project in enumerate(PROJECTS.values()):
+        needs(folder := tmp_path / str(number), project)
+        for name, text in {"Dockerfile": (folder / "Dockerfile").read_text(), **project["files"]}.items():
+            at = chance.randrange(len(text) + 1)
+            noise = chance.choice(["", "'", '"', "\n", "(", "\0", "\x1b", "/../", "${A}", "é ", "*", "\\"])
+            (folder / name).write_text(text[:at] + noise + text[at + chance.randrange(4) :])
+        found = needs(folder, {"given": project.get("given", {})})
+        definition.read(definition.file_text(found.settings), "utopia.yaml", "")
+
+
+@pytest.mark.parametrize("piece", ["a", "A_", " ", "{", "'", "env", "path.join(", "a.", "'a:", "class A(", "\n"])
+def test_generated_code_is_read_quickly(piece, tmp_path):
+    text = (
+        "import flask, sqlite3\napp = Flask(a)\nrequest.files\n" + f"upload sqlite {piece * (900 // len(piece))}\n" * 20
+    )
+    started = time.process_time()
+    assert needs(tmp_path, {"files": {"requirements.txt": "psycopg2", "app.py": text}}).found == ("Flask",)
+    assert time.process_time() - started < 3

@@ -1,0 +1,85 @@
+"""Keep the folders into which the code saves uploads."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+
+from utopia._files import hidden, written
+from utopia._frameworks import edits
+from utopia._frameworks.code import Code, Line
+from utopia._frameworks.proposal import DATA, Proposal
+
+WHAT = "uploads"
+_RECEIVES = (
+    r"request\.files|UploadFile|UploadSet|FileField|\bmulter\b|fileUpload\(|formidable|FormFile\(|\.formData\(\)"
+)
+_SAVES = r"(?i)upload|dest|mkdir|makedirs|join\(|resolve\(|save|create|open\(|write"
+_IS_ROUTE = (
+    r"@\w+\.|\b(app|router|r|e|mux|http|api)\.(use|get|post|mount|handle\w*|static\w*|group)\(|url|redirect|fetch\("
+)
+_BESIDE_CODE = r"__dirname|__file__|root_path|(?i:base_?dir|app_root)"
+_ELSEWHERE = r"(?i)boto3|cloudinary|aws-sdk|client-s3|minio|google-cloud-storage|memoryStorage|uploadthing|vercel/blob"
+
+
+def can_be_data(code: Code, folder: str) -> bool:
+    """Return whether `data` on this folder of the image hides no code."""
+    layout = hidden.Layout(code.image.workdir, tuple(target for _, target in code.image.copies) or None)
+    found = written.folders([written.File(f"{folder}/app.db")], image=layout)
+    places = [code.image.workdir, *map(code.image.place, code.files)]
+    if code.language != "Go":  # there, neither code nor migrations need be in the image
+        places += map(code.image.place, code.project.below("*.sql", 3))
+    return bool(found) and found[0].can_be_data and not any(hidden.is_inside(each, folder) for each in places)
+
+
+def flask_instance(code: Code) -> str:
+    """Return Flask's instance folder in the image: beside the application's module or top package."""
+    line = code.first(r"\bFlask\(")
+    folder = posixpath.dirname(line.file) if line else ""
+    while folder and code.project.having(f"{folder}/__init__.py"):
+        folder = posixpath.dirname(folder)
+    return code.image.place(posixpath.join(folder, "instance"))
+
+
+def add_uploads(code: Code, proposal: Proposal) -> None:
+    """Keep the uploads, if the code receives some."""
+    if not (receives := code.first(_RECEIVES)):
+        return
+    names = [
+        each.name
+        for each in code.reads
+        if re.fullmatch(r"\w*(UPLOAD|MEDIA)\w*_(DIR\w*|FOLDER|PATH|ROOT|DEST)", each.name)
+    ]
+    found = [folder for line in code.lines(_SAVES) if (folder := _folder(code, line))]
+    found += [
+        posixpath.normpath(posixpath.join(code.image.workdir, usual)) for name in names if (usual := code.default(name))
+    ]
+    usable = [folder for folder in dict.fromkeys(found) if can_be_data(code, folder)]
+    for folder in usable:
+        proposal.data(folder, WHAT)
+    if names and not usable and proposal.data(DATA, WHAT):
+        proposal.config(names[0], DATA, WHAT)
+    elif not usable and not (code.first(_ELSEWHERE) or re.search(_ELSEWHERE, " ".join(code.packages))):
+        proposal.note(
+            f"{receives} receives files; if it saves them, name their folder in `data`, or each restart DELETES them"
+        )
+
+
+def _folder(code: Code, line: Line) -> str:
+    """Return the folder of uploads that a line names, as a path in the image."""
+    texts = [each.removeprefix("f")[1:-1] for each in re.findall(edits.STRING, re.sub(r"\[[^\]]*\]", "", line.text))]
+    texts = [re.sub(r"^\$?\{[^}]*\}/", "", each) for each in texts if not re.fullmatch(r"[A-Z_]+|[rwa]b?\+?", each)]
+    if not texts or re.search(f"(?i){_IS_ROUTE}", line.text) or any(re.search(r"[\s:<]", each) for each in texts):
+        return ""
+    base = code.image.workdir
+    if beside := re.search(_BESIDE_CODE, line.text):
+        base = code.image.place(posixpath.dirname(line.file) or ".")
+    is_absolute = texts[0].startswith("/") and not (beside or "cwd" in line.text)
+    path = posixpath.normpath("/".join([*([] if is_absolute else [base]), *texts]))
+    path = re.sub(r"/[^/]*[{$%].*|/[^/]+\.\w+$", "", path)
+    is_setting = re.search(r"(?i)upload\w*(folder|dir|path|dest)\w*\W*=|\bdest(ination)?:|\bcb\(null,", line.text)
+    if is_setting and ("/" in "".join(texts) or "cb(" not in line.text):
+        return path
+    is_path = "/" in "".join(texts) or re.search(r"(?i)join\(|resolve\(|mkdir|makedirs|Path\(", line.text)
+    found = written.folders([written.File(f"{path}/a.png")]) if is_path and not is_absolute else []
+    return found[0].path if found and found[0].kind == "uploads" else ""

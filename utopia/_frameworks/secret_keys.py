@@ -1,0 +1,52 @@
+"""Find the keys with which an application signs its own sessions and tokens. A random value fits those."""
+
+from __future__ import annotations
+
+import re
+
+from utopia._frameworks import edits
+from utopia._frameworks.code import Code
+from utopia._frameworks.proposal import Proposal
+
+# With any other word, as in STRIPE_SECRET_KEY, the value comes from a third party.
+_OWN = frozenset(
+    {"SECRET", "KEY", "APP", "DJANGO", "FLASK", "WTF", "CSRF", "SESSION", "COOKIE", "JWT", "AUTH", "NEXTAUTH", "BETTER"}
+)
+_OF_TOKENS = frozenset({"TOKEN", "ACCESS", "REFRESH", "RESET", "PASSWORD"})
+_SETTING = (
+    r"""(?:\bsecret_key|\b(?:JWT_)?SECRET_KEY["'\]]*|\b(?:JWT|SESSION)_SECRET|\b(?:jwt|session)Secret)(?:: *\w+)?"""
+)
+_RANDOM = r"os\.urandom\(\d+\)(?:\.hex\(\))?|secrets\.token_\w+\(\d*\)"
+_LITERAL = rf"(?:{_SETTING} *:?[=:] *(?:\[\]byte\()?|\bsecret: *)(b?{edits.STRING}|{_RANDOM})"
+
+
+def is_own(code: Code, name: str) -> bool:
+    """Return whether a variable is a key that only this application uses."""
+    words = set(name.split("_"))
+    has_tokens = any(re.search("jwt|jose|jsonwebtoken", each) for each in code.packages)
+    is_key = "SECRET" in words or name in ("JWT_KEY", "SESSION_KEY")
+    return is_key and words <= _OWN | (_OF_TOKENS if has_tokens else set()) and name != "SECRET_ACCESS_KEY"
+
+
+def add(code: Code, proposal: Proposal) -> None:
+    """Generate the keys that the code reads."""
+    for each in code.reads:
+        if is_own(code, each.name):
+            proposal.secret(each.name)
+
+
+def replace_literals(code: Code, proposal: Proposal) -> None:
+    """Ask for a variable in the place of a key that is in the code, or that each process draws for itself."""
+    has_sessions = code.uses("express-session", "cookie-session", "@fastify/session")
+    for line in code.lines(_LITERAL):
+        is_field = any((each.file, each.line) == (line.file, line.number) for each in code.reads)
+        is_session = has_sessions and re.search(r"(?i)session\(", code.files[line.file])
+        if is_field or (line.match[0].startswith("secret:") and not is_session):
+            continue
+        name = (
+            "JWT_SECRET" if "jwt" in line.match[0][: line.match.start(1) - line.match.start()].lower() else "SECRET_KEY"
+        )
+        proposal.secret(name)
+        value = edits.lookup(code, proposal, line.file, name)
+        why = f"to keep the key secret and the same in each process. On your machine, then set {name} too"
+        edits.replace(proposal, line, line.match.span(1), value, why)
