@@ -6,6 +6,7 @@ The image's configuration is enough for the decision, and no layer is read.
 
 from __future__ import annotations
 
+import functools
 import posixpath
 import re
 from collections.abc import Iterable, Sequence
@@ -49,7 +50,9 @@ def layout(workdir: str, history: Iterable[str], command: Sequence[str] = ()) ->
 def code_in(folder: str, image: Layout) -> str:
     """Return the evidence that the folder has code of the image, or an empty text."""
     folder = _path("/", folder)
-    if program := next((each for each in _programs(image) if is_inside(each, folder)), ""):
+    if program := next(
+        (each for each in _programs(image.workdir, tuple(image.command)) if is_inside(each, folder)), ""
+    ):
         return f"the image starts {program}"
     has_workdir, name = is_inside(image.workdir, folder), posixpath.basename(folder)
     is_for_data = bool(_FOR_DATA.fullmatch(name.lower())) or is_inside(folder, "/var/lib")
@@ -85,9 +88,10 @@ def printable(text: str, most: int = 120) -> str:
     return "".join(each if each.isprintable() else "?" for each in text)
 
 
-def _programs(image: Layout) -> list[str]:
+@functools.lru_cache(maxsize=8)  # a report asks about hundreds of folders
+def _programs(workdir: str, command: tuple[str, ...]) -> list[str]:
     """Return the paths of the command's program and scripts. Other arguments may well name data."""
-    words = [word.strip("'\";") for each in image.command for word in each.split()]
+    words = [word.strip("'\";") for each in command for word in each.split()]
     found = []
     for before, word in zip(["exec", *words], words, strict=False):
         is_script = bool(_CODE.fullmatch(word))
@@ -96,7 +100,7 @@ def _programs(image: Layout) -> list[str]:
         elif before == "-c" or word.endswith(".sh"):
             is_script = "/" in word and "." not in posixpath.basename(word).removesuffix(".sh")
         if is_script and not re.search(r"^-|[=$:]", word):
-            found.append(_path(image.workdir, word))
+            found.append(_path(workdir, word))
     return found
 
 

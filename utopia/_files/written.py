@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import posixpath
 import re
+from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from typing import Literal, NamedTuple
 
@@ -136,7 +137,9 @@ def folders(files: Iterable[File], kept: Collection[str] = (), image: Layout | N
         is_around = any(is_inside(each, path) for each in kept)
         return not (is_around or _OF_SYSTEM.fullmatch(path) or hidden.code_in(path, image))
 
-    usable = {path for path in groups if can_be_data(path)}
+    # Many folders side by side are one for each user or item.
+    crowded = [path for path, number in Counter(map(posixpath.dirname, groups)).items() if number > _SHOWN]
+    usable = {path for path in (*groups, *crowded) if can_be_data(path)}
     merged: dict[str, dict[str, Kind]] = {}
     for path, members in groups.items():  # `data` for an outer folder also keeps the inner ones
         merged.setdefault(next((each for each in _parents(path) if each in usable), path), {}).update(members)

@@ -77,7 +77,9 @@ def test_a_crowded_folder_hides_no_database(tmp_path, monkeypatch):
     assert ("/a/store" in files, len(files) <= 4, complete) == (True, True, False)
 
 
-@pytest.mark.parametrize("limit", ["SECONDS", "MOST_ENTRIES", "MOST_CHARACTERS", "MOST_READ", "_DEEPEST", "none"])
+@pytest.mark.parametrize(
+    "limit", ["SECONDS", "MOST_ENTRIES", "MOST_FILES", "MOST_CHARACTERS", "MOST_READ", "_DEEPEST", "none"]
+)
 def test_a_search_is_complete_unless_it_says_otherwise(tmp_path, monkeypatch, limit):
     chance = random.Random(64)
     paths = {"/".join([*chance.choices("abc", k=chance.randrange(5)), f"f{number}"]) for number in range(40)}

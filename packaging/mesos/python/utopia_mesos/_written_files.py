@@ -25,7 +25,8 @@ from .values import Json
 PATH = "/v1/written"
 SECONDS = 1.0  # for one container
 START_SECONDS = 30.0  # in which a container is taken to set itself up
-MOST_TASKS, MOST_ENTRIES, MOST_CHARACTERS = 32, 10_000, 50_000
+MOST_TASKS, MOST_ENTRIES = 32, 10_000
+MOST_FILES, MOST_CHARACTERS = 500, 50_000  # of one answer, and as many again for databases
 MOST_READ, MOST_LISTED = 2000, 200  # of one folder
 _DEEPEST = 20
 _SQLITE, _SMALLEST_PAGE = b"SQLite format 3\0", 512
@@ -143,7 +144,8 @@ class Search:
             is_database = status.st_size % _SMALLEST_PAGE == 0 and _start_of(handle) == _SQLITE
         finally:
             os.close(handle)
-        if not (has_room or is_database) or self._characters + len(path) > MOST_CHARACTERS * (1 + is_database):
+        used = max(len(self.files) / MOST_FILES, (self._characters + len(path)) / MOST_CHARACTERS)
+        if not (used < 2 if is_database else has_room and used < 1):
             self.complete = False
             return
         self._characters += len(path)

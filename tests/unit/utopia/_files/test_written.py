@@ -63,6 +63,11 @@ def test_inner_folders_join_the_outer_one():
     assert [each.path for each in found("/app/db/a.db", "/app/blobs/ab/01/x")] == ["/app/db", "/app/blobs"]
 
 
+def test_a_folder_for_each_user_gives_one_piece_of_advice():
+    paths = [f"/app/users/{name}/profile.json" for name in ("ann", "bob", "cy", "di")]
+    assert [each.advice() for each in found(*paths)] == ["set `data: /app/users`"]
+
+
 def test_mounts_and_the_folders_above_them_do_not_count():
     assert found("/srv", "/srv/shop", "/srv/shop/data", "/srv/shop/data/a.db", kept=["/srv/shop/data"]) == []
     assert found("/database/a.db", kept=["/data"])
