@@ -99,7 +99,7 @@ async def explanation(request: web.Request) -> web.Response:
     """Explain what is wrong with an application."""
     console, name = request.app[CONSOLE], app_of(request)
     try:
-        return web.json_response(await reports.explanation(console, name))
+        return web.json_response(await reports.explanation(console, name, for_team=private_logs.readable(request)))
     except UnreleasedError as error:
         return web.json_response(await first_release.explanation(console, name, error.release))
 

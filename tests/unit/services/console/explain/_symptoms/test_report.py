@@ -13,9 +13,11 @@ from stand_ins.simulated_log_index import SimulatedLogIndex
 
 from services.console.explain import reports
 from services.console.explain._symptoms import causes
+from services.console.logs.lines import moment
 from services.console.records import history
 
 HOST = "cart.example.com"
+MAIL = "shop_cart.mail.instance-00030000-0000-0000-0000-000000000000._app.1"
 DISALLOWED = f"Invalid HTTP_HOST header: '{HOST}'. You may need to add '{HOST}' to ALLOWED_HOSTS."
 ORIGIN = f"Forbidden (Origin checking failed - https://{HOST} does not match any trusted origins.): /login/"
 TRACE = (
@@ -28,15 +30,25 @@ def got(number, status, method="GET", uri="/", host=HOST, srv="s1"):
     return [{f"json.{name}": value for name, value in fields.items()}] * number
 
 
-async def platform(requests=(), log=(), *, deployed_ago=7000, visit=None, **settings):
+async def platform(requests=(), log=(), *, deployed_ago=7000, visit=None, worker=None, **settings):
     tasks = [task(f"000{number}", host=f"agent-{number}") for number in (1, 2)]
     marathon = Answers({**MARATHON, "/v2/apps/shop/cart": {"app": {**CART, "instances": 2, "tasks": tasks}}})
+    if worker is not None:
+        own = {"id": "/shop/cart.mail", "instances": 1, "labels": {"UTOPIA_PROCESS": "mail"}}
+        marathon.documents["/v2/apps/shop/cart.mail"] = {"app": {**CART, **own, "tasks": [task("", id=MAIL)], **worker}}
     console = replace(await shop_console.console(), marathon=marathon, index=SimulatedLogIndex())
     await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago, seconds=0, visit=visit)
     for fields in requests:
         console.index.add(time.time() - 10, "", stream="access", **fields)
     for text in log:
-        console.index.add(time.time() - 10, text)
+        console.index.add(time.time() - 10, text, **({} if worker is None else {"app": own["id"], "task": MAIL}))
+    if worker is not None:
+        await history.change(
+            console.store,
+            "shop/cart",
+            1,
+            spec={"application": {"name": "cart", "team": "shop", "processes": {"mail": {"command": ["work"]}}}},
+        )
     return replace(console, settings=replace(console.settings, **settings))
 
 
@@ -118,6 +130,36 @@ def test_many_failures_get_their_cause():
     assert (second["text"], second["lines"]) == ("Its log shows a missing table or column.", TRACE.splitlines()[-1:])
 
 
+REFUSED = "Error: connect ECONNREFUSED 127.0.0.1:6379"
+
+
+@pytest.mark.parametrize(("line", "kind"), [(REFUSED, "problems"), ("KeyError: 'to'", "risks")])
+def test_a_worker_that_only_logs_errors(line, kind):
+    found = why(log=[line] * 3, worker={})
+    (problem,) = found["problems"] + found["risks"]
+    assert (found["title"], found[kind]) == ("2 of 2 healthy; mail: 1 of 1 running, logs only errors", [problem])
+    assert (problem["text"][:22], problem["lines"]) == ("Process mail: It runs,", [line])
+    assert problem["next"][-1].startswith("utopia logs --process mail")
+
+
+def ended(message):
+    at = moment(time.time() - 5)
+    return {
+        "lastTaskFailure": {"taskId": MAIL, "state": "TASK_FAILED", "message": message, "version": at, "timestamp": at}
+    }
+
+
+def test_a_worker_that_crashes():
+    crash, cause = why(log=[REFUSED], worker=ended("Container exited with status 1"))["problems"]
+    assert crash["text"] == "Process mail: An instance ended and was replaced: the application exited with status 1."
+    assert cause["text"] == "Process mail: Its last lines show that it cannot reach its queue or database."
+
+
+def test_a_worker_that_is_killed_for_memory():
+    (problem,) = why(worker=ended("Memory limit exceeded"))["problems"]
+    assert problem["next"][0] == "set a higher `memory` under `processes.mail` in utopia.yaml"
+
+
 def fault(kind):
     return {"faults": [{"kind": kind, "url": f"https://{HOST}/a.js", "text": "it is bad", "next": ["mend it"]}]}
 
@@ -142,7 +184,7 @@ def test_without_the_index_it_is_unknown():
     assert "were not checked, because the log index" in found["notes"][0]["text"]
 
 
-@pytest.mark.parametrize("path", ["/apps/shop/cart"])
+@pytest.mark.parametrize("path", ["/apps/shop/cart", "/v1/apps/shop/cart/why"])
 def test_with_private_teams_only_the_team_reads_the_lines(path):
     console = asyncio.run(platform(got(30, 400, uri="/reset/<b>"), [DISALLOWED], private_teams=True))
     own, other = (
