@@ -6,16 +6,20 @@ import argparse
 import os
 import shlex
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import asdict
 from functools import cache, partial
 from pathlib import Path
 
 from utopia import editor_schema, names
-from utopia.cli import _original_marathon
+from utopia._frameworks.result import Needs
+from utopia.cli import _original_marathon, _source
 from utopia.cli._request import registry_of
 from utopia.compose import inspection, report
 from utopia.compose._naming import memory, origin
 from utopia.compose._naming.choice import Evidence
 from utopia.compose._naming.deployed import Deployed
+from utopia.compose._trying import findings, starting
+from utopia.compose._trying.starting import Result
 from utopia.compose.conversion import converting
 from utopia.compose.conversion.draft import REFUSED, Draft
 from utopia.compose.conversion.images import Image
@@ -32,6 +36,7 @@ from utopia.screen.output import Screen
 
 _USUAL_FILE = "utopia.yaml"
 _UNFINISHED = ".draft"  # `deploy --all` does not take such a file
+_UNTRIED = "Nothing was tried, so ports, protocols and memory are guesses, and files outside `data` may be lost."
 
 
 def project(args: argparse.Namespace, screen: Screen, folder: Path) -> Project | None:
@@ -96,7 +101,11 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     _refuse_present(folder, (_file_name(each, alone=len(drafts) == 1) for each in drafts))
     named = _named(args, screen, saved, drafts)
     is_original = _original_marathon.is_used(screen, saved)
-    drafts = converted(named.project if named.prefixed else "", has_direct_calls=not is_original)
+    converted = partial(converted, named.project if named.prefixed else "", original=is_original)
+    drafts = converted()
+    if tried := _tried(args, screen, saved, drafts):
+        drafts = converted(seen=findings.seen(drafts, tried))
+        findings.add_notes(drafts, tried)
     for draft in () if named.prefixed else drafts:
         draft.settings["labels"] = {_projects.MARK: named.project}
     if is_original:
@@ -108,7 +117,16 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     screen.gap()
     screen.lines(report.lines(found, files))
     screen.gap()
-    document = {"files": [_document(name, each) for name, each in files.items()], "inactive": list(found.inactive)}
+    screen.lines(findings.lines(drafts, tried) if tried else [_UNTRIED])
+    screen.gap()
+    changes = tuple(dict.fromkeys(change for each in drafts for change in each.changes))
+    _source.advise(screen, Needs(changes=changes))
+    document: dict[str, object] = {
+        "files": [_document(name, each) for name, each in files.items()],
+        "inactive": list(found.inactive),
+    }
+    document["trial"] = tried and {key: each.document() for key, each in tried.observed.items()}
+    document["changes"] = [asdict(each) for each in changes]
     if refused := [each for each in drafts if each.is_refused]:
         raise UtopiaError(
             f"{names.some(each.key for each in refused)} cannot run here as in Compose",
@@ -122,8 +140,18 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         )
     screen.json(document)
     option = " --local-secrets" if any(each.secrets for each in drafts) else ""
-    screen.lines(layout.steps("next: ", [f"utopia deploy --all{option}"]))
+    screen.lines(layout.steps("next: ", [*["paste the lines above"] * bool(changes), f"utopia deploy --all{option}"]))
     return Exit.OK
+
+
+def _tried(args: argparse.Namespace, screen: Screen, saved: Environment, drafts: Sequence[Draft]) -> Result | None:
+    if args.no_trial:
+        return None
+    try:
+        return starting.run(drafts, screen, registry_of(saved, saved.registry), saved.domains, pulls=not args.no_pull)
+    except UtopiaError as error:
+        screen.warn(f"cannot try the services: {(error.what, *error.lines)[-1]}")
+        return None
 
 
 def _file_name(draft: Draft, *, alone: bool) -> str:

@@ -37,7 +37,7 @@ def _summary(draft: Draft) -> Iterator[str]:
 
 
 def _advice(drafts: Sequence[Draft]) -> Iterator[str]:
-    if not any(each.settings.get("port") and not each.settings.get("private") for each in drafts):
+    if not any(each.is_public for each in drafts):
         yield "Nothing is public. An application with `port` and without `private` gets a route."
     if guessed := [each.name for each in drafts if not limits.memory_limit(each)]:
         yield f"`memory` is a guess for {names.some(guessed)}. An instance that uses more is killed."

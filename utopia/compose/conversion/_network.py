@@ -30,8 +30,7 @@ def _in_order(drafts: Sequence[Draft]) -> list[Draft]:
 
     def rank(draft: Draft) -> tuple[bool, ...]:
         settings = draft.settings
-        is_public = bool(settings.get("port")) and not settings.get("private")
-        return draft.is_refused, not draft.is_store, is_public, not settings.get("port"), not settings["data"]
+        return draft.is_refused, not draft.is_store, draft.is_public, not settings.get("port"), not settings["data"]
 
     left, found = dict.fromkeys(sorted(drafts, key=rank)), []
     while left:

@@ -32,6 +32,7 @@ _NAME_SERVER = (
         re.MULTILINE,
     )
 )
+_OWN_SCHEME = re.compile(r"(?m)^[^#\n]{0,200}x-forwarded-proto[ \t\"']+\$scheme")
 _OF_A_HOST = re.compile(r"HOST|SERVER|ADDR|ENDPOINT|UR[LI]|BROKER|NODES|UPSTREAM|BACKEND", re.IGNORECASE)
 
 
@@ -133,10 +134,7 @@ def _mentions(draft: Draft) -> tuple[dict[str, list[int]], set[str]]:
     environment = draft.service["environment"]
     settings = "\n".join([*environment.values(), *passwords.commands(draft.service), *draft.mounted]).lower()
     code = "\n".join(islice(_source_code(draft), _MOST_FILES)).lower()
-    if found := _NAME_SERVER.search(f"{settings}\n{' '.join(environment)}\n{code}".lower()):
-        cause = "names of services are only in /etc/hosts, and there is no name server at 127.0.0.11"
-        advice = "write each name without a variable or a resolver, as in `proxy_pass http://api:8000`"
-        draft.note(CHECK, found[found.lastindex or 0], f"{cause}; {advice}")
+    _check_proxy(draft, f"{settings}\n{' '.join(environment).lower()}\n{code}")
     addresses: dict[str, list[int]] = {name: [] for name in _AFTER_OPTION.findall(settings)}
     for name, port, alone in _ADDRESS.findall(f"{settings}\n{code}"):
         addresses.setdefault(name or alone, []).extend([int(port)] if port and 0 < int(port) < 65536 else [])
@@ -146,6 +144,19 @@ def _mentions(draft: Draft) -> tuple[dict[str, list[int]], set[str]]:
             is_port = re.fullmatch(r"[1-9][0-9]{1,4}", port) and int(port) < 65536
             addresses.setdefault(value.lower(), []).extend([int(port)] if is_port else [])
     return addresses, {*re.findall(r"[\w.-]+", settings), *_QUOTED.findall(code)}
+
+
+def _check_proxy(draft: Draft, text: str) -> None:
+    """Name the settings of a proxy that work only in Compose. `text` is in lower case."""
+    if found := _NAME_SERVER.search(text):
+        cause = "names of services are only in /etc/hosts, and there is no name server at 127.0.0.11"
+        advice = "write each name without a variable or a resolver, as in `proxy_pass http://api:8000`"
+        draft.note(CHECK, found[found.lastindex or 0], f"{cause}; {advice}")
+    if _OWN_SCHEME.search(text):
+        cause = "the edges end HTTPS, so the proxy would report http, and logins may fail"
+        draft.note(
+            CHECK, "X-Forwarded-Proto", f"{cause}; in its line, replace `$scheme` with `$http_x_forwarded_proto`"
+        )
 
 
 def _source_code(draft: Draft) -> Iterator[str]:

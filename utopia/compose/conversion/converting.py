@@ -29,8 +29,8 @@ from utopia.compose.project import Project
 from utopia.definition import values
 from utopia.definition.items import Item
 
-_ORDER = """image build entrypoint command user hostname port ports private tcp health cpu memory instances update data
-    files uses callers aliases config secrets release labels"""
+_ORDER = """image build entrypoint command user hostname port ports private tcp edge health cpu memory instances update
+    data files uses callers aliases config secrets release labels"""
 
 
 def convert(
@@ -41,11 +41,11 @@ def convert(
     prefix: str = "",
     *,
     seen: Mapping[str, Seen] | None = None,
-    has_direct_calls: bool = True,
+    original: bool = False,
 ) -> list[Draft]:
     """Return the applications for a project. Their files are meant for `folder`, and get `project: PREFIX`.
 
-    `seen` has the results of a trial, by service. Without direct calls, `uses` lists only the calls that were found.
+    `seen` has the results of a trial, by service. `original`: the environment runs the original Marathon.
     """
     project, seen = _shared_images.resolved(project), seen or {}
     passwords = Passwords(project, files.secret_texts(project))
@@ -78,7 +78,7 @@ def convert(
         leftovers.report(draft)
     drafts = one_time.fold(drafts)
     mounts.check_sharing(drafts)
-    if has_direct_calls:
+    if not original:
         _network.join(drafts)
     for draft in drafts:
         draft.settings["uses"] = list(dict.fromkeys(each.name for each in draft.uses))

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from utopia._frameworks.result import Change
 from utopia.compose.conversion._seen import Seen
 from utopia.compose.conversion.images import Image
 from utopia.compose.conversion.passwords import Passwords, commands
@@ -54,6 +55,8 @@ class Draft:
     runs_once: bool = False
     prefix: str = ""  # the setting `project`
     named: list[Draft] = field(default_factory=list)  # those of `uses` that it clearly calls
+    joined: list[str] = field(default_factory=list)  # the services that have become its `release`
+    changes: list[Change] = field(default_factory=list)  # of its source code
     seen: Seen | None = None
 
     @property
@@ -70,6 +73,11 @@ class Draft:
     def id(self) -> str:
         """Return TEAM/NAME."""
         return f"{self.team}/{_projects.member(self.prefix, self.name)}"
+
+    @property
+    def is_public(self) -> bool:
+        """Return whether the edges serve it."""
+        return bool(self.settings.get("port")) and not self.settings.get("private")
 
     @property
     def is_refused(self) -> bool:

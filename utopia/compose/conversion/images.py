@@ -80,11 +80,8 @@ def of(service: Json, inspect: Inspect) -> Image:
     if "build" not in service:
         return _named(service.get("image", ""), inspect)
     build = service["build"]
-    text = build.get("dockerfile_inline", "")
-    with suppress(OSError):  # the step for `build` reports it
-        text = text or reading_files.text(dockerfile(build), errors="replace")
     arguments: dict[str, str] = dict(build.get("args", {}))
-    base, lines = _stage(recipe.joined(_HERE_DOCUMENT.sub("", text)), build.get("target", ""), arguments)
+    base, lines = _stage(text(build), build.get("target", ""), arguments)
     image = _named(base, inspect)
     for word, options, rest in lines:
         with suppress(ValueError):  # a variable of the base image, or what the builder will reject
@@ -93,6 +90,30 @@ def of(service: Json, inspect: Inspect) -> Image:
             elif "--from=" not in options:
                 image = _after(image, word, rest, arguments, Path(build["context"]))
     return image
+
+
+def text(build: Json) -> str:
+    """Return the Dockerfile with each instruction on one line."""
+    found = build.get("dockerfile_inline", "")
+    with suppress(OSError):  # the step for `build` reports it
+        found = found or reading_files.text(dockerfile(build), errors="replace")
+    return recipe.joined(_HERE_DOCUMENT.sub("", found))
+
+
+def sources(build: Json) -> list[str]:
+    """Return the images that a build takes, except those of the platform's registry."""
+    arguments: dict[str, str] = dict(build.get("args", {}))
+    stages, found = {"scratch"}, []
+    for word, options, rest in _INSTRUCTION.findall(text(build)):
+        if word.upper() == "FROM" and build.get("target", "").lower() in stages:
+            break
+        named = [rest.split()[0]] if word.upper() == "FROM" else re.findall(r"\bfrom=([^\s,]+)", options)
+        with suppress(ValueError):  # the builder will reject it
+            arguments = _assigned(rest, arguments) | arguments if word.upper() == "ARG" else arguments
+            named = [Interpolation().fill(each, arguments) for each in named if not re.match(r"\$\{?REGISTRY\b", each)]
+        found += [each for each in named if each.lower() not in stages and not each.isdigit()]
+        stages |= set(rest.lower().split()[2:]) if word.upper() == "FROM" else set()
+    return found
 
 
 def dockerfile(build: Json) -> Path:
@@ -107,11 +128,11 @@ def _named(name: str, inspect: Inspect) -> Image:
     return inspect(name) or Image(name=name, entrypoint=("docker-entrypoint.sh",) if is_official else None)
 
 
-def _stage(text: str, target: str, arguments: dict[str, str]) -> tuple[str, list[tuple[str, str, str]]]:
+def _stage(content: str, target: str, arguments: dict[str, str]) -> tuple[str, list[tuple[str, str, str]]]:
     """Return the base image of a stage, and the instructions since then. `arguments` gets the global defaults."""
     stages: dict[str, tuple[str, list[tuple[str, str, str]]]] = {}
     current: tuple[str, list[tuple[str, str, str]]] = ("", [])
-    for word, options, rest in _INSTRUCTION.findall(text):
+    for word, options, rest in _INSTRUCTION.findall(content):
         with suppress(ValueError):
             if word.upper() == "FROM":
                 name = Interpolation().fill(rest.split()[0], arguments)
@@ -124,8 +145,8 @@ def _stage(text: str, target: str, arguments: dict[str, str]) -> tuple[str, list
     return stages.get(target.lower(), current) if target else current
 
 
-def _assigned(text: str, arguments: Mapping[str, str]) -> dict[str, str]:
-    found = re.findall(r"(\w+)=(\S*)", text) or re.findall(r"^(\w+)\s+(.*)", text)
+def _assigned(line: str, arguments: Mapping[str, str]) -> dict[str, str]:
+    found = re.findall(r"(\w+)=(\S*)", line) or re.findall(r"^(\w+)\s+(.*)", line)
     return {name: Interpolation().fill(value.strip("\"'"), arguments) for name, value in found}
 
 

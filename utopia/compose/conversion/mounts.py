@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from itertools import combinations, islice, product
 from pathlib import Path, PurePosixPath
 
+from utopia._files import hidden
 from utopia.compose.conversion import files, images, limits
 from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.compose.project import Mount
@@ -50,6 +51,23 @@ def convert(draft: Draft) -> None:
         if any(volume.startswith(f"{each}/") for each in outer) and not detection.is_temporary(volume):
             draft.note(REFUSED, f"volumes {volume}", detection.loss(volume, outer))
     draft.settings["data"] = outer[0] if len(outer) == 1 else outer
+    for text in filter(None, (hidden.warning(each, layout(draft)) for each in outer if "build" in draft.service)):
+        draft.note(CHECK, "data", text)
+
+
+def folders(draft: Draft) -> list[str]:
+    """Return the folders in `data`."""
+    data = draft.settings["data"]
+    return [data] if isinstance(data, str) else list(data)
+
+
+def layout(draft: Draft) -> hidden.Layout:
+    """Return where the image has its code."""
+    image = draft.image
+    copied = tuple(place for _, place in image.copied if place != "/") if "build" in draft.service else None
+    return hidden.Layout(
+        image.workdir, copied, (*(image.entrypoint or ()), *(draft.service.get("command") or image.command))
+    )
 
 
 def check_sharing(drafts: Sequence[Draft]) -> None:

@@ -56,7 +56,7 @@ def ask(draft: Draft) -> None:
         draft.note(
             CHECK, "restart", f"it ended with status 0 in the trial; here it would always restart. {_AS_RELEASE}"
         )
-    elif not (settings["port"] or _restart(draft.service) in _ALWAYS or (seen and seen.status is None)):
+    elif not (settings["port"] or _restart(draft.service) in _ALWAYS):  # it may work for longer than a trial waits
         draft.note(CHECK, "restart", f"does it end by itself? Here it would always restart. {_AS_RELEASE}")
 
 
@@ -102,6 +102,7 @@ def _join(job: Draft, host: Draft) -> None:
     theirs["release"] = {"command": mine["command"], **release} if release else mine["command"]
     theirs["aliases"] = mine["aliases"] | theirs["aliases"]
     host.uses = [each for each in (*host.uses, *job.uses) if each is not job]
+    host.joined.append(job.key)
     host.notes += [note._replace(key=f"{job.key}: {note.key}") for note in job.notes if note not in host.notes]
     host.note(CHECK, job.key, "this service is now `release`, which runs before each new release starts")
     for key in (key for key in ("cpu", "hostname", "update") if key in mine and mine[key] != theirs.get(key)):

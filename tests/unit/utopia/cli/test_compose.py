@@ -15,7 +15,7 @@ services:
   api: {build: api, environment: {PASSWORD: hunter2}, tty: true}
   agent: {image: agent, profiles: [tools], volumes: [/var/run/docker.sock:/var/run/docker.sock]}
 """
-INIT = ["init", "--team", "shop"]
+INIT = ["init", "--team", "shop", "--no-trial"]
 
 
 @pytest.fixture(autouse=True)
@@ -34,11 +34,21 @@ def test_services_in_subfolders_get_one_file_each(capsys):
     assert "web.utopia.yaml: public port 80, uses api" in out
     assert "left out  tty:" in out
     assert "--profile tools" in out
+    assert "Nothing was tried" in out
     assert out.endswith("next: utopia deploy --all --local-secrets\n")
     assert secrets.read("shop/web") == {"API": b"http://web:hunter2@api:8000"}
     for name in ("web.utopia.yaml", "api.utopia.yaml"):
         assert "hunter2" not in out + errors + Path(name).read_text()
         assert main(["validate", "-f", name]) == Exit.OK
+
+
+def test_without_an_engine_the_files_are_still_written(capsys, monkeypatch):
+    monkeypatch.setenv("STOPPED", "1")
+    assert main(INIT[:-1]) == Exit.OK
+    out, errors = capsys.readouterr()
+    assert "cannot try the services" in errors
+    assert "Nothing was tried" in out
+    assert Path("web.utopia.yaml").is_file()
 
 
 def test_a_refused_service_fails_and_is_not_deployable(capsys):

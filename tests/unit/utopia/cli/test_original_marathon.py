@@ -69,7 +69,7 @@ def test_compose_services_that_need_a_decision_stay_drafts(console, capsys):
     Path("compose.yaml").write_text(COMPOSE)
     Path("a.conf").write_text("size 1\n")
     console.script = [MARATHON, {"GET /v1/apps": {"apps": []}}, MARATHON]
-    assert main(["init", "--team", "shop", "--json"]) == Exit.INVALID
+    assert main(["init", "--team", "shop", "--json", "--no-trial"]) == Exit.INVALID
     notes = {each["file"]: each["notes"] for each in json.loads(capsys.readouterr().out)["files"]}
     assert {file: [each["key"] for each in found if "Marathon" in each["reason"]] for file, found in notes.items()} == {
         "cart.utopia.yaml": ["aliases", "ports"],

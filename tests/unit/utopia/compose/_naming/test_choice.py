@@ -34,7 +34,7 @@ def init(tmp_path, monkeypatch, settings):
         for file in Path().glob("*.utopia.yaml"):
             file.unlink()
         Path("compose.yaml").write_text((name and f"name: {name}") + COMPOSE % password)
-        assert main(["init", "--yes", "--team", "t", "--no-pull", *options]) == status
+        assert main(["init", "--yes", "--team", "t", "--no-pull", "--no-trial", *options]) == status
         assert Path("db.utopia.yaml").exists() == (status == Exit.OK)
         return None if status else read("db")
 

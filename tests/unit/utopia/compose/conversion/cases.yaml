@@ -253,3 +253,8 @@ proxies-that-ask-a-name-server:
     c: {image: kong, environment: {KONG_DNS_RESOLVER: 127.0.0.11}}
   gives: {a: {}, b: {}, c: {}}
   says: {a: only in /etc/hosts, b: only in /etc/hosts, c: only in /etc/hosts}
+a-proxy-that-hides-https:
+  files: {a.conf: "location / {\n  proxy_set_header X-Forwarded-Proto $scheme;\n}"}
+  services: {a: {image: nginx, ports: ["80:80"], volumes: [./a.conf:/etc/nginx/a.conf]}}
+  gives: {a: {}}
+  says: {a: "replace `$scheme` with `$http_x_forwarded_proto`"}

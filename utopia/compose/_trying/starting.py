@@ -1,0 +1,113 @@
+"""Get the image of each converted service, and start them all in a trial. The project's folder is not changed."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from utopia import _trial, definition, reading_files
+from utopia.compose import inspection
+from utopia.compose.conversion import converting, images
+from utopia.compose.conversion.draft import Draft
+from utopia.definition import Application, Build, files
+from utopia.errors import Exit, UtopiaError
+from utopia.machine import docker, recipe
+from utopia.machine import images as engine
+from utopia.screen.output import Screen
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """By the service's name: what it did, or why it was not started, with the last lines of that error."""
+
+    observed: Mapping[str, _trial.Observed] = field(default_factory=dict)
+    skipped: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    notes: tuple[str, ...] = ()
+
+
+def run(
+    drafts: Sequence[Draft], screen: Screen, registry: engine.Registry, domains: Sequence[str], *, pulls: bool
+) -> Result:
+    """Return the result. Raise UtopiaError if this machine can start no container."""
+    docker.run(["version"], what="the engine does not answer")
+    found, called = _Images(screen, registry, pulls=pulls), {other for each in drafts for other in each.named}
+    skipped: dict[str, tuple[str, ...]] = {}
+    subjects: dict[Draft, _trial.Subject] = {}
+    for draft in drafts:
+        try:
+            subjects[draft] = _subject(draft, found, is_called=draft in called)
+        except UtopiaError as error:
+            skipped |= dict.fromkeys([draft.key, *draft.joined], (error.what, *error.lines))
+    if not subjects:
+        return Result(skipped=skipped)
+    trial = _trial.run(list(subjects.values()), screen, registry, domains, pulls=pulls)
+    observed = {draft.key: trial.of(draft.id) for draft in subjects}
+    observed |= {key: trial.of(draft.id, _trial.RELEASE) for draft in subjects for key in draft.joined}
+    return Result(observed, skipped, trial.notes)
+
+
+def _subject(draft: Draft, found: _Images, *, is_called: bool) -> _trial.Subject:
+    if draft.is_refused:
+        raise UtopiaError("it cannot run here as in Compose", Exit.INVALID)
+    if not (draft.runs_once or draft.settings.get("instances", 1)):
+        raise UtopiaError("it has no instances", Exit.INVALID)
+    app = _application(draft)
+    later = draft.settings.get("callers", ())
+    first = [each for each in draft.uses if each in draft.named or "release" in each.settings]
+    return _trial.Subject(
+        app=app,
+        image=found.of(draft, app),
+        secrets=draft.secrets,
+        finds_port=is_called or "command" not in draft.service,  # the others are mostly workers
+        once=draft.runs_once,
+        after=[each.id for each in first if each.id not in later],
+    )
+
+
+def _application(draft: Draft) -> Application:
+    def content(source: str) -> bytes:
+        return draft.copies.get(source) or reading_files.start(draft.folder / source, files.MOST_BYTES)
+
+    app = files.attached(definition.read(converting.text(draft), draft.name, ""), draft.name, content)
+    return replace(app, command=app.release.command, release=None) if draft.runs_once and app.release else app
+
+
+class _Images:
+    """Builds each image once. Without `pulls`, the engine must have no reason to ask a public registry."""
+
+    def __init__(self, screen: Screen, registry: engine.Registry, *, pulls: bool) -> None:
+        self._screen, self._registry, self._pulls = screen, registry, pulls
+        self._built: dict[str, str | UtopiaError] = {}
+
+    def of(self, draft: Draft, app: Application) -> str:
+        """Return the name of its image on this machine. Raise UtopiaError."""
+        if "build" not in draft.service:
+            _require([app.image])
+            return engine.local_name(app.image)
+        key = repr(draft.service["build"])
+        if key not in self._built:
+            try:
+                self._built[key] = self._build(draft, app.build or Build())
+            except UtopiaError as error:
+                self._built[key] = error
+        if isinstance(found := self._built[key], UtopiaError):
+            raise found
+        return found
+
+    def _build(self, draft: Draft, settings: Build) -> str:
+        if not self._pulls:
+            if recipe.is_repository(settings.context):
+                raise UtopiaError("with --no-pull, a repository is not built", Exit.INVALID)
+            _require(images.sources(draft.service["build"]))
+        with tempfile.TemporaryDirectory() as folder, self._screen.progress(f"Building {draft.key}...") as show:
+            if inline := draft.copies.get(settings.dockerfile):
+                (file := Path(folder, "Dockerfile")).write_bytes(inline)
+                settings = replace(settings, dockerfile=str(file))
+            return engine.build(draft.folder, self._registry, settings, show)
+
+
+def _require(names: Sequence[str]) -> None:
+    if missing := [each for each in names if not inspection.is_here(each)]:
+        raise UtopiaError(f"this machine lacks the image {missing[0]}", Exit.INVALID)
