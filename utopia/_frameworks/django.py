@@ -21,7 +21,7 @@ def add(code: Code, proposal: Proposal) -> None:
     """Add its settings."""
     manage = next(iter(code.project.below("manage.py", 2)), "")
     chosen = proposal.settings.get("config", {}).get(_MODULE) or code.image.variables.get(_MODULE, "")
-    settings = Settings(code, manage, chosen)
+    settings = Settings(code, manage, chosen, searches=not proposal.only_web)
     is_told = python_servers.trust_edge(code, proposal)
     if "runserver" in code.start:
         proposal.note("the command starts Django's development server; for production, use Gunicorn")
@@ -29,18 +29,15 @@ def add(code: Code, proposal: Proposal) -> None:
         proposal.note("cannot read Django's settings; check DEBUG, SECRET_KEY, ALLOWED_HOSTS, DATABASES and MEDIA_ROOT")
         return
     code.reads[:] = [each for each in code.reads if not settings.is_unused(each.file)]
-    if settings.defaults != {settings.module}:
-        proposal.config(_MODULE, settings.module, "the settings for production")
-    lines = [*_debug(settings, proposal), *_secret_key(code, settings, proposal), *_hosts(settings, proposal)]
+    lines = _hosts(settings, proposal)
     if (not is_told or "corn" not in code.start) and not settings.has("SECURE_PROXY_SSL_HEADER"):
         lines.append('SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")')  # every edge replaces it
     if settings.has("USE_X_FORWARDED_HOST"):
         proposal.trusts_edge()
-    lines += django_database.add(code, settings, proposal)
-    lines += [*django_files.static(code, settings, proposal), *django_files.media(code, settings, proposal)]
-    if not settings.has("LOGGING") and lines:  # without DEBUG, Django only mails its errors
-        handlers = '"handlers": {"stderr": {"class": "logging.StreamHandler"}}, "root": {"handlers": ["stderr"]}'
-        lines.append(f'LOGGING = {{"version": 1, "disable_existing_loggers": False, {handlers}}}')
+    if not (proposal.only_web and "runserver" in code.start):  # with DEBUG, that serves them
+        lines += django_files.static(code, settings, proposal)
+    if not proposal.only_web:
+        lines += _for_production(code, settings, proposal)
     if lines or SWITCH in code.files[settings.file]:
         proposal.config(SWITCH, "1", f"switches on the last lines of {settings.file}")
     if lines:
@@ -48,8 +45,19 @@ def add(code: Code, proposal: Proposal) -> None:
         proposal.change(Change(settings.file, "for production. Your machine keeps its settings", block))
     if "GZipMiddleware" not in settings.text("MIDDLEWARE"):
         proposal.edge("compress", "Django does not compress")
-    if manage and settings.has("DATABASES"):
+    if manage and settings.has("DATABASES") and not proposal.only_web:
         _migrate(code, proposal, manage)
+
+
+def _for_production(code: Code, settings: Settings, proposal: Proposal) -> list[str]:
+    if settings.defaults != {settings.module}:
+        proposal.config(_MODULE, settings.module, "the settings for production")
+    lines = [*_debug(settings, proposal), *_secret_key(code, settings, proposal)]
+    lines += [*django_database.add(code, settings, proposal), *django_files.media(code, settings, proposal)]
+    if lines and not settings.has("LOGGING"):  # without DEBUG, Django only mails its errors
+        handlers = '"handlers": {"stderr": {"class": "logging.StreamHandler"}}, "root": {"handlers": ["stderr"]}'
+        lines += ["LOGGING = {", '    "version": 1, "disable_existing_loggers": False,', f"    {handlers},", "}"]
+    return lines
 
 
 def _debug(settings: Settings, proposal: Proposal) -> list[str]:

@@ -30,13 +30,17 @@ class _Assignment(NamedTuple):
 
 
 class Settings:
-    """The module that production uses, with those that it imports by `*`. `file` is empty if it was not found."""
+    """The module that production uses, with those that it imports by `*`. `file` is empty if it was not found.
 
-    def __init__(self, code: Code, manage: str, chosen: str) -> None:
+    `searches`: without a `chosen` module, one named `production` wins over the default.
+    """
+
+    def __init__(self, code: Code, manage: str, chosen: str, *, searches: bool) -> None:
         self._code, self._root = code, posixpath.dirname(manage)
         starters = [name for name in code.files if name.endswith(("/wsgi.py", "/asgi.py"))]
         self.defaults = {found for name in (manage, *starters) if (found := search(_NAMED, code.files.get(name, "")))}
-        self.module = chosen or self._for_production(sorted(self.defaults, key=lambda each: "prod" not in each))
+        modules = sorted(self.defaults, key=lambda each: ("prod" not in each, each))
+        self.module = chosen or (self._for_production(modules) if searches else "") or next(iter(modules), "")
         self.file = self._file(self.module, self._root)
         self._assignments: list[_Assignment] = []
         self._seen: set[str] = set()
@@ -120,7 +124,7 @@ class Settings:
                 for name in ("production", "prod") if "settings" in package else ():
                     if self._file(f"{package}.{name}", self._root):
                         return f"{package}.{name}"
-        return next(iter(modules), "")
+        return ""
 
     def _file(self, module: str, folder: str) -> str:
         path = posixpath.normpath(posixpath.join(folder, module.replace(".", "/")))

@@ -23,6 +23,8 @@ def add(code: Code, proposal: Proposal) -> None:
         _without_debugger(code, proposal)
     if not code.uses("flask-compress"):
         proposal.edge("compress", "Flask does not compress")
+    if proposal.only_web:
+        return
     if code.first(r"\.from_prefixed_env\(\)"):
         proposal.secret("FLASK_SECRET_KEY")
     if code.uses("flask-migrate") and code.project.below("versions/*.py", 3):

@@ -53,22 +53,32 @@ _MODE = re.compile(r"((APP|FLASK|DJANGO|GO|FASTAPI)_)?(ENV|ENVIRONMENT|CONFIG)")
 _SHOWN = 12
 
 
-def of(project: Project, dockerfile: str, given: Mapping[str, Any], *, original: bool = False) -> Needs:
-    """Return the needs. `dockerfile` has each instruction on one line, and `given` has settings of utopia.yaml."""
+def of(
+    project: Project, dockerfile: str, given: Mapping[str, Any], *, original: bool = False, only_web: bool = False
+) -> Needs:
+    """Return the needs. `dockerfile` has each instruction on one line, and `given` has settings of utopia.yaml.
+
+    `original` and `only_web` leave some out, as `Proposal` describes.
+    """
     if not (code := code_of(project, dockerfile)):
         return Needs(settings=given)
-    proposal = Proposal(given, code.image.variables, original=original)
+    proposal = Proposal(given, code.image.variables, original=original, only_web=only_web)
     found = [each for each in _FRAMEWORKS if each.language == code.language and _is_used(code, each)]
     found = found[:1] if code.language == "Python" else found
     proposal.found += [each.name for each in found]
-    has_database = not code.is_site and "Django" not in proposal.found and _storage(code, proposal)
+    is_own_server = not (code.is_site or only_web)
+    has_database = is_own_server and "Django" not in proposal.found and _storage(code, proposal)
     for each in found:
         each.add(code, proposal)
-    if code.language == "Node":
+    if code.language == "Python" and not found:
+        python_servers.trust_edge(code, proposal)
+    if sticky := sorted(filter(_STICKY.fullmatch, code.packages)):
+        proposal.edge("sticky", f"{sticky[0]} needs it with several instances")
+    if code.language == "Node" and not only_web:
         public_values.add(code, proposal)
     if has_database:
         migrations.add(code, proposal)
-    if not code.is_site:
+    if is_own_server:
         _any_server(code, proposal)
     return proposal.result()
 
@@ -97,15 +107,11 @@ def _storage(code: Code, proposal: Proposal) -> bool:
 def _any_server(code: Code, proposal: Proposal) -> None:
     servers.add_redis(code, proposal)
     secret_keys.add(code, proposal)
-    if code.language == "Python" and not proposal.found:
-        python_servers.trust_edge(code, proposal)
     if code.language == "Node":
         proposal.config("NODE_ENV", "production", "production mode")
     if code.first(r"""["']production["']"""):
         for name in (each.name for each in code.reads if _MODE.fullmatch(each.name)):
             proposal.config(name, "production", "production mode")
-    if sticky := sorted(filter(_STICKY.fullmatch, code.packages)):
-        proposal.edge("sticky", f"{sticky[0]} needs it with several instances")
     required = dict.fromkeys(each.name for each in code.reads if each.is_required and each.name != "PORT")
     if missing := [name for name in required if not proposal.has(name) and name not in code.image.variables]:
         names = ", ".join(missing[:_SHOWN]) + (" and more" if missing[_SHOWN:] else "")

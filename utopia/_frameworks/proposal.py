@@ -16,9 +16,13 @@ _MOST_FOLDERS = 16
 
 
 class Proposal:
-    """`fixed`: the variables that the Dockerfile sets. `original`: the environment runs the original Marathon."""
+    """`fixed`: the variables that the Dockerfile sets. `original`: the environment runs the original Marathon.
 
-    def __init__(self, given: Mapping[str, Any], fixed: Mapping[str, str], *, original: bool = False) -> None:
+    `only_web`: a Compose file has chosen the databases, secrets, migrations and mode.
+    """
+
+    def __init__(self, given: Mapping[str, Any], fixed: Mapping[str, str], *, original: bool, only_web: bool) -> None:
+        self.only_web = only_web
         self.settings: dict[str, Any] = copy.deepcopy(dict(given))
         self.found: list[str] = []
         self._fixed, self._original = fixed, original
@@ -130,6 +134,6 @@ class Proposal:
         return not (self.has(name) or name == "PORT" or variables.name_problem(name))
 
     def _may(self, setting: str, instead: str) -> bool:
-        if self._original:
+        if self._original and not self.only_web:
             self.note(f"the original Marathon has no `{setting}`; {instead}")
-        return not self._original
+        return not (self._original or self.only_web)

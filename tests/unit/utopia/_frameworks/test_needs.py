@@ -2,6 +2,7 @@
 
 import ast
 import random
+import re
 import time
 from pathlib import Path
 
@@ -10,7 +11,10 @@ import yaml
 from samples import source_folders
 
 from utopia import definition
+from utopia._frameworks import needs as frameworks
 from utopia.cli import _source
+from utopia.dockerfiles.project import Project
+from utopia.machine import recipe
 from utopia.screen.output import Screen
 
 PROJECTS = yaml.safe_load(Path(__file__).with_name("projects.yaml").read_text())
@@ -73,6 +77,14 @@ def test_the_original_marathon_gets_only_what_it_has(name, tmp_path):
     assert found.settings.keys() <= {*APP, *given, "config", "data", "build"}
     assert isinstance(found.settings.get("data", ""), str)
     assert "FORWARDED_ALLOW_IPS" not in found.variables  # its edge passes on a client's headers
+
+
+@pytest.mark.parametrize("name", PROJECTS)
+def test_a_compose_service_gets_only_what_the_web_needs(name, tmp_path):
+    needs(tmp_path, PROJECTS[name])
+    found = frameworks.of(Project(tmp_path), recipe.of(tmp_path, definition.Build()).text, APP, only_web=True)
+    assert found.settings.keys() <= {*APP, "config", "edge"}
+    assert not re.search("SECRET|DATABASE|/data", str(found.changes))
 
 
 def test_damaged_code_gives_valid_settings(tmp_path):
