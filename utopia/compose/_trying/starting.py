@@ -105,6 +105,8 @@ class _Images:
             if inline := draft.copies.get(settings.dockerfile):
                 (file := Path(folder, "Dockerfile")).write_bytes(inline)
                 settings = replace(settings, dockerfile=str(file))
+            for text in recipe.of(draft.folder, settings).warnings():
+                self._screen.warn(f"{draft.key}: {text}")
             return engine.build(draft.folder, self._registry, settings, show)
 
 

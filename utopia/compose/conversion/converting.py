@@ -8,6 +8,7 @@ from pathlib import Path
 
 from utopia import definition
 from utopia.compose.conversion import (
+    _framework,
     _health,
     _network,
     _shared_images,
@@ -77,6 +78,7 @@ def convert(
         one_time.ask(draft)
         leftovers.report(draft)
     drafts = one_time.fold(drafts)
+    _framework.convert(drafts, original=original)
     mounts.check_sharing(drafts)
     if not original:
         _network.join(drafts)

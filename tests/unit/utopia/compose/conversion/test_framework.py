@@ -1,0 +1,50 @@
+"""A built service gets what its framework needs behind the edges, and keeps the choices of its Compose file."""
+
+import pytest
+
+FILES = {
+    "back/Dockerfile": "FROM a\nWORKDIR /app\nCOPY . .\nCMD gunicorn shop.wsgi\n",
+    "back/requirements.txt": "django\ngunicorn\n",
+    "back/manage.py": 'import os\nos.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")\nimport django\n',
+    "back/shop/settings.py": (
+        'SECRET_KEY = "a"\nDEBUG = True\nALLOWED_HOSTS = []\nINSTALLED_APPS = []\n'
+        'DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "db"}}\n'
+    ),
+}
+WEB = {"build": "back", "ports": ["8000:8000"]}
+
+
+@pytest.fixture
+def drafts(convert):
+    return lambda **services: {each.key: each for each in convert({"services": services, "files": FILES})}
+
+
+def test_a_public_service(drafts):
+    web = drafts(web=WEB)["web"]
+    assert not web.is_refused
+    assert web.settings["config"]["FORWARDED_ALLOW_IPS"] == "*"
+    assert web.settings["edge"]["strict_headers"]
+    (change,) = web.changes
+    assert change.file == "back/shop/settings.py"
+    assert "ALLOWED_HOSTS" in str(change.lines)
+    assert "DATABASE" not in str(change.lines)
+    assert not web.settings.keys() & {"databases", "release", "secrets"}
+
+
+def test_behind_a_proxy_no_client_can_forge_a_header(drafts):
+    found = drafts(web=WEB, proxy={"image": "nginx", "ports": ["80:80"], "depends_on": ["web"]})
+    assert found["web"].settings["config"]["FORWARDED_ALLOW_IPS"] == "*"
+    assert (found["web"].settings.get("edge"), found["proxy"].settings["edge"]) == (None, {"strict_headers": True})
+    assert not any(each.is_refused for each in found.values())
+
+
+def test_a_service_that_no_browser_reaches_trusts_no_header(drafts):
+    web = drafts(web={"build": "back", "expose": [8000]})["web"]
+    assert (web.settings["config"], web.changes) == ({}, [])
+
+
+def test_what_the_user_wrote_stays(drafts):
+    environment = {"FORWARDED_ALLOW_IPS": "10.0.0.1", "DJANGO_ALLOWED_HOSTS": "localhost"}
+    web = drafts(web=WEB | {"environment": environment})["web"]
+    assert environment.items() <= web.settings["config"].items()
+    assert "environment.DJANGO_ALLOWED_HOSTS" in {note.key for note in web.notes}

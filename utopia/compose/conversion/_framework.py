@@ -1,0 +1,60 @@
+"""Add what the framework of a built service needs behind the edges. Its databases and secrets stay those of Compose."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from utopia._frameworks import needs
+from utopia.compose.conversion import images
+from utopia.compose.conversion.draft import CHECK, Draft
+from utopia.compose.reading import values
+from utopia.dockerfiles.project import Project
+from utopia.errors import UtopiaError
+
+_OF_HOSTS = re.compile(r"(ALLOWED|TRUSTED)_?(HOST|DOMAIN|ORIGIN)S?$", re.IGNORECASE)
+_LOCAL = re.compile(r"\blocalhost\b|\b127\.0\.0\.1\b")
+
+
+def convert(drafts: Sequence[Draft], *, original: bool) -> None:
+    """Add to `config`, `edge` and `changes` of each service that browsers reach, also through a proxy."""
+    public = [each for each in drafts if each.is_public and "tcp" not in each.settings]
+    for draft in drafts:
+        fronts = [draft] if draft in public else [each for each in public if draft in each.named]
+        if not fronts or draft.is_store or not draft.settings.get("port"):
+            continue
+        for name, value in draft.service["environment"].items():
+            if _OF_HOSTS.search(name) and _LOCAL.search(value) and "*" not in value:
+                draft.note(CHECK, f"environment.{name}", "it names localhost; add the host name of the route")
+        if "build" in draft.service and not values.is_remote(draft.service["build"]["context"]):
+            try:
+                _convert(draft, fronts, original=original)
+            except UtopiaError as error:
+                draft.note(CHECK, "build", f"what its framework needs is unknown: {error.what}")
+
+
+def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool) -> None:
+    build, settings = draft.service["build"], draft.settings
+    command = shlex.join(draft.service.get("command") or ())
+    given = {"name": draft.name, "team": draft.team, "config": settings["config"], "secrets": list(draft.secrets)}
+    given |= {"command": command} if command else {}
+    code = Project(Path(build["context"]), command)
+    found = needs.of(code, images.text(build), given, original=original, only_web=True)
+    settings["config"] = {**found.settings.get("config", {}), **settings["config"]}
+    for front in fronts:
+        # Only the edge's guard against forged headers also serves an application behind a proxy.
+        edge = {
+            key: on for key, on in found.settings.get("edge", {}).items() if front is draft or key == "strict_headers"
+        }
+        front.settings["edge"] = edge | front.settings.get("edge", {})
+    for key, text in found.facts:
+        if key == "config" or draft in fronts:
+            draft.note(CHECK, key, f"added for {' and '.join(found.found) or 'its server'}: {text}")
+    for text in found.notes:
+        draft.note(CHECK, "build", text)
+    draft.changes += [
+        replace(each, file=each.file and draft.relative(code.folder / each.file)) for each in found.changes
+    ]
