@@ -18,7 +18,7 @@ BOTH = {  # path and Accept -> status, body and Cache-Control
     ("/about/", PAGE): (200, "about", NEW),
     ("/app.js", ANY): (200, "script", NEW),
     ("/assets/index-B3x_9aQz.js", ANY): (200, "hashed", None),
-    ("/assets/index-0ldHash1.js", ANY): (404, "", None),
+    ("/assets/index-0ldHash1.js", ANY): (404, "", NEW),
     ("/gone.css", "text/css,*/*;q=0.1"): (404, "", NEW),
     ("/gone.js", PAGE): (404, "", NEW),
     ("/logo.png", "image/*,*/*;q=0.8"): (404, "", NEW),
