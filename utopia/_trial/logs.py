@@ -12,7 +12,7 @@ from utopia.rules.of_safety import looks_secret
 
 _LONGEST = 500  # characters of a line
 _SHORTEST_SECRET = 4
-_REFUSED = re.compile(r"ECONNREFUSED|refused|can(?:no|')t (?:connect|reach)|(?:could not|failed to) connect", re.I)
+_REFUSED = re.compile(r"refused|call failed|can(?:no|')t (?:connect|reach)|(?:could not|failed to) connect", re.I)
 _NO_NAME = re.compile(
     r"ENOTFOUND|EAI_AGAIN|getaddrinfo|name resolution|Name or service not known|Name does not resolve|no such host"
     r"|could not (?:translate|resolve) host|failed to resolve|Unknown (?:MySQL )?(?:server )?host|UnknownHostException"
@@ -56,7 +56,7 @@ def wants(log: Sequence[str], variables: Collection[str]) -> tuple[Want, ...]:
                 found.append(Want(engine))
         if _MISSING.search(near):
             names = [name.upper() for name in _VARIABLE.findall(line)]
-            found += [Want(engine_in(name), name) for name in names if name not in variables]
+            found += [Want(engine_in(name), name) for name in names if name not in variables and "MONGO" not in name]
     return tuple(dict.fromkeys(found))
 
 

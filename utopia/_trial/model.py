@@ -25,7 +25,7 @@ class Subject:
 
     `variables`: for the trial only, below `config`. `copies`: path in the container -> folder or file of this machine.
     `finds_port`: without `app.port`, wait for any port. `once`: it should finish, and those after it wait for that.
-    `after`: ids that start first, besides `uses`.
+    `after`: ids that start first, besides `uses`. `is_online`: the main process reaches outside addresses.
     """
 
     app: Application
@@ -36,6 +36,7 @@ class Subject:
     finds_port: bool = False
     once: bool = False
     after: Sequence[str] = ()
+    is_online: bool = False
 
 
 @dataclass(frozen=True, slots=True)

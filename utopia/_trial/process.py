@@ -16,7 +16,7 @@ from utopia.definition import Application, health_request
 from utopia.definition.marathon import health_host
 from utopia.definition.processes import MAIN
 from utopia.errors import UtopiaError
-from utopia.machine import _as_on_platform, container, container_files, detection, docker, probes
+from utopia.machine import _as_on_platform, container, detection, docker, probes
 from utopia.machine.container import Container
 
 WORKER_SECONDS = 8.0  # a worker that runs for so long has started
@@ -38,6 +38,7 @@ class Process:
         self.is_settled = False
         self._sandbox, self._hosts = sandbox, hosts
         self._finds_port = name == MAIN and subject.finds_port and not (app.port or self.once)
+        self._is_online = name == MAIN and subject.is_online
         self._stack = ExitStack()
         self._running: Container | None = None
         self._seen = Observed(app=subject.app.id, process=name, state="not started", once=self.once, port=app.port)
@@ -86,8 +87,8 @@ class Process:
         self._volumes = list(volumes)
         new = [path for path, (_, is_new) in volumes.items() if is_new]
         due = [path for path in sorted(subject.copies) if path in new or path not in folders]
-        data = [path for path in app.folders if path in new]
-        more = self._sandbox.options(subject.app.id if self.name == MAIN else self.title, self._hosts)
+        key = subject.app.id if self.name == MAIN else self.title
+        more = self._sandbox.options(key, self._hosts, is_online=self._is_online)
         more += [f"--volume={name}:{path}" for path, (name, _) in volumes.items()]
         return replace(
             found,
@@ -95,12 +96,14 @@ class Process:
             variables=self._variables,
             memory=0,  # a limit would hide the need
             cpu=0.0,
-            owned=data if app.user else container_files.missing(subject.image, data),
+            owned=[path for path in found.owned if path in new],
             more=[*found.more, *more],
             prepare=lambda created: self._prepare(created, due),
         )
 
     def _prepare(self, created: str, due: list[str]) -> None:
+        if self._is_online:
+            self._sandbox.put_online(created)
         for target in due:
             self._note(copies.copy(created, self.subject.copies[target], target))
         self._ours = writes.changed(created)
@@ -179,7 +182,7 @@ class Process:
         return ports
 
     def _admit(self, running: Container) -> None:
-        if not self._is_admitted:
+        if not (self._is_admitted or self._is_online):
             self._sandbox.admit(running.id)
             self._is_admitted = True
 
@@ -214,7 +217,8 @@ class Process:
         output = docker.start(["logs", f"--tail={_LOG_LINES}", running.id]).communicate()[0]  # both streams in order
         log = logs.hidden(output.splitlines(), logs.secret_texts(subject.secrets, self._variables))
         lines = tuple(line for line in log if line.strip())[-_SHOWN_LINES:]
-        return replace(self._seen, lines=lines, wants=logs.wants(log, self._variables), outside=logs.outside(log))
+        outside = "" if self._is_online else logs.outside(log)
+        return replace(self._seen, lines=lines, wants=logs.wants(log, self._variables), outside=outside)
 
     def close(self) -> None:
         """Remove the container."""

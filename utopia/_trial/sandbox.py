@@ -31,11 +31,12 @@ class Sandbox:
         self._addresses: dict[str, str] = {}
         self._volumes: dict[tuple[str, str], str] = {}
         self._subnet: _Subnet | None = None
-        self._has_door = False
+        self._has_door = self._has_way_out = False
 
-    def options(self, key: str, hosts: Mapping[str, str]) -> list[str]:
+    def options(self, key: str, hosts: Mapping[str, str], *, is_online: bool = False) -> list[str]:
         """Return the options of the container `key`. `hosts`: the key to which each host name leads."""
-        found = [self.label, "--pull=never", f"--network={self.name}", f"--ip={self._address(key)}", *_NO_DNS]
+        found = [self.label, "--pull=never", f"--network={self.name}", f"--ip={self._address(key)}"]
+        found += () if is_online else _NO_DNS
         return found + [f"--add-host={host}:{self._address(other)}" for host, other in hosts.items()]
 
     def volume(self, app: str, path: str) -> tuple[str, bool]:
@@ -53,6 +54,13 @@ class Sandbox:
             self._create(door, _dead_end)
             self._has_door = True
         docker.run(["network", "connect", door, container], what="the ports of the container cannot be published")
+
+    def put_online(self, container: str) -> None:
+        """Give a container that has not started a way out. This machine then reaches its ports, too."""
+        if not self._has_way_out:
+            docker.run(["network", "create", self.label, f"{self.name}-out"], what="the trial gets no network")
+            self._has_way_out = True
+        docker.run(["network", "connect", f"{self.name}-out", container], what="the container gets no network")
 
     def remove(self) -> list[str]:
         """Remove all that has the label. Return the commands for what is left."""

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import subprocess
 import tarfile
-from collections.abc import Collection, Generator, Mapping
-from contextlib import closing
+from collections.abc import Collection, Mapping
+from contextlib import suppress
 from itertools import islice
 from pathlib import PurePosixPath
 
 from utopia._trial.model import Written
-from utopia.machine import docker
+from utopia.machine import _archives, docker
 
 MOST = 2000  # paths of one container
 _MOST_ENTRIES = 100_000  # of one volume
@@ -22,16 +21,15 @@ Listing = Mapping[str, tuple[bool, int, float]]  # by path: whether it is a fold
 
 def listing(container: str, folders: Collection[str]) -> Listing:
     """Return the content of some folders. The image needs no program for that."""
-    found = {}
-    for folder in folders:
-        with closing(_entries(container, folder)) as entries:
-            for entry in islice(entries, _MOST_ENTRIES):
-                found[str(PurePosixPath(folder).parent / entry.name)] = (entry.isdir(), entry.size, entry.mtime)
-    return found
+    return {
+        str(PurePosixPath(folder).parent / entry.name): (entry.isdir(), entry.size, entry.mtime)
+        for folder in folders
+        for entry in _entries(container, folder, _MOST_ENTRIES)
+    }
 
 
 def changed(container: str) -> set[str]:
-    """Return the paths that differ from the image. Volumes are not among them."""
+    """Return the paths that differ from the image. A deleted one ends with a slash. Volumes are not among them."""
     lines = docker.run(["diff", container], what="the files of the container cannot be listed").splitlines()
     return {line[2:] for line in lines if line[:2] in ("A ", "C ")} | {
         f"{line[2:]}/" for line in lines if line[:2] == "D "
@@ -58,17 +56,12 @@ def since(container: str, volumes: Collection[str], before: Listing, ours: Colle
 
 
 def _is_folder(container: str, path: str) -> bool:
-    with closing(_entries(container, path)) as entries:
-        return any(entry.isdir() for entry in islice(entries, 1))
+    return any(entry.isdir() for entry in _entries(container, path, 1))
 
 
-def _entries(container: str, path: str) -> Generator[tarfile.TarInfo, None, None]:
-    words = [docker.program(), "cp", f"{container}:{path}", "-"]
-    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as copy:
-        try:
-            with tarfile.open(fileobj=copy.stdout, mode="r|") as archive:
-                yield from archive
-        except tarfile.ReadError:  # the program has deleted the path, or shortened a file
-            return
-        finally:
-            copy.kill()
+def _entries(container: str, path: str, most: int) -> list[tarfile.TarInfo]:
+    found: list[tarfile.TarInfo] = []
+    # The stream breaks off if the program shortens a file meanwhile. The entries before that count.
+    with suppress(tarfile.ReadError), _archives.of(container, path) as archive:
+        found += islice(archive or (), most)
+    return found

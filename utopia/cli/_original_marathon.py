@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Mapping
 from typing import Any
 
 from utopia.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
@@ -11,7 +11,7 @@ from utopia.console.client import Console
 from utopia.console.environments import Environment
 from utopia.definition import internal_name
 from utopia.errors import UtopiaError
-from utopia.machine.detection import Detected
+from utopia.machine import detection
 from utopia.screen.output import Screen
 
 _LACKS = "the original Marathon has no"
@@ -34,20 +34,22 @@ def is_used(screen: Screen, saved: Environment) -> bool:
         return False
 
 
-def fit_container(given: dict[str, Any], found: Detected) -> tuple[dict[str, Any], Detected]:
-    """Return the settings and findings without what cannot work. The notes name each omission."""
-    given, notes = dict(given), list(found.notes)
-    if given.pop("release", ""):
+def fit_container(given: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
+    """Return the settings without what cannot work, and a note for each omission."""
+    settings, notes = dict(given), []
+    if settings.pop("release", ""):
         notes.append(f"`release` of the Procfile is left out: {_REASONS['release']}")
-    notes += [f"{each} is left out, so a restart empties it: {_REASONS['data']}" for each in found.more_data]
-    if found.tcp:  # without `private`, its port would be public
+    if isinstance(settings.get("data"), list):
+        settings["data"], *others = settings["data"]
+        notes += [f"{each} is left out, so a restart empties it: {_REASONS['data']}" for each in others]
+    if settings.pop("private", None):  # without it, the port would be public
+        port = settings.pop("port")
         notes.append(
-            f"port {found.port} is left out, so nothing reaches it: it is not HTTP, and {_LACKS} private ports. "
-            f"Add `port: {found.port}` and `tcp: {found.tcp}` to publish it; {_EXPOSED}"
+            f"port {port} is left out, so nothing reaches it: it is not known as HTTP, and {_LACKS} private ports. "
+            f"Add `port: {port}` and `tcp: {detection.edge_port(port)}` to publish it; {_EXPOSED}"
         )
-        given["config"] = {"PORT": str(found.port), **given["config"]}
-        found = replace(found, port=None, tcp=None)
-    return given, replace(found, more_data=(), notes=tuple(notes))
+        settings["config"] = {"PORT": str(port), **settings["config"]}
+    return settings, notes
 
 
 def fit_service(draft: Draft) -> None:

@@ -29,6 +29,7 @@ def options(app: Application, secrets: Mapping[str, bytes]) -> Options:
         | {path: base64.b64decode(file.content or "") for path, file in app.files.items()},
         access=container_setup.access(app),
         owned=app.folders if app.user else (),
+        data=() if app.user else app.folders,
         memory=app.memory,
         cpu=app.cpu if app.cpu_capped else 0.0,
         command=definition.get("args", ()),

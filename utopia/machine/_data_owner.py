@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-import subprocess
 import tarfile
 import tempfile
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, nullcontext
-from io import BufferedReader
 from itertools import zip_longest
 from pathlib import PurePosixPath
 
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import container_files, docker
+from utopia.machine import _archives, container_files, docker
 
 
 def give(container: str, folders: Sequence[str]) -> None:
@@ -26,7 +23,7 @@ def give(container: str, folders: Sequence[str]) -> None:
     ids = container_files._ids(container, "")
     for folder in folders:
         try:
-            with _archive(container, folder) as archive:
+            with _archives.of(container, folder) as archive:
                 top = archive.next() if archive else None
             if top and top.isdir() and not _may_write(top, *ids) and _is_new(container, inspected["Image"], folder):
                 _change_owner(container, folder, ids)
@@ -43,7 +40,7 @@ def _may_write(folder: tarfile.TarInfo, user: int, group: int) -> bool:
 def _is_new(container: str, image: str, folder: str) -> bool:
     plain = docker.run(["create", "--pull=never", image, "true"], what="the image cannot be read").strip()
     try:
-        with _archive(container, folder) as present, _archive(plain, folder) as original:
+        with _archives.of(container, folder) as present, _archives.of(plain, folder) as original:
             return all(one == other for one, other in zip_longest(_files(present), _files(original)))
     finally:
         docker.attempt(["rm", "--volumes", plain])
@@ -58,7 +55,7 @@ def _files(archive: tarfile.TarFile | None) -> Iterator[tuple[str, int, int]]:
 
 def _change_owner(container: str, folder: str, ids: tuple[int, int]) -> None:
     with tempfile.TemporaryFile() as buffer:
-        with _archive(container, folder) as archive, tarfile.open(fileobj=buffer, mode="w") as changed:
+        with _archives.of(container, folder) as archive, tarfile.open(fileobj=buffer, mode="w") as changed:
             for entry in archive or ():
                 (entry.uid, entry.gid), entry.uname, entry.gname, entry.pax_headers = ids, "", "", {}
                 entry.mode |= 0 if "/" in entry.name else 0o700
@@ -67,16 +64,3 @@ def _change_owner(container: str, folder: str, ids: tuple[int, int]) -> None:
         words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-"]
         target, pieces = f"{container}:{PurePosixPath(folder).parent}", iter(lambda: buffer.read(1 << 20), b"")
         docker.pipe([*words, target], pieces=pieces, what=f"the `data` folder {folder} cannot be prepared")
-
-
-@contextmanager
-def _archive(container: str, folder: str) -> Iterator[tarfile.TarFile | None]:
-    """Yield the folder as a stream, which need not be read to its end. None: the container lacks the path."""
-    command = [docker.program(), "cp", f"{container}:{folder}", "-"]
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as copy:
-        try:
-            has_output = isinstance(copy.stdout, BufferedReader) and copy.stdout.peek(1)
-            with tarfile.open(fileobj=copy.stdout, mode="r|") if has_output else nullcontext() as archive:
-                yield archive
-        finally:
-            copy.kill()

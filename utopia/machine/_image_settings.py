@@ -7,8 +7,10 @@ Its answer is empty then. `inspect --platform` needs Docker 28.1, and Podman lac
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from utopia._files import hidden
 from utopia.errors import Exit, UtopiaError
 from utopia.machine import docker
 
@@ -36,6 +38,14 @@ def of(image: str) -> Settings:
         what = f"Docker does not report the volumes and ports of {image} for {docker.PLATFORM}"
         raise UnknownError(what, Exit.INVALID, next_steps=["update Docker to 28.1 or later"])
     return Settings(found.get("Config") or {})
+
+
+def layout(image: str, command: Sequence[str] = ()) -> hidden.Layout:
+    """Return where the image has its code. `command` replaces its CMD."""
+    config = of(image).config
+    history = docker.attempt(["history", "--no-trunc", "--format={{.CreatedBy}}", image]).stdout.splitlines()
+    words = [*(config.get("Entrypoint") or ()), *(command or config.get("Cmd") or ())]
+    return hidden.layout(config.get("WorkingDir") or "/", reversed(history), words)
 
 
 def _is_empty(answer: dict[str, Any]) -> bool:

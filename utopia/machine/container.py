@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from utopia.definition.application import Access
-from utopia.machine import _image_settings, container_files, docker, probes
+from utopia.machine import _data_owner, _image_settings, container_files, docker, probes
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
 _LOOPBACK = re.compile(r"(0{16}FFFF0000)?.{6}7F|0{24}01000000")  # 127.0.0.0/8, also as IPv6, and ::1
@@ -39,6 +39,7 @@ class Options:
     files: Mapping[str, bytes] = field(default_factory=dict, repr=False)  # by their path in the container
     access: Mapping[str, Access] = field(default_factory=dict)  # for some of the files
     owned: Sequence[str] = ()  # folders that the container's user gets
+    data: Sequence[str] = ()  # folders that the image's user gets if they are new
     prepare: Callable[[str], None] | None = None  # gets the container's id before the start
 
 
@@ -125,6 +126,7 @@ def started(image: str, options: Options) -> Iterator[Container]:
             docker.run(command, what="the container cannot be started", environment=environment).strip()
         )
     try:
+        _data_owner.give(container.id, options.data)
         if options.files or options.owned:
             container_files.copy(container.id, options.files, options.access, options.owned)
         if options.prepare:

@@ -51,17 +51,6 @@ def copy_tree(container: str, source: Path, target: str) -> None:
         docker.pipe(words, pieces=iter(lambda: buffer.read(1 << 20), b""), what=f"{source} cannot be copied")
 
 
-def missing(image: str, paths: Sequence[str]) -> list[str]:
-    """Return the paths that the image lacks. It is not started."""
-    if not paths:
-        return []
-    container = docker.run(["create", "--pull=never", image, "true"], what="the image cannot be read").strip()
-    try:
-        return [path for path in paths if not _exists(container, path)]
-    finally:
-        docker.attempt(["rm", "--volumes", container])
-
-
 def _add(archive: tarfile.TarFile, path: str, ids: tuple[int, int], mode: int, content: bytes | None = None) -> None:
     """Add a file, or a folder if there is no content."""
     entry = tarfile.TarInfo(path.lstrip("/"))

@@ -51,6 +51,7 @@ def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None
     """Return what the application does. Raise UtopiaError if it ends, or only listens on loopback.
 
     `host` is its future host name, `config` has its variables, and `command` replaces that of the image.
+    This starts one container with outside access. `init` uses the closed trial in `utopia._trial` instead.
     """
     exposed = container.exposed(image)
     first = _try(image, exposed or [PORT], host, config or {}, command)
@@ -62,14 +63,14 @@ def detect(image: str, host: str = "localhost", config: Mapping[str, str] | None
         notes.append(f"nothing answered on the image's port {exposed[0]}; for a slow server, add `port: {exposed[0]}`")
     if found.port in exposed and (others := [str(each) for each in exposed if each != found.port]):
         notes.append(f"the image also exposes {', '.join(others)}; to open one, add `ports: {{NAME: {others[0]}}}`")
-    data = _data(volumes)
+    data = data_among(volumes)
     notes += [loss(each, data) for each in volumes if each not in data]
     if found.tcp and not volumes:
         notes.append("the image has no VOLUME; if the application stores files, add `data: FOLDER`")
     return replace(found, data=data[0] if data else "", more_data=tuple(data[1:]), notes=tuple(notes))
 
 
-def _data(volumes: Sequence[str]) -> list[str]:
+def data_among(volumes: Sequence[str]) -> list[str]:
     """Return the volumes that likely have data. Folders in `data` cannot contain each other."""
     lasting = sorted(filter(is_lasting, volumes), key=len)
     return [each for each in lasting if not any(each.startswith(f"{other}/") for other in lasting)]
@@ -164,7 +165,7 @@ def protocol(port: int, outside: int, host: str) -> Detected:
     if not any(answer.status for answer in answers.values()):
         if root.is_late:
             notes.append(f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `private`")
-        return Detected(port, "", 0, 0, 0.0, tcp=TCP_PORTS[0] + port % 1000, notes=tuple(notes))
+        return Detected(port, "", 0, 0, 0.0, tcp=edge_port(port), notes=tuple(notes))
     statuses = {path: answer.status for path, answer in answers.items()}
     # A redirect to HTTPS or to a login comes for paths that do not exist, too.
     path = _failing(statuses, outside, host) or next((path for path in PATHS if 200 <= statuses[path] < 300), "/")
@@ -174,6 +175,11 @@ def protocol(port: int, outside: int, host: str) -> Detected:
         return Detected(port, path, status, 0, 0.0, notes=tuple(notes))
     notes.append(f"no usual health path works (/ returned {status}), so only the port is checked; add `health: PATH`")
     return Detected(port, "", 0, 0, 0.0, notes=tuple(notes))
+
+
+def edge_port(port: int) -> int:
+    """Return a value for `tcp` that resembles the container's port."""
+    return TCP_PORTS[0] + port % 1000
 
 
 def _failing(statuses: Mapping[str, int], outside: int, host: str) -> str:

@@ -147,7 +147,7 @@ def test_init_finds_a_server_without_cat_that_is_built_from_a_wider_context(fold
     assert cli.main(["init", "-a", "shop/cart", "-f", str(made / "utopia.yaml"), "--context=..", "--config=A=b"]) == 0
     given = "name: cart\nteam: shop\nbuild: ..\nconfig:\n  A: b\n"
     _schema, _, settings = (made / "utopia.yaml").read_text().partition("\n")
-    assert settings == f"{given}port: 80\nhealth: /ping\ndata: /www\nmemory: 64\n"
+    assert settings == f"{given}port: 80\nhealth: /ping\ndata: /www\nmemory: 256\n"
 
 
 def test_a_server_on_loopback_fails_although_its_own_check_passes():
@@ -187,3 +187,14 @@ def test_user_private_files_and_folders_are_as_on_the_platform():
         assert output("[/b, /a]", "cat /a/f; ls /b") == ["a:k"]
     finally:
         subprocess.run(["docker", "volume", "rm", *volumes], capture_output=True, check=True)
+
+
+@pytest.mark.nightly
+def test_the_user_of_the_image_can_write_to_a_new_data_folder(folder):
+    made = folder("touch /new/row && echo written\nUSER 70")
+    app = Application(f"a{uuid.uuid4().hex}", "shop", data="/new")
+    try:
+        with container.started(images.build(made), local.options(app)) as running:
+            eventually(lambda: running.last_lines() == ["written"], 60, lambda: str(running.last_lines()))
+    finally:
+        subprocess.run(["docker", "volume", "rm", local.volume(app)], capture_output=True, check=True)

@@ -5,7 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from utopia.cli import init, main
+from utopia.cli import main
+from utopia.cli._init import describing
+from utopia.cli._init.outcome import Outcome
 from utopia.errors import Exit
 from utopia.machine import secrets
 
@@ -80,7 +82,7 @@ def test_another_file_with_one_service():
 def test_when_only_the_dockerfile_counts(words, compose, monkeypatch):
     Path("Dockerfile").write_text("FROM base\n")
     Path("docker-compose.yml").write_text(compose)
-    monkeypatch.setattr(init, "_detected", lambda *_: "name: detected\n")
+    monkeypatch.setattr(describing, "outcome", lambda *_: Outcome(text="name: detected\n"))
     assert main(words) == Exit.OK
     assert "name: detected" in Path("utopia.yaml").read_text()
 
@@ -88,14 +90,14 @@ def test_when_only_the_dockerfile_counts(words, compose, monkeypatch):
 def test_a_database_for_development_does_not_hide_the_source_code(monkeypatch):
     Path("requirements.txt").write_text("flask\n")
     Path("docker-compose.yml").write_text("services: {db: {image: postgres}}")
-    monkeypatch.setattr(init, "_detected", lambda *_: "name: detected\n")
+    monkeypatch.setattr(describing, "outcome", lambda *_: Outcome(text="name: detected\n"))
     assert main(INIT) == Exit.OK
     assert "name: detected" in Path("utopia.yaml").read_text()
 
 
 def test_a_script_from_before_compose_files(monkeypatch, capsys):
     Path("Dockerfile").write_text("FROM base\n")
-    monkeypatch.setattr(init, "_detected", lambda *_: "name: detected\n")
+    monkeypatch.setattr(describing, "outcome", lambda *_: Outcome(text="name: detected\n"))
     assert main(INIT) == Exit.OK
     assert "`--no-compose` writes one utopia.yaml" in "".join(capsys.readouterr())
     Path("docker-compose.yml").write_text("services: {web: {build: ., environment: ['A=${NOT_SET:?}']}}")

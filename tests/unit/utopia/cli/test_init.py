@@ -1,12 +1,14 @@
 """`utopia init` where it starts no container."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from stand_ins.scripted_trial import WEB, script
 
 from utopia import cli, definition
 from utopia.definition import storing
-from utopia.machine import container, detection
+from utopia.machine import container
 
 
 @pytest.fixture(autouse=True)
@@ -50,35 +52,48 @@ def test_a_copy_can_be_pulled_here_and_needs_its_own_tcp_port(host, written, con
 
 
 def test_the_command_is_started_and_written_and_other_ports_are_named(engine, monkeypatch, capsys):
-    calls = engine()
+    engine()
     Path("Dockerfile").touch()
     monkeypatch.setattr(container, "exposed", lambda _image: [4222, 8222])
-    monkeypatch.setattr(detection, "_observe", lambda *_: detection.Detected(4222, "/", 200, 1, 1.0))
+    tried = script(monkeypatch, replace(WEB, port=4222, ports=(4222,)))
     assert cli.main(["init", "-a", "shop/bus", "--command", "serve -p $PORT"]) == 0
-    assert " serve -p 4222\n" in calls.read_text()
+    assert tried[0].app.command == "serve -p $PORT"
     assert "command: serve -p $PORT\n" in Path("utopia.yaml").read_text()
     assert "`ports: {NAME: 8222}`" in capsys.readouterr().err
 
 
 def test_a_file_only_starts_the_container_and_a_written_secret_causes_a_warning(engine, monkeypatch, capsys):
-    calls = engine()
+    engine()
     Path("Dockerfile").touch()
     Path(".env").write_text("SECRET_KEY=hunter2\nPORT=5000\nPATH=/bin\n")
-    monkeypatch.setattr(container, "exposed", lambda _image: [])
-    monkeypatch.setattr(detection, "_observe", lambda *_: detection.Detected(8080, "/", 200, 1, 1.0))
+    tried = script(monkeypatch, WEB)
     assert cli.main(["init", "-a", "shop/cart", "--config", ".env", "--config", "API_TOKEN=written"]) == 0
     shown, text = "".join(capsys.readouterr()), Path("utopia.yaml").read_text()
-    assert ("--env=SECRET_KEY" in calls.read_text(), "SECRET_KEY" in text, "hunter2" in shown) == (True, False, False)
+    assert (tried[0].variables, "SECRET_KEY" in text, "hunter2" in shown) == ({"SECRET_KEY": "hunter2"}, False, False)
     assert ("API_TOKEN looks like a secret" in shown, "utopia config import .env" in shown) == (True, True)
 
 
 def test_each_volume_is_kept_or_named(engine, monkeypatch, capsys):
     engine()
     Path("Dockerfile").touch()
-    monkeypatch.setattr(container, "exposed", lambda _image: [])
-    monkeypatch.setattr(container, "volumes", lambda _image: ["/uploads", "/db", "/db/wal", "/etc/db"])
-    monkeypatch.setattr(detection, "_observe", lambda *_: detection.Detected(8080, "/", 200, 1, 1.0))
+    script(monkeypatch, replace(WEB, volumes=("/uploads", "/db", "/db/wal", "/etc/db")))
     assert cli.main(["init", "-a", "shop/cart"]) == 0
     assert list(definition.read(Path("utopia.yaml").read_text(), "u", "").folders) == ["/db", "/uploads"]
     shown = capsys.readouterr().err
     assert ("VOLUME /db/wal" in shown, "`data: [/db, /uploads, /etc/db]`" in shown) == (True, True)
+
+
+@pytest.mark.parametrize("place", ["", "shop/"])
+def test_an_error_in_the_procfile_names_that_file(place, capsys):
+    Path("shop").mkdir()
+    Path(f"{place}Procfile").write_text("web gunicorn a:b\n")
+    assert cli.main(["init", "-f", f"{place}utopia.yaml"]) == 3
+    shown = capsys.readouterr().err
+    assert (f" {place}Procfile:1 " in shown, "utopia.yaml" in shown) == (True, False)
+
+
+@pytest.mark.parametrize("words", [["--database", "oracle"], ["--database", "a b=redis"], ["--from=a/b", "--online"]])
+def test_a_wrong_option_of_the_trial_starts_nothing(words, engine):
+    calls = engine()
+    Path("Dockerfile").touch()
+    assert (cli.main(["init", "-a", "shop/cart", *words]), calls.exists()) == (2, False)

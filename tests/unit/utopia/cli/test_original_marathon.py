@@ -2,18 +2,19 @@
 
 import asyncio
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 import yaml
 from stand_ins.planning_console import Planning
+from stand_ins.scripted_trial import WEB, script
 
 from utopia.cli import main
 from utopia.errors import Exit
-from utopia.machine import detection
 
 INIT, MARATHON = ["init", "-a", "shop/cart"], {"GET /v1/about": {"scheduler": "marathon"}}
-STORE = detection.Detected(6379, "", 0, 1, 1.0, tcp=15379, data="/db", more_data=("/uploads",))
+STORE = replace(WEB, port=6379, ports=(6379,), is_http=False, path="", volumes=("/db", "/uploads"))
 COMPOSE = """
 services:
   cart: {image: 'a:1', ports: ["80:80", "81:81"], links: ["db:store"], depends_on: [db], volumes: [/one]}
@@ -28,7 +29,7 @@ def folder(tmp_path, monkeypatch, settings, engine, prod):
     engine()
     (tmp_path / "cart").mkdir()
     monkeypatch.chdir(tmp_path / "cart")
-    monkeypatch.setattr(detection, "detect", lambda *_: STORE)
+    script(monkeypatch, STORE)
 
 
 def accepted(file="utopia.yaml"):
@@ -39,8 +40,9 @@ def accepted(file="utopia.yaml"):
 
 
 @pytest.mark.parametrize("files", [[], ["index.html"], ["Dockerfile"]])
-def test_a_web_server_needs_no_change(files, monkeypatch):
-    monkeypatch.setattr(detection, "detect", lambda *_: detection.Detected(8080, "/", 200, 1, 1.0))
+def test_a_web_server_needs_no_change(files, monkeypatch, console):
+    console.script = [MARATHON]
+    script(monkeypatch, WEB)
     for name in files:
         Path(name).touch()
     assert (main(INIT), accepted()["port"]) == (Exit.OK, 8080)

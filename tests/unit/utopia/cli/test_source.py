@@ -3,18 +3,19 @@
 from pathlib import Path
 
 import pytest
+from stand_ins.scripted_trial import WEB, script
 
 from utopia import cli
 from utopia._frameworks.result import Needs
 from utopia.cli import _source
-from utopia.machine import detection, secrets
+from utopia.machine import secrets
 
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path, monkeypatch, settings, engine):
     monkeypatch.chdir(tmp_path)
     engine()
-    monkeypatch.setattr(detection, "detect", lambda *_: detection.Detected(8080, "/", 200, 1, 1.0))
+    script(monkeypatch, WEB)
     Path("Procfile").write_text("web: node a.js\nmail: node b.js\n")
     Path("package.json").write_text("{}")
 

@@ -28,14 +28,14 @@ def answers(engine, settings, tmp_path, monkeypatch):
 @pytest.mark.parametrize("plain", [*EMPTY, {"Os": "linux", "Architecture": "arm64", "Config": {"Cmd": ["a"]}}])
 def test_a_database_keeps_its_data(answers, plain):
     answers(plain, FULL)
-    assert cli.main(["init", "--team=shop"]) == 0
+    assert cli.main(["init", "--team=shop", "--no-trial"]) == 0
     assert "data: /var/lib/postgresql/data" in Path("utopia.yaml").read_text()
 
 
 @pytest.mark.parametrize("plain", EMPTY)
 def test_an_empty_answer_is_unknown(answers, plain, capsys):
     answers(plain, None)
-    cli.main(["init", "--team=shop"])
+    cli.main(["init", "--team=shop", "--no-trial"])
     shown = capsys.readouterr()
     assert "does not report the volumes" in shown.err
     assert "volumes may be missing" in " ".join(shown.out.split())

@@ -1,0 +1,219 @@
+"""What `utopia init` writes and says after a trial."""
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from stand_ins.scripted_trial import DONE, WEB, WORKER, script
+
+from utopia import _trial, cli, definition
+from utopia._files.hidden import Layout
+from utopia._trial import Want, Written
+from utopia.errors import Exit, UtopiaError
+from utopia.machine import _image_settings, container, secrets
+from utopia.screen.output import Screen
+
+ENDED = replace(WORKER, state="failed", exit_status=1, lines=("boom",))
+FAILED = replace(DONE, state="failed", exit_status=1, lines=("boom",))
+BLOCKED = "getaddrinfo EAI_AGAIN db.example.com"
+
+
+@pytest.fixture(autouse=True)
+def calls(tmp_path, monkeypatch, settings, engine):
+    (tmp_path / "cart").mkdir()
+    monkeypatch.chdir(tmp_path / "cart")
+    Path("Dockerfile").touch()
+    monkeypatch.setattr(_image_settings, "layout", lambda *_: Layout("/app", ("/app",)))
+    return engine()
+
+
+@pytest.fixture
+def init(capsys):
+    def run(*words, status=Exit.OK):
+        found, shown = cli.main(["init", "-a", "shop/cart", *words]), "".join(capsys.readouterr())
+        assert found == status, shown
+        return definition.read(Path("utopia.yaml").read_text(), "utopia.yaml", ""), shown
+
+    return run
+
+
+def engines(app):
+    return {name: each.engine for name, each in app.databases.items()}
+
+
+@pytest.mark.parametrize(
+    ("want", "example", "expected", "parts"),
+    [
+        (Want("mariadb"), "DB_HOST=localhost\nDB_PASS=", {"DATABASE_URL": "mariadb"}, {"DB_HOST", "DB_PASS"}),
+        (Want("postgres"), "STORE=postgres://localhost/a", {"STORE": "postgres"}, set()),
+        (Want("redis"), "", {"REDIS_URL": "redis"}, set()),
+        (Want("", "DATABASE_URL"), "", {"DATABASE_URL": "postgres"}, set()),
+        (Want("", "DB_URI"), "DB_URI='mysql+pymysql://a:b@db/c'", {"DB_URI": "mariadb"}, set()),
+    ],
+)
+def test_a_missed_database_is_added_and_tried(want, example, expected, parts, init, monkeypatch):
+    Path(".env.example").write_text(example)
+    tried = script(monkeypatch, replace(ENDED, wants=(want,)), WEB)
+    app, shown = init()
+    assert [engines(each.app) for each in tried] == [{}, expected]
+    assert (engines(app), app.port, "open:" in shown) == (expected, 8080, False)
+    assert {name for each in app.databases.values() for name in each.variables} == parts
+
+
+def test_a_database_that_the_code_does_not_find_is_open(init, monkeypatch):
+    tried = script(monkeypatch, replace(ENDED, wants=(Want("mariadb"),)))
+    app, shown = init(status=Exit.PROBLEM)
+    assert (len(tried), engines(app)) == (2, {"DATABASE_URL": "mariadb"})
+    assert "it calls MariaDB, but not at the address in DATABASE_URL" in shown
+
+
+def test_a_person_can_decline_the_database(init, monkeypatch):
+    monkeypatch.setattr(Screen, "asks", True)
+    monkeypatch.setattr("builtins.input", lambda _question: "n")
+    script(monkeypatch, replace(ENDED, wants=(Want("postgres"),)))
+    app, shown = init(status=Exit.PROBLEM)
+    assert (engines(app), "utopia init --database postgres" in shown) == ({}, True)
+
+
+@pytest.mark.parametrize("want", [Want("", "DATABASE_URL"), Want("redis")])
+def test_a_working_application_gets_no_database_that_it_does_not_use(want, init, monkeypatch):
+    script(monkeypatch, replace(WEB, wants=(want,)))
+    assert not init()[0].databases
+
+
+def test_the_option_names_databases(init, monkeypatch):
+    tried = script(monkeypatch, WEB)
+    app, _ = init("--database", "mysql", "--database", "CACHE=redis", "--database", "JOBS=redis")
+    assert engines(app) == engines(tried[0].app) == {"DATABASE_URL": "mariadb", "CACHE": "redis", "JOBS": "redis"}
+
+
+@pytest.mark.parametrize("option", [".env", "DATABASE_URL=postgresql://db.example.com/shop"])
+def test_a_database_elsewhere_is_replaced_only_in_the_trial(option, init, monkeypatch):
+    Path(".env").write_text("DATABASE_URL=postgresql://a:hunter2@db.example.com/shop\n")
+    Path("requirements.txt").write_text("psycopg\n")
+    Path("app.py").write_text("import os\nos.environ['DATABASE_URL']\n")
+    tried = script(monkeypatch, WEB)
+    app, shown = init("--config", option)
+    assert (engines(tried[0].app), engines(app), app.secrets) == ({"DATABASE_URL": "postgres"}, {}, {})
+    assert ("used an empty one" in shown, "hunter2" in shown) == (True, False)
+
+
+def test_the_framework_is_tried_and_the_steps_deploy_its_secret(init, monkeypatch):
+    Path("Dockerfile").write_text("FROM python\nWORKDIR /app\nCOPY . .\nCMD gunicorn app:app\n")
+    Path("requirements.txt").write_text("flask\npsycopg2\ngunicorn\n")
+    Path("app.py").write_text("import flask, os\nos.environ['SECRET_KEY'], os.environ['DATABASE_URL']\n")
+    Path(".env").write_text("SECRET_KEY=weak\nDATABASE_URL=postgres://localhost/a\nCOLOUR=red\n")
+    tried = script(monkeypatch, WEB)
+    app, shown = init("--config", ".env")
+    assert (engines(app), list(app.secrets)) == ({"DATABASE_URL": "postgres"}, ["SECRET_KEY"])
+    assert app.edge.strict_headers
+    assert tried[0].secrets == secrets.read("shop/cart")
+    assert "utopia config import .env --except SECRET_KEY DATABASE_URL" in shown
+    assert "utopia deploy --local-secrets" in shown
+
+
+@pytest.mark.parametrize(
+    ("main", "others", "status", "text"),
+    [
+        (ENDED, {}, Exit.PROBLEM, "error: the container ended with exit status 1\n    boom"),
+        (replace(WORKER, state="loopback", loopback=(3000,)), {}, Exit.PROBLEM, "listens on 127.0.0.1:3000"),
+        (replace(WORKER, state="not started"), {}, Exit.INVALID, "was not started"),
+        # The main process alone, with outside access, would work in all of these.
+        (replace(ENDED, outside=BLOCKED), {}, Exit.OK, "the trial, which blocks outside addresses"),
+        (replace(WEB, status=400), {}, Exit.OK, "open: the application answers GET / with 400"),
+        (WEB, {"release": FAILED}, Exit.OK, "open: the release command ended with exit status 1"),
+        (WEB, {"mail": replace(ENDED, outside=BLOCKED)}, Exit.OK, f"blocks outside addresses: {BLOCKED}"),
+    ],
+)
+def test_a_failed_trial_writes_the_file_and_says_what_is_open(main, others, status, text, init, monkeypatch):
+    Path("Procfile").write_text("web: serve $PORT\nrelease: migrate\nmail: send\n")
+    script(monkeypatch, main, **others)
+    app, shown = init(status=status)
+    assert text in shown
+    assert (app.port, app.health.path) == (main.port or next(iter(main.loopback), 8080), main.path)
+
+
+def test_the_result_of_a_failed_trial_is_replaced_until_it_is_edited(init, monkeypatch):
+    script(monkeypatch, ENDED, ENDED, WEB)
+    init(status=Exit.PROBLEM)
+    init(status=Exit.PROBLEM)
+    text = Path("utopia.yaml").read_text()
+    for edited in (f"{text}cpu: 1\n", text.replace("cart", "mine")):
+        Path("utopia.yaml").write_text(edited)
+        init(status=Exit.USAGE)
+        assert Path("utopia.yaml").read_text() == edited
+    Path("utopia.yaml").write_text(text)
+    assert init()[0].health.path == "/"
+    init(status=Exit.USAGE)
+
+
+def test_a_trial_that_cannot_run_is_open(init, monkeypatch):
+    def refuse(*_, **__):
+        raise UtopiaError("the trial gets no network", Exit.PROBLEM)
+
+    monkeypatch.setattr(_trial, "run", refuse)
+    monkeypatch.setattr(container, "exposed", lambda _image: [80])
+    app, shown = init()
+    assert (app.port, "open: the trial could not run" in shown) == (80, True)
+
+
+@pytest.mark.parametrize(
+    ("lines", "port", "private", "data"),
+    [
+        ("", None, False, ""),
+        ("EXPOSE 8000/tcp", 8000, False, ""),
+        ('EXPOSE 53/udp 6333\nVOLUME ["/store"]', 6333, True, "/store"),
+        ("EXPOSE 99999\nVOLUME ${HOME}/x", None, False, ""),
+        ("EXPOSE 80\nFROM other", None, False, ""),
+    ],
+)
+def test_without_a_trial_nothing_runs_and_guesses_are_safe(lines, port, private, data, init, calls):
+    Path("Dockerfile").write_text(f"FROM base\n{lines}\n")
+    app, shown = init("--no-trial")
+    assert (app.port, app.private, app.data, calls.exists(), "a guess" in shown) == (port, private, data, False, True)
+
+
+@pytest.mark.parametrize(
+    ("path", "data", "text"),
+    [
+        ("/app/instance/app.sqlite", "/app/instance", "it wrote the database file"),
+        ("/app/uploads", "/app/uploads", "it wrote uploads"),
+        ("/app/db.sqlite3", "", "each restart DELETES the database file /app/db.sqlite3"),
+        ("/app/state/a.json", "", "if they matter, set `data: /app/state`"),
+        ("/app/__pycache__/a.pyc", "", ""),
+    ],
+)
+def test_written_files_are_kept_or_named(path, data, text, init, monkeypatch):
+    script(monkeypatch, replace(WEB, written=(Written(path),)))
+    app, shown = init()
+    assert (app.data, text in shown, "/app/" in shown) == (data, True, bool(text))
+
+
+def test_workers_get_no_data_but_the_loss_is_named(init, monkeypatch):
+    Path("Procfile").write_text("web: serve\nmail: send\n")
+    script(monkeypatch, replace(WEB, volumes=("/db",)), mail=replace(WORKER, written=(Written("/srv/q/jobs.db"),)))
+    app, shown = init()
+    assert (app.data, "VOLUME /db" in shown, "DELETES the database file /srv/q/jobs.db" in shown) == ("", True, True)
+
+
+def test_a_volume_that_hides_the_code_is_named(init, monkeypatch):
+    script(monkeypatch, replace(WEB, volumes=("/app",)))
+    assert "hides the image's code in /app" in init()[1]
+
+
+def test_each_process_gets_memory_beyond_its_idle_use(init, monkeypatch):
+    Path("Procfile").write_text("web: serve\nrelease: migrate\nmail: send\nsmall: tick\n")
+    script(monkeypatch, replace(WEB, peak=100), release=replace(DONE, peak=200), mail=replace(WORKER, peak=300))
+    app, _ = init()
+    assert (app.memory, app.release.memory, app.release.command) == (384, 640, "migrate")
+    assert [each.memory for each in app.processes.values()] == [768, None]
+
+
+@pytest.mark.parametrize(("main", "status"), [(WEB, Exit.OK), (ENDED, Exit.PROBLEM)])
+def test_json_has_the_observations(main, status, init, monkeypatch, capsys):
+    script(monkeypatch, main)
+    assert cli.main(["init", "-a", "shop/cart", "--json"]) == status
+    document = json.loads(capsys.readouterr().out)
+    assert (document["file"], document["text"]) == ("utopia.yaml", Path("utopia.yaml").read_text())
+    assert (document["trial"]["processes"][0]["state"], len(document["open"])) == (main.state, bool(status))

@@ -1,0 +1,123 @@
+"""Describe the application in a folder: from its files, from what its framework needs, and from a trial."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from utopia import definition, variables, yaml_file
+from utopia._frameworks.result import Needs
+from utopia.cli import _context, _original_marathon, _source, _variables
+from utopia.cli._init import conclusions, databases, identity, problems, trying
+from utopia.cli._init.outcome import Outcome
+from utopia.console.environments import Environment
+from utopia.definition import Application, DefinitionError, procfile
+from utopia.errors import Exit, UsageError, UtopiaError
+from utopia.machine import recipe
+from utopia.screen import layout
+from utopia.screen.output import Screen
+
+
+def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment) -> Outcome:
+    """Return the file for the folder's Dockerfile. Write that first, if it is missing."""
+    commands = _procfile(screen, Path(args.file).with_name("Procfile"))
+    commands |= {"command": args.command} if args.command else {}
+    has_recipe = args.context or (folder / "Dockerfile").is_file()
+    draft = None if has_recipe else _source.drafted(folder, commands.get("command", ""), saved.registry)
+    team, name, reason = identity.of(args, screen, folder, saved)
+    given: dict[str, Any] = {"name": name, "team": team, "build": args.context, "config": dict(args.config)} | commands
+    _checked(args, databases.with_named(given, args.database))
+    files = _env_files(args, screen, folder)
+    passed = {name: value for each in files.values() for name, value in each.items()}
+    is_original = _original_marathon.is_used(screen, saved)
+    if is_original and args.database:
+        raise UsageError("the original Marathon has no `databases`", "leave out --database")
+    if draft:
+        _source.write(screen, folder, draft)
+    needs = _needs(args, folder, given, passed, is_original=is_original)
+    app = _checked(args, needs.settings)
+    _source.keep_secrets(app.id, needs)
+    build = recipe.of(folder, app.build or definition.Build())
+    for text in build.warnings():
+        screen.warn(text)
+    attempt = trying.Attempt(settings=needs.settings)
+    if not args.no_trial:
+        attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)
+    found = conclusions.of(attempt, build.text, is_server=bool(needs.found or draft))
+    settings, notes = _original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
+    facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
+    shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]
+    screen.lines(layout.fact(key, text, indent=2, width=14) for key, text in shown)
+    for note in (*attempt.notes, *found.notes, *notes):
+        screen.warn(note)
+    own = replace(needs, settings=settings).variables - dict(args.config).keys()
+    return Outcome(
+        text=definition.file_text(settings),
+        needs=needs,
+        trial=attempt.trial,
+        open=problems.of(attempt),
+        shadowed={
+            file: [name for name in each if name in own or name in settings["config"]] for file, each in files.items()
+        },
+    )
+
+
+_MAY_BE_DROPPED = ("edge", "private", "release")  # a fact must not name a setting that the file lacks
+
+
+def _needs(
+    args: argparse.Namespace, folder: Path, given: Mapping[str, Any], passed: Mapping[str, str], *, is_original: bool
+) -> Needs:
+    """Return what the framework needs. A database that the developer names beats the one that it would choose."""
+    elsewhere = [name for name in databases.elsewhere(given["config"], passed) if name not in given["config"]]
+
+    def ask(settings: Mapping[str, Any]) -> Needs:
+        # As `secrets`, these variables count as given.
+        found = _source.needs(folder, {**settings, "secrets": elsewhere}, original=is_original)
+        secrets = [name for name in found.settings["secrets"] if name not in elsewhere]
+        return replace(found, settings={**found.settings, "secrets": secrets})
+
+    needs = ask(given)
+    if lacking := databases.lacking(needs.settings, args.database):
+        named = databases.with_named(given, lacking)
+        elsewhere = [name for name in elsewhere if name not in named["databases"]]
+        needs = ask(named)
+    return needs
+
+
+def _checked(args: argparse.Namespace, settings: Mapping[str, Any]) -> Application:
+    try:
+        return trying.read(settings)
+    except DefinitionError as error:
+        lines = [f"{finding.key} needs {finding.needs}" for finding in error.findings]
+        step = "correct -a TEAM/NAME, --command, --config, --database or the Procfile"
+        raise UsageError(f"{args.file} would not be valid", step, lines=lines) from error
+
+
+def _env_files(args: argparse.Namespace, screen: Screen, folder: Path) -> dict[str, dict[str, str]]:
+    """Return the variables of each .env file, without those that the platform would not pass on."""
+    if not args.env_files and (folder / ".env").is_file() and not args.no_trial:
+        screen.remark("The trial does not get the variables of .env. `utopia init --config .env` passes them.")
+    return {
+        each: _variables.from_file(each, wanted=lambda name: name != "PORT" and not variables.is_reserved(name))
+        for each in args.env_files
+    }
+
+
+def _procfile(screen: Screen, path: Path) -> dict[str, Any]:
+    """Return the settings in the Procfile, if there is one."""
+    if not path.is_file():
+        return {}
+    try:
+        found = procfile.settings(yaml_file.read(path), str(path))
+    except DefinitionError as error:
+        screen.file = str(path)
+        raise _context.invalid(error) from error
+    except (OSError, yaml_file.NotTextError) as error:
+        raise UtopiaError(f"cannot read {path}", Exit.INVALID, cause=str(error)) from error
+    if taken := [f"`{key}`" for key, value in found.items() if value]:
+        screen.line(f"The Procfile gives {', '.join(taken)}.")
+    return found

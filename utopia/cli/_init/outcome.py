@@ -1,0 +1,32 @@
+"""Define what `init` has found out. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from utopia._frameworks.result import Needs
+from utopia._trial import Trial
+from utopia.errors import Exit
+
+
+class Open(NamedTuple):
+    """Something that did not work in the trial. `status`: the exit status that it gives to `init`."""
+
+    what: str
+    lines: Sequence[str] = ()
+    cause: str = ""
+    steps: Sequence[str] = ()
+    status: int = Exit.OK
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Outcome:
+    """`text`: that of the file. `shadowed`: for each .env file, its variables to which the file gives a value."""
+
+    text: str
+    needs: Needs = field(default_factory=Needs)
+    trial: Trial | None = None
+    open: Sequence[Open] = ()
+    shadowed: dict[str, list[str]] = field(default_factory=dict)

@@ -1,0 +1,103 @@
+"""Say what a trial has left open, with the likely cause and the next step. Pure."""
+
+from __future__ import annotations
+
+from utopia._files.hidden import printable
+from utopia._trial import RELEASE, Observed
+from utopia.cli._init import databases
+from utopia.cli._init.outcome import Open
+from utopia.cli._init.trying import Attempt
+from utopia.definition.databases import ENGINES
+from utopia.definition.processes import MAIN
+from utopia.errors import Exit
+
+_VARIABLES = (
+    "if it needs variables: utopia init --config .env   a file; its values are not written to utopia.yaml",
+    "or, for one that is no secret: utopia init --config NAME=VALUE",
+)
+_PARTS = "{DB_HOST: host, DB_PORT: port, DB_USER: user, DB_PASSWORD: password, DB_NAME: name}"
+
+
+def of(attempt: Attempt) -> list[Open]:
+    """Return what is open, the main process first."""
+    if error := attempt.failure:
+        return [Open(f"the trial could not run: {error.what.partition(';')[0]}", error.lines, error.cause)]
+    observed = sorted(attempt.trial.observed if attempt.trial else (), key=lambda each: each.process != MAIN)
+    return [_open(each, attempt) for each in observed if each.problem or _is_waiting(each)]
+
+
+def _is_waiting(process: Observed) -> bool:
+    """Return whether it runs, but its log shows that it cannot do its work."""
+    return not process.once and (
+        any(not each.variable for each in process.wants) or bool(process.outside and not process.ports)
+    )
+
+
+def _open(process: Observed, attempt: Attempt) -> Open:
+    names = {
+        MAIN: "the application" if process.exit_status is None else "the container",
+        RELEASE: "the release command",
+    }
+    what = f"{names.get(process.process, f'the worker {process.process}')} {process.problem or 'cannot connect'}"
+    cause, steps = _diagnosis(process, attempt)
+    lines = [printable(each.expandtabs(), 300) for each in process.lines]
+    return Open(what, lines, cause, steps, _status(process, attempt))
+
+
+def _status(process: Observed, attempt: Attempt) -> int:
+    """Return a failure only where the main process would also fail alone, with outside access. Scripts rely on that."""
+    is_limited = bool(attempt.trial and attempt.trial.notes)
+    if process.process != MAIN or (process.outside and not is_limited) or (is_limited and attempt.has_stand_ins):
+        return Exit.OK
+    if process.state == "not started":
+        return Exit.INVALID
+    return Exit.PROBLEM if process.state in ("failed", "finished", "loopback") else Exit.OK
+
+
+def _diagnosis(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ...]]:
+    if attempt.is_unchanged:
+        return "the trial ran without the lines above", ("make these changes, then run `utopia init` again",)
+    if process.state == "loopback":
+        return "", (
+            "let it listen on 0.0.0.0, then run `utopia init` again",
+            "if another command does that: utopia init --command TEXT",
+        )
+    if attempt.trial and attempt.trial.notes:
+        return "probably its missing database; see the warning above", ("correct that, then run `utopia init` again",)
+    if process.wants:
+        return _of_database(process, attempt)
+    if process.outside:
+        cause = f"probably the trial, which blocks outside addresses: {printable(process.outside, 200)}"
+        online = ("if it may reach them from this machine: utopia init --online",) if process.process == MAIN else ()
+        return cause, (*online, "on the platform, it reaches public addresses and the applications in `uses`")
+    return _of_program(process, attempt)
+
+
+def _of_database(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ...]]:
+    want = process.wants[0]
+    title = ENGINES[want.engine].title if want.engine else "a database"
+    own = [name for name, engine in databases.engines(attempt.settings).items() if engine == want.engine]
+    if own and not want.variable:
+        return f"it calls {title}, but not at the address in {own[0]}", (
+            f"let the code read {own[0]}, then run `utopia init` again",
+            f"or name its own variables in `databases`: {own[0]}: {{engine: {want.engine}, variables: {_PARTS}}}",
+        )
+    option = f"{want.variable}={want.engine or 'postgres'}" if want.variable else want.engine
+    return f"it needs {title}", (
+        f"for one in `databases`: utopia init --database {option}",
+        "for one elsewhere, pass its address: utopia init --config .env",
+    )
+
+
+def _of_program(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ...]]:
+    release = next((each for each in (attempt.trial.observed if attempt.trial else ()) if each.once), process)
+    if release is not process and release.problem:
+        return "perhaps the failed release command", ()
+    if process.state == "listens" and process.path:
+        return "`health` keeps this check, so a deployment fails while the answer stays", (
+            "correct the application, then run `utopia init` again",
+            "if this answer is normal, write another path into `health`",
+        )
+    if process.state == "finished":
+        return "an application must keep running", ("if another command does that: utopia init --command TEXT",)
+    return "", _VARIABLES if process.state == "failed" else ()

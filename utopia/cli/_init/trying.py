@@ -1,0 +1,169 @@
+"""Build the image, and try it. Add each database that the application misses, and try again."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from utopia import _trial, definition
+from utopia._files.hidden import Layout
+from utopia._frameworks.result import Change, Needs
+from utopia.cli._init import databases, pasting
+from utopia.cli._request import registry_of
+from utopia.console.environments import Environment
+from utopia.definition import Application, Build, command
+from utopia.dockerfiles.project import Project
+from utopia.errors import Exit, UtopiaError
+from utopia.machine import _image_settings, container, docker, images, secrets
+from utopia.machine.recipe import Recipe
+from utopia.screen.output import Screen
+
+_MOST_ADDITIONS = 3
+_EXAMPLES = (".env.example", ".env.sample", ".env.template", "env.example", "example.env", ".env")
+_ASSIGNMENT = re.compile(r"""^(?:export +)?([A-Z][A-Z0-9_]*) *= *["']?([^\s"']*)""", re.MULTILINE)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Attempt:
+    """The settings, and what they did. Without `trial`, nothing ran, and `failure` may say why.
+
+    `is_unchanged`: the code ran without the suggested lines. `has_stand_ins`: for databases on other hosts.
+    """
+
+    settings: Mapping[str, Any]
+    trial: _trial.Trial | None = None
+    failure: UtopiaError | None = None
+    exposed: Sequence[int] = ()
+    layout: Layout | None = None
+    is_unchanged: bool = False
+    has_stand_ins: bool = False
+    facts: Sequence[tuple[str, str]] = ()
+    notes: Sequence[str] = ()
+
+    @property
+    def main(self) -> _trial.Observed | None:
+        """Return what the main process did."""
+        return self.trial.of(f"{self.settings['team']}/{self.settings['name']}") if self.trial else None
+
+
+def read(settings: Mapping[str, Any]) -> Application:
+    """Return the application before its port is known. `edge` needs one, and has no effect on a container."""
+    return definition.read(definition.file_text({**settings, "edge": None}), "utopia.yaml", "")
+
+
+@dataclass(frozen=True, slots=True)
+class Trier:
+    """`passed`: the variables of .env files."""
+
+    args: argparse.Namespace
+    screen: Screen
+    saved: Environment
+    build: Recipe
+    passed: Mapping[str, str]
+
+    def run(self, needs: Needs, *, adds: bool) -> Attempt:
+        """Return the last attempt. `adds`: the environment has `databases`. Raise UtopiaError if the build fails."""
+        with self._image(needs.changes) as (image, is_changed):
+            words = command.start(needs.settings.get("command", "")).arguments
+            start = Attempt(
+                settings=needs.settings,
+                exposed=container.exposed(image),
+                layout=_image_settings.layout(image, words),
+                is_unchanged=bool(needs.changes) and not is_changed,
+            )
+            attempt = self._tried(start, image)
+            for _ in range(_MOST_ADDITIONS if adds else 0):
+                if (better := self._with_database(attempt, image)) is None:
+                    break
+                attempt = better
+        return attempt
+
+    @contextmanager
+    def _image(self, changes: Sequence[Change]) -> Iterator[tuple[str, bool]]:
+        """Yield the image, and whether it has the changes."""
+        if changes and (changed := self._changed(changes)):
+            try:
+                yield changed, True
+            finally:  # no later build takes its name. Its layers serve the build after the developer's change
+                docker.attempt(["image", "rm", "--no-prune", changed])
+        else:
+            yield self._built("Building the image...", self.build.folder, self.build.settings), False
+
+    def _changed(self, changes: Sequence[Change]) -> str:
+        """Return the image of a copy that has the changes, or "" if there can be none."""
+        with tempfile.TemporaryDirectory(prefix="utopia-") as folder:
+            try:
+                if pasting.copy(self.build, changes, Path(folder)):
+                    title = "Building the image from a copy with the lines that are suggested below..."
+                    return self._built(title, Path(folder), replace(self.build.settings, context="."))
+            except OSError as error:
+                self.screen.warn(f"cannot copy {error.filename}: {error.strerror}")
+            except UtopiaError as error:
+                if error.status != Exit.INVALID:
+                    raise
+                self.screen.warn("the copy cannot be built, so the trial uses your code as it is")
+        return ""
+
+    def _with_database(self, attempt: Attempt, image: str) -> Attempt | None:
+        """Return the attempt with one more database, if the logs ask for one."""
+        observed = attempt.trial.observed if attempt.trial else ()
+        fails = any(each.problem for each in observed)
+        # A program that works may only mention a variable that it could use.
+        wants = [want for each in observed for want in each.wants if fails or not want.variable]
+        settings = attempt.settings
+        elsewhere = databases.elsewhere(settings["config"], self.passed)
+        wants = [want for want in wants if all(want.engine != each.engine for each in elsewhere.values())]
+        if (new := databases.wanted(wants, settings, self._known())) is None:
+            return None
+        why = "the log asks for a database; the engine is a guess" if new.is_guess else "the log asks for it"
+        if self.screen.asks and not self.args.yes and not self.screen.confirm(f"Add {new.title} ({why})?"):
+            return None
+        self.screen.line(f"Trying again with {new.title} ({why}).")
+        facts = (*attempt.facts, ("databases", f"{new.title} ({why})"))
+        better = self._tried(replace(attempt, settings=new.to(settings), facts=facts), image)
+        left = [want.engine for each in (better.trial.observed if better.trial else ()) for want in each.wants]
+        return better if fails or new.engine not in left else None
+
+    def _known(self) -> dict[str, str]:
+        """Return the variables that the project names. Only their names and schemes are used."""
+        project = Project(self.build.folder)
+        return {name: value for file in _EXAMPLES for name, value in _ASSIGNMENT.findall(project.text(file))} | dict(
+            self.passed
+        )
+
+    def _tried(self, attempt: Attempt, image: str) -> Attempt:
+        settings, notes = attempt.settings, []
+        stand_ins = databases.elsewhere(settings["config"], self.passed)
+        stand_ins = {name: each for name, each in stand_ins.items() if name not in settings.get("databases", ())}
+        for name, each in list(stand_ins.items())[:_MOST_ADDITIONS]:
+            settings = each.to({**settings, "config": {k: v for k, v in settings["config"].items() if k != name}})
+            notes.append(f"{name} names a database on another host, so the trial used an empty one instead")
+        app = read(settings)
+        subject = _trial.Subject(
+            app=app,
+            image=image,
+            secrets=secrets.needed(app),
+            variables=self.passed,
+            finds_port=True,
+            is_online=self.args.online,
+        )
+        attempt = replace(attempt, has_stand_ins=bool(stand_ins))
+        try:
+            trial = _trial.run([subject], self.screen, self._registry, self.saved.domains, pulls=not self.args.no_pull)
+        except UtopiaError as error:
+            return replace(attempt, trial=None, failure=error)
+        return replace(attempt, trial=trial, notes=(*notes, *trial.notes))
+
+    @property
+    def _registry(self) -> images.Registry:
+        return registry_of(self.saved, self.saved.registry)
+
+    def _built(self, title: str, folder: Path, settings: Build) -> str:
+        with self.screen.progress(title) as show:
+            return images.build(folder, self._registry, settings, show)
