@@ -53,7 +53,7 @@ class Proposal:
 
     def secret(self, name: str) -> None:
         """Ask for a random value."""
-        if self._is_free(name) and self._may("secrets", f"give {name} a long random value with `utopia config set`"):
+        if self._is_free(name) and self._may("secrets", f"set a long random value: `utopia config set {name}=VALUE`"):
             self._generated.append(name)
             self.settings["secrets"] = [*self.settings.get("secrets", ()), name]
             self._facts.append(("secrets", f"{name} (a random value, which is not in the file)"))

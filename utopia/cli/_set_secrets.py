@@ -71,4 +71,4 @@ def for_one(args: argparse.Namespace, screen: Screen, console: Console, text: st
         if getattr(args, "local_secrets", False) or (screen.asks and screen.confirm(f"{what} Copy the values?")):
             copy(screen, console, {app.id: names})
         else:
-            screen.remark(f"{what} `utopia deploy --local-secrets` copies the values.")
+            screen.remark(f"{what} The option --local-secrets copies the values.")

@@ -99,7 +99,7 @@ def test_the_client_conducts_for_an_older_console(utopia):
 def test_one_file_gets_local_secrets_only_on_request(utopia):
     write("one", secrets="[KEY]")
     secrets.write("shop/set-one", {"KEY": b"hunter2", "UNUSED": b"hunter2"})
-    assert "deploy --local-secrets" in utopia("deploy -f one.utopia.yaml", 3)
+    assert "--local-secrets copies" in utopia("deploy -f one.utopia.yaml", 3)
     shown = utopia("deploy -f one.utopia.yaml --local-secrets")
     assert ("Set KEY for shop/set-one." in shown, "hunter2" in shown, "no effect" in shown) == (True, False, False)
     utopia("remove -f one.utopia.yaml --yes")
