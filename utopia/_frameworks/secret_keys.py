@@ -40,7 +40,7 @@ def replace_literals(code: Code, proposal: Proposal) -> None:
     has_sessions = code.uses("express-session", "cookie-session", "@fastify/session")
     for line in code.lines(_LITERAL):
         is_field = any((each.file, each.line) == (line.file, line.number) for each in code.reads)
-        is_session = has_sessions and re.search(r"(?i)session\(", code.files[line.file])
+        is_session = has_sessions and re.search(r"""(?i)session(["']\))?\(""", code.files[line.file])
         if is_field or (line.match[0].startswith("secret:") and not is_session):
             continue
         name = (

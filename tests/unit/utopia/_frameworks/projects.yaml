@@ -216,7 +216,7 @@ Express with a connection in its code:
         database: 'shop',
       });
       pool.query('CREATE TABLE IF NOT EXISTS a (b int)');
-      app.use(session({secret: 'hunter2', cookie: {secure: true}}));
+      app.use(require('express-session')({secret: 'hunter2', cookie: {secure: true}}));
       const upload = multer({dest: path.join(__dirname, 'public', 'uploads')});
       app.use('/uploads', express.static('public/uploads'));
   settings:
