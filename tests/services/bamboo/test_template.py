@@ -22,6 +22,7 @@ from samples import self_signed
 from bootstrap.base import engine, paths
 from bootstrap.phases.switch import routes
 from bootstrap.topology import component_settings
+from services.router.haproxy import _forwarding
 from utopia.definition import labels
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]  # it installs Go
@@ -80,6 +81,7 @@ def applications(task: int, ports: dict[str, int]) -> dict[str, Any]:
         "wrong-networks": {"Labels": {labels.ALLOW: f"localhost{injected}"}},
         "secure": {"Labels": OURS | {labels.HTTPS_ONLY: labels.ON, labels.TIMEOUT: "300"}},
         "grpc": {"Labels": OURS | {labels.HTTP2: labels.ON}},
+        "web": {"Labels": OURS | dict.fromkeys((labels.STRICT_HEADERS, labels.STICKY, labels.COMPRESS), labels.ON)},
         "quoted": {"HealthCheckPath": f"/it's $HOME#?a=%41{injected}"},
         "states": {"HealthCheckPath": "/", "Tasks": states},
         "tcp-word": tcp("abc"),
@@ -177,6 +179,15 @@ def test_the_other_settings_of_edge(edge: Edge) -> None:
     assert edge.status("secure", method="POST") == 308
     assert "    timeout server 300s\n" in edge.live
     assert edge.live.count(" proto h2") == 1
+
+
+def test_strict_headers_are_those_of_the_router(edge: Edge) -> None:
+    deleted = {line.partition(" del-header ")[2] for line in edge.live.splitlines()} - {""}
+    parts = {f"{each} -m sub" for part in _forwarding.PARTS for each in _forwarding.spellings(part)}
+    assert deleted == parts | {each for name in _forwarding.NAMES for each in _forwarding.spellings(name)}
+    assert edge.status("web") == 200
+    lines = routes.to_bamboo(edge.state, {"/t/web": ["web", "web.t"]}, SETTINGS)
+    assert f"/t/web is served without {labels.COMPRESS}, {labels.STICKY}" in lines
 
 
 def test_no_application_blocks_or_changes_the_edge(edge: Edge) -> None:
