@@ -11,13 +11,15 @@ from utopia import variables
 from utopia.cli import _context, _from_environment, _image
 from utopia.console.client import Console, app_path
 from utopia.console.environments import Environment
-from utopia.definition import Application, files, previews
+from utopia.definition import Application, Edge, files, previews
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.names import PREVIEW_IMAGES
 from utopia.screen.output import Screen
 
 if TYPE_CHECKING:
     from utopia.machine.images import Registry
+
+_SINCE_0_5 = ("sticky", "compress", "strict_headers", "maintenance", "maintenance_page")
 
 
 def deploy(
@@ -41,6 +43,7 @@ def completed(
     start: dict[str, Any],
 ) -> dict[str, Any]:
     """Return the request for a checked file. `start` has its text, and what the request expects of a set."""
+    _check_console(app, about)
     request = {"do": "deploy", **start, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
     if contents := files.contents(app):
         request["files"] = contents
@@ -51,6 +54,15 @@ def completed(
             check_secrets(console, app, about["environment"], start.get("expected_secrets", ()))
         request["image"] = _pushed(args, screen, console, about, app)
     return request
+
+
+def _check_console(app: Application, about: dict[str, Any]) -> None:
+    """Refuse what an older console would report as a misspelled setting, and only after the build."""
+    used = [f"`edge.{name}`" for name in _SINCE_0_5 if getattr(app.edge, name) != getattr(Edge(), name)]
+    if used and str(about.get("version")).startswith(("0.2.", "0.3.", "0.4.")):
+        what = f"{about['environment']} runs release {about['version']}, which lacks {', '.join(used)}"
+        steps = ["ask an operator to upgrade the environment, or remove that from the file"]
+        raise UtopiaError(f"{what}; nothing was changed", Exit.INVALID, next_steps=steps)
 
 
 def is_built_here(app: Application, folder: Path) -> bool:

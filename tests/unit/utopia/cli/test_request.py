@@ -94,3 +94,17 @@ def test_missing_secrets_are_reported_before_the_build(utopia, engine, capsys):
     known = {"GET /v1/apps/shop/cart/secrets": {"secrets": [{"name": "A"}]}}
     assert (utopia("deploy", known, settings="secrets: [A, B]"), calls.exists()) == (Exit.INVALID, False)
     assert "the secret B is not set on prod" in capsys.readouterr().err
+
+
+def test_an_older_console_is_named_before_anything_is_built(utopia, console, capsys):
+    old = {"GET /v1/about": ABOUT["GET /v1/about"] | {"version": "0.4.0"}}
+    Path("web.yaml").write_text("name: cart\nteam: shop\nport: 80\nedge: {sticky: true, timeout: 5s}")
+    console.script = [old]
+    assert cli.main(["deploy", "-f", "web.yaml"]) == Exit.INVALID
+    assert "prod runs release 0.4.0, which lacks `edge.sticky`; nothing" in capsys.readouterr().err
+
+
+def test_the_maintenance_page_is_sent(utopia, console):
+    Path("down.html").write_text("<p>")
+    assert utopia("deploy", PLAN, settings="image: a:1\nport: 80\nedge: {maintenance_page: {file: down.html}}") == 0
+    assert console.bodies[-1]["files"] == {"down.html": "PHA+"}
