@@ -232,6 +232,17 @@ CASES: dict[str, tuple[Series, Series]] = {
 # Rules that have a second failure.
 MORE: list[tuple[str, Series, Series]] = [
     (
+        "EdgeErrors",  # a maintenance page is no error, and hides none
+        *(
+            {
+                'haproxy_frontend_http_responses_total{code="5xx",proxy="web"}': growing(failed),
+                'haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}': growing(50),
+                "haproxy_frontend_http_requests_total": growing(99),
+            }
+            for failed in (56, 50)
+        ),
+    ),
+    (
         "PartDown",
         {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "1x120"},
         {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "0x120"},  # NodeDown reports it

@@ -50,17 +50,17 @@ def test_pages_of_the_edge(edge, marathon, tasks):
     assert edge.get("a" * 256).status == 400
     answer = edge.get("dead.example")
     assert (answer.status, answer.headers["retry-after"]) == (503, "2")
-    assert "<b>/dead</b>" in answer.text
+    assert ("Not available" in answer.text, "/dead" in answer.text) == (True, False)
     assert "Request " in answer.text
 
 
-def test_a_task_that_refuses_is_a_page_that_says_which_application(edge, marathon):
+def test_a_task_that_refuses_is_a_page_with_the_id_of_the_request(edge, marathon):
     marathon.put(vhost("/refuses", "refuses.example", [task("refuses.1", free_port())]))
     answer = until(
         lambda: found if (found := edge.get("refuses.example")).status != 404 else None, "the route does not come"
     )
     assert answer.status == 503
-    assert "<b>/refuses</b>" in answer.text
+    assert ("Not available" in answer.text, "/refuses" in answer.text) == (True, False)
     assert "Request " in answer.text
 
 
@@ -193,7 +193,7 @@ def test_an_http_service_with_a_port_of_its_own(edge, marathon, tasks):
     edge.served_by("own.example", {"o"})
     marathon.put(vhost("/own", "own.example", [task("o", 1, alive=False)], HAPROXY_0_PORT=str(port)))
     answer = until(lambda: found if (found := call(port)).status == 503 else None, "the task is still served")
-    assert "<b>/own</b>" in answer.text
+    assert ("Not available" in answer.text, "/own" in answer.text) == (True, False)
 
 
 def test_a_port_that_something_else_holds_stops_nobody(make_edge, marathon, tasks):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import gzip
 import http.client
 import json
@@ -88,6 +89,7 @@ def visitors(count):
     return [Visitor() for _ in range(count)], [Visitor(f"127.0.1.{number + 1}") for number in range(count)]
 
 
+@pytest.mark.nightly
 def test_visitors_keep_their_instance_at_edges_whose_slots_differ(make_edge, marathon, tasks):
     a, b, c, d = started(tasks, *"abcd")
     first = make_edge().start()
@@ -133,6 +135,7 @@ def test_the_cookie_is_the_edges_own(edge, tasks):
         assert re.match(rf"{name}=s[0-9a-f]{{16}}\.[0-9]+;", again.getheader("Set-Cookie"))
 
 
+@pytest.mark.nightly
 def test_a_visitor_leaves_a_dead_instance_at_once(edge, tasks):
     members = started(tasks, "a", "b")
     publish(document(members, edge={"sticky": True})[1], edge)
@@ -142,6 +145,7 @@ def test_a_visitor_leaves_a_dead_instance_at_once(edge, tasks):
     assert {each.served_by(edge) for each in group * 3} == {"a", "b"} - {dead}
 
 
+@pytest.mark.nightly
 def test_the_label_of_marathon_lb_holds_at_all_edges_and_reads_its_old_cookies(make_edge, marathon, tasks):
     a, b = started(tasks, "a", "b")
     labels = {"HAPROXY_0_VHOST": SITE, "HAPROXY_0_STICKY": "true"}
@@ -182,9 +186,11 @@ def test_a_page_and_its_scripts_come_from_one_side_of_a_canary(edge, tasks):
         mean = 10 ** (sum(each.logs for each in side.groups) / side.requests / 100) / 1000
         assert 0.5 < mean / side.quantile(0.5) < 3
     publish(canary | {"instances": 0}, edge)
+    until(lambda: {each.served_by(edge) for each in others} == {"old"}, "the canary keeps its visitors")
     assert {each.served_by(edge) for each in browsers + others} == {"old"}
 
 
+@pytest.mark.nightly
 def test_one_visitor_cannot_stop_a_canary_but_many_can(edge, tasks):
     publish(begin_canary(edge, tasks, "25%"), edge)
     group = [Visitor() for _ in range(300)]
@@ -201,13 +207,17 @@ def test_one_visitor_cannot_stop_a_canary_but_many_can(edge, tasks):
     assert verdict.judge(evidence.add(known, {"edge": counted(edge)}, 1)).result == verdict.WORSE
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def site():
-    """Yield the port of a server that answers /TYPE with TEXT, and /TYPE?stream with one part that never ends."""
+    """Yield the port of a server that answers /TYPE with TEXT, and /TYPE?stream with only a first part."""
     over = threading.Event()
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
+
+        def handle(self):
+            with contextlib.suppress(ConnectionError):  # of health checks
+                super().handle()
 
         def do_GET(self):
             kind, _, way = self.path[1:].partition("?")
@@ -222,6 +232,7 @@ def site():
             self.wfile.write(b"%x\r\n%s\r\n" % (len(body), body) if way == "stream" else body)
             if way == "stream":
                 over.wait()
+                self.close_connection = True
 
         def log_message(self, *args):
             """Log nothing."""
@@ -290,9 +301,10 @@ def test_no_forwarding_header_of_a_client_arrives(edge, tasks):
         assert seen == {"host": SITE, "api_key": "mine", **own, **prefix}
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("strict", "expected"), [(True, [HOST]), (False, ["192.0.2.1", HOST])])
 def test_only_strict_headers_end_the_chain_of_a_load_balancer(edge, strict, expected):
-    with socket.create_server((HOST, 0)) as server, socket.create_connection((HOST, edge.http)):
+    with socket.create_server((HOST, 0)) as server:
         server.settimeout(START_SECONDS)
         members = [task("a", server.getsockname()[1])]
         publish(document(members, edge={"strict_headers": strict, "timeout": "9s"})[1], edge)
@@ -341,6 +353,7 @@ def test_the_maintenance_page_is_no_error_of_the_application(edge, tasks):
     assert edge.name(SITE) == "a"
 
 
+@pytest.mark.nightly
 def test_a_file_of_the_largest_size_is_served_as_it_is(edge):
     rng = random.Random(6)
     page = "".join(rng.choices([*map(chr, range(1, 128)), "ü", "\U0001f527", "%[src]", "${HOME}"], k=7000)).encode()
@@ -350,6 +363,7 @@ def test_a_file_of_the_largest_size_is_served_as_it_is(edge):
     assert (response.status, body) == (503, page)
 
 
+@pytest.mark.nightly
 def test_error_pages_name_nothing_internal(edge, tasks):
     members, answers = started(tasks, "a"), []
     tasks.hold()

@@ -10,6 +10,7 @@ from services.common.canary_counts import Counts, Group
 from services.console.releases.comparison import bets
 
 _TOLERATED_FAILURES, _TOLERATED_MILLISECONDS = 0.001, 2.0  # as for requests
+_RATIOS = (2.0, 5.0, 20.0, 100.0)  # one bet for each: a group of the canary is so many times as likely to be next
 _WAITING = 100 * math.log10(60e6)  # a request without an answer counts like one of 60 s
 SOME_TOLERANCE = 1.2  # where single requests are beyond the full tolerance already
 
@@ -63,11 +64,11 @@ def _on_ranks(old: Sequence[float], new: Sequence[float]) -> float:
     Chance has put the visitors into groups. So with an equal release, each remaining group is as likely to be next.
     """
     ranked = sorted([*((value, True) for value in old), *((value, False) for value in new)], reverse=True)
-    capital, most, olds, news = [1.0] * len(bets.RATIOS), 1.0, len(old), len(new)
+    capital, most, olds, news = [1.0] * len(_RATIOS), 1.0, len(old), len(new)
     for _, is_old in ranked:
         capital = [
             each * (1 if is_old else ratio) * (olds + news) / (olds + ratio * news)
-            for each, ratio in zip(capital, bets.RATIOS, strict=True)
+            for each, ratio in zip(capital, _RATIOS, strict=True)
         ]
         most, olds, news = max(most, fmean(capital)), olds - is_old, news - (not is_old)
     return most

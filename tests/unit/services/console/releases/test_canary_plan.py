@@ -50,7 +50,7 @@ def test_only_new_settings_are_tried(platform):
     assert "canary" not in run(platform.deploy(**OLD))
 
 
-@pytest.mark.parametrize("edge", [{"http2": True}, {"allow": "10.0.0.0/8"}])
+@pytest.mark.parametrize("edge", [{"http2": True}, {"allow": "10.0.0.0/8"}, {"strict_headers": True}])
 def test_both_sides_need_the_same_edge(platform, edge):
     with pytest.raises(ConsoleError, match="cannot begin as a canary"):
         run(platform.deploy(**NEW, edge=edge))
@@ -107,3 +107,15 @@ def test_each_application_has_its_own_name_for_testers():
     names = {of_canary(f"{team}/{name}") for team in words for name in words}
     assert len(names) == len(words) ** 2
     assert all(map(is_label, names))
+
+
+def test_no_canary_waits_for_visitors_who_get_the_maintenance_page(platform):
+    for edge in ({"maintenance": True}, None):
+        plan = run(platform.deploy(**NEW, edge=edge))
+        assert "canary" not in plan
+        assert "no canary this time" in str(lines(plan))
+
+
+def test_the_plan_warns_that_sticky_comes_after_its_own_canary(platform):
+    assert "applies only after this canary" in str(lines(run(platform.deploy(**NEW, edge={"sticky": True}))))
+    assert "applies only" not in str(lines(run(platform.deploy(**OLD, edge={"sticky": True}))))

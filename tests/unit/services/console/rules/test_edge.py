@@ -1,13 +1,14 @@
 """Plans with paths, wildcards and `edge`."""
 
 import asyncio
+import base64
 
 import pytest
 from stand_ins.planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
 from services.console.explain import reports
-from utopia.definition.labels import ALLOW, ROUTES
+from utopia.definition.labels import ALLOW, MAINTENANCE, ROUTES
 from utopia.screen.reports import one_app
 
 
@@ -108,3 +109,24 @@ def test_a_route_moves_to_a_second_port_and_back(platform):
     assert "leads to port stats of old instances" in str(lines(shifted))
     asyncio.run(platform.do("rollback"))
     assert (platform.job.routes_before, platform.job.routes) == ([], ["a.example"])
+
+
+@pytest.mark.parametrize("setting", ["sticky", "compress", "strict_headers", "maintenance"])
+def test_bamboo_refuses_the_settings_for_web_applications(platform, setting):
+    del platform.answers["/api/problems"], platform.answers["/api/routes"]
+    assert "`edge` cannot work on" in refusal(platform.deploy(edge={setting: True}))
+
+
+def test_the_maintenance_page_is_part_of_the_release_and_is_shown(platform):
+    settings = {"instances": 0, "edge": {"maintenance": True, "maintenance_page": {"file": "down.html"}}}
+    assert "utopia.yaml has an error" in refusal(platform.deploy(**settings))
+    pages = [base64.b64encode(text).decode() for text in (b"<p>Back at 5", b"<p>Back at 6")]
+    for page in pages:
+        plan = asyncio.run(platform.do("deploy", file=file(**settings), files={"down.html": page}))
+        assert platform.live["labels"][MAINTENANCE] == page
+    assert ["Back at 6" in line for line in lines(plan)] == [True]
+    shown = one_app("local", asyncio.run(reports.state(platform.console, "shop/cart")))
+    assert "edge: MAINTENANCE: visitors get 503 and the maintenance page" in shown
+    assert "edge.maintenance" in asyncio.run(reports.explanation(platform.console, "shop/cart"))["notes"][0]["text"]
+    asyncio.run(platform.do("rollback"))
+    assert platform.live["labels"][MAINTENANCE] == pages[0]
