@@ -82,7 +82,7 @@ def test_a_tcp_port_stays_with_the_old_release():
 def test_the_configuration_of_other_applications_stays():
     renderer = Renderer(SETTINGS)
     before, after = (renderer.config(loaded(make(PARENT, OTHER, *more).wanted)) for more in ([], [canary()]))
-    assert "canary" not in before
+    assert "canary" not in before.replace("regsub(^canary-,)", "")  # the cookie of an earlier one
     changed = [part.splitlines()[0] for part in before.split("\n\n") if part not in after.split("\n\n")]
     assert changed == ["global", "frontend web from web", "# app /shop/cart"]
 

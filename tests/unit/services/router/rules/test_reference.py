@@ -18,6 +18,7 @@ VALUES = {
     **{"BALANCE": "source", "HTTP_BACKEND_PROXYPASS_PATH": "/b", "HTTP_BACKEND_REVPROXY_PATH": "/b"},
     **{"HTTP_BACKEND_REDIR": "/b", "BACKEND_NETWORK_ALLOWED_ACL": "10.0.0.0/8", "AUTH": "realm:user:hash"},
     **{"UTOPIA_ROUTES": "*.b.example/c", "UTOPIA_TIMEOUT": "70", "UTOPIA_ROUTE_OPTIONS": "*.b.example/c,strip"},
+    "UTOPIA_MAINTENANCE": "PHA+",
 }
 
 
