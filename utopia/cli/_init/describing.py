@@ -46,7 +46,7 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     attempt = trying.Attempt(settings=needs.settings)
     if not args.no_trial:
         attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)
-    found = conclusions.of(attempt, build.text, is_server=bool(needs.found or draft))
+    found = conclusions.of(attempt, build.text, is_server=bool(needs.found))
     settings, notes = _original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
     facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
     shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]

@@ -217,3 +217,17 @@ def test_json_has_the_observations(main, status, init, monkeypatch, capsys):
     document = json.loads(capsys.readouterr().out)
     assert (document["file"], document["text"]) == ("utopia.yaml", Path("utopia.yaml").read_text())
     assert (document["trial"]["processes"][0]["state"], len(document["open"])) == (main.state, bool(status))
+
+
+def test_a_blocked_program_without_a_sign_of_a_server_gets_no_route(init, monkeypatch):
+    Path("Dockerfile").unlink()
+    Path("package.json").write_text('{"scripts": {"start": "node bot.js"}}')
+    script(monkeypatch, replace(ENDED, outside=BLOCKED))
+    app, shown = init()
+    assert (app.port, "a server needs `port`" in shown, "utopia init --online" in shown) == (None, True, True)
+
+
+def test_a_server_that_could_not_be_requested_is_private_on_an_unusual_port(init, monkeypatch):
+    script(monkeypatch, replace(WEB, port=6333, ports=(6333,), is_http=None, path="", notes=("not fully observed",)))
+    app, shown = init()
+    assert (app.private, "warning: not fully observed" in shown) == (True, True)
