@@ -75,7 +75,7 @@ def _command(words: str, target: Target) -> str:
     if name not in OF_AN_ENVIRONMENT and not _HAS_SUBJECT.search(words):
         options = _subject(words, target)
         if name == "deploy" and target.preview:  # that would make the branch live
-            words = words.replace("deploy", f"preview {target.preview}", 1).replace(" --overwrite", "")
+            words = re.sub(r" --(overwrite|local-secrets)", "", words.replace("deploy", f"preview {target.preview}", 1))
     if name != "run" and not {"-e", "--local"}.intersection(words.split()):
         options["-e"] = target.env
     return " ".join([words, *(f"{option} {shlex.quote(value)}" for option, value in options.items() if value)])
