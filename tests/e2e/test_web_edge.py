@@ -20,6 +20,8 @@ import json, os, socket
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
     def do_GET(self):
         seen = {"version": os.environ["VERSION"], "instance": socket.gethostname(), "headers": self.headers.items()}
         body = json.dumps(seen).encode()

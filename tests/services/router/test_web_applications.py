@@ -222,6 +222,7 @@ def site():
         def do_GET(self):
             kind, _, way = self.path[1:].partition("?")
             body = gzip.compress(TEXT) if way == "packed" else TEXT
+            self.protocol_version = "HTTP/1.0" if way == "old" else "HTTP/1.1"
             self.send_response(200)
             self.send_header("Content-Type", kind)
             self.send_header("Cache-Control", "no-transform" if kind.endswith("as-it-is") else "no-cache")
@@ -256,6 +257,7 @@ def test_compression(edge, site):
         assert len(body) < len(TEXT) / 10
     assert request(edge, "/text/html", accepts)[0].getheader("Vary") == "Accept-Encoding"
     assert request(edge, "/text/html")[1] == request(edge, "/image/png", accepts)[1] == TEXT
+    assert request(edge, "/text/html?old", accepts)[1] == TEXT
 
 
 @pytest.mark.parametrize(
