@@ -193,6 +193,7 @@ def test_an_endless_answer_is_cut(visited, kind):
         await answer.prepare(request)
         while True:
             await answer.write(b" " * 65536)
+            await asyncio.sleep(0)  # a write to a closing TLS connection neither waits nor fails
 
     assert visited(endless) == (["200"], [])
 
