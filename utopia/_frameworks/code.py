@@ -19,9 +19,12 @@ _SUFFIXES = {
     "Go": (".go",),
 }
 _NOT_SERVING = re.compile(
-    r"(^|/)(_*tests?_*|e2e|cypress|docs?|examples?|dist|build|coverage|site-packages|generated)/"
-    r"|(^|/)(test_[^/]*|tests\.py|conftest\.py)$|[._](test|spec|min|d)\.\w+$"
+    r"(^|/)(test_[^/]*|tests\.py|conftest\.py)$|[._](test|spec|min|d)\.\w+$|(^|/)(dist|site-packages)/"
+    r"|(^|/)build/.*js$"
 )
+_ASIDE = re.compile(
+    r"_*tests?_*|e2e|cypress|docs?|examples?|build|coverage|generated"
+)  # unless the application is there
 _COMMENT = re.compile(r"^[ \t]*(#|//|/\*|\* ).*", re.MULTILINE)
 _DEPTH, _MOST_FILES, _MOST_CHARACTERS, _LONGEST_LINE = 5, 2000, 200_000, 1000
 
@@ -59,9 +62,27 @@ class Code:
             name
             for name in self.project.below("*.*", _DEPTH)
             if name.endswith(_SUFFIXES[self.language])
-            and not (_NOT_SERVING.search(name) or name.startswith(environments))
+            and not (_NOT_SERVING.search(name) or name.startswith(environments) or self._is_aside(name))
         ]
         return {name: _plain(self.project.text(name)) for name in names[:_MOST_FILES]}
+
+    def _is_aside(self, file: str) -> bool:
+        """Return whether a file is in a folder of tests, examples or the like."""
+        parts = file.split("/")[:-1]
+        folders = ["/".join(parts[: at + 1]) for at, part in enumerate(parts) if _ASIDE.fullmatch(part)]
+        return not all(each in self._own_folders for each in folders)
+
+    @cached_property
+    def _own_folders(self) -> set[str]:
+        """Return the folders that have the application, whatever their names are."""
+        files = self.project.below("manage.py", 2)[:1]
+        for root in (each.removesuffix("manage.py") for each in files[:]):
+            found = self.project.having(*(f"{root}*/{name}" for name in ("wsgi.py", "asgi.py", "apps.py")))
+            default = self.project.text(f"{root}manage.py")
+            files += [each for each in found if "test" not in (name := each.split("/")[-2]) or f"{name}." in default]
+        words = [word for word in re.findall(r"[\w./:-]+", self.start) if re.search(r"\w[./:]\w", word)]
+        files += [re.sub(r"[.:]", "/", word).lstrip("/") for word in words]  # a path, or a module of Python
+        return {"/".join(parts[:end]) for parts in (each.split("/") for each in files) for end in range(1, len(parts))}
 
     @cached_property
     def package(self) -> Document:

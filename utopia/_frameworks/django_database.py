@@ -45,9 +45,9 @@ def _is_followed(settings: Settings, urls: list[str]) -> bool:
 def _sqlite(code: Code, settings: Settings, proposal: Proposal, urls: list[str]) -> list[str]:
     text = settings.text("DATABASES")
     fixed = re.search(r"(?m)(?:'NAME': |^)'(/[^']+)/[^/']+'", text)
-    if fixed and folders.can_be_data(code, fixed[1]) and proposal.data(fixed[1], sqlite.WHAT):
+    if fixed and folders.can_be_data(code, fixed[1]) and sqlite.keep(proposal, fixed[1]):
         return []
-    proposal.data(DATA, sqlite.WHAT)
+    sqlite.keep(proposal, DATA)
     if urls:
         proposal.config(urls[0], f"sqlite:///{_FILE}", sqlite.WHAT, over_image=True)
     if _is_followed(settings, urls) and "ssl_require=True" not in text:

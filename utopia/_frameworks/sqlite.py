@@ -46,6 +46,17 @@ def add(code: Code, proposal: Proposal) -> bool:
     return bool(lines)
 
 
+def keep(proposal: Proposal, folder: str) -> bool:
+    """Keep the folder of the database. Return whether that is possible."""
+    is_kept = proposal.data(folder, WHAT)
+    if is_kept and not proposal.settings.get("backup"):
+        proposal.note(
+            "a backup of SQLite is not reliable while the application runs. For data that matters, use `databases`, "
+            "or add a `backup` command that writes a consistent copy; see docs/develop/data.md"
+        )
+    return is_kept
+
+
 def _by_variable(code: Code, proposal: Proposal, name: str, *, is_url: bool) -> None:
     usual = code.default(name)
     if proposal.is_given(name):
@@ -60,7 +71,7 @@ def _by_variable(code: Code, proposal: Proposal, name: str, *, is_url: bool) -> 
         start = "file:" if code.language == "Node" else "sqlite+aiosqlite:///" if is_async else "sqlite:///"
         is_plain = not is_url or code.language == "Go" or code.uses("better-sqlite3", "sqlite3")
         usual = "" if is_plain and not code.uses("prisma", "@prisma/client") else start
-    if proposal.data(DATA, WHAT):
+    if keep(proposal, DATA):
         proposal.config(name, _moved(usual, name), WHAT, over_image=True)
 
 
@@ -86,8 +97,8 @@ def _by_literal(code: Code, proposal: Proposal, line: Line, span: tuple[int, int
     if "instance_path" in line.text or (
         text.startswith("sqlite:///") and _has_instance_folder(code, text) and is_whole
     ):
-        proposal.data(folders.flask_instance(code), WHAT)
-    elif not (is_whole and _kept_in_place(code, proposal, text, line.file)) and proposal.data(DATA, WHAT):
+        keep(proposal, folders.flask_instance(code))
+    elif not (is_whole and _kept_in_place(code, proposal, text, line.file)) and keep(proposal, DATA):
         if re.search(r"\+\s*$", line.text[: span[0]]) and "sqlite:///" not in line.text[: span[0]][-16:]:
             proposal.note(f"each restart DELETES the SQLite database of {line}; let the code keep it in {DATA}")
             return
@@ -116,7 +127,7 @@ def _kept_in_place(code: Code, proposal: Proposal, text: str, file: str) -> bool
     ):
         return False
     folder = posixpath.dirname(posixpath.normpath(posixpath.join(code.image.workdir, path)))
-    return folders.can_be_data(code, folder) and proposal.data(folder, WHAT)
+    return folders.can_be_data(code, folder) and keep(proposal, folder)
 
 
 def _moved(text: str, name: str) -> str:

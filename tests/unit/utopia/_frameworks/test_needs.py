@@ -40,8 +40,10 @@ def test_settings(name, tmp_path):
     assert {key: value for key, value in settings.items() if value} == APP | project.get("given", {}) | project[
         "settings"
     ]
-    assert len(found.notes) == len(project.get("notes", ())), found.notes
-    assert all(text in note for text, note in zip(project.get("notes", ()), found.notes, strict=True)), found.notes
+    notes = [note for note in found.notes if not note.startswith("a backup of SQLite is not reliable")]
+    assert (len(notes) < len(found.notes)) == any(key == "data" and "SQLite" in text for key, text in found.facts)
+    assert len(notes) == len(project.get("notes", ())), notes
+    assert all(text in note for text, note in zip(project.get("notes", ()), notes, strict=True)), notes
     dockerfile = (tmp_path / "Dockerfile").read_text()
     assert all(text in dockerfile for text in project.get("dockerfile", ())), dockerfile
     assert "hunter2" not in f"{found}{dockerfile}"
@@ -61,6 +63,22 @@ def test_pasted_lines_are_enough(name, tmp_path, capsys):
         assert all(each in (tmp_path / file).read_text() for each in texts), (tmp_path / file).read_text()
     after = needs(tmp_path, {"given": project.get("given", {})})
     assert (after.changes, after.settings) == ((), before.settings)
+
+
+@pytest.mark.parametrize("name", ["example", "docs", "build", "tests"])
+@pytest.mark.parametrize("root", ["", "example/"])
+def test_a_django_project_may_have_any_name(name, root, tmp_path):
+    usual = PROJECTS["Django as it is created"]
+    files = {root + file.replace("shop", name): text.replace("shop", name) for file, text in usual["files"].items()}
+    found = needs(tmp_path / "named", {"files": files | {"requirements.txt": "Django"}})
+    assert found.notes == needs(tmp_path / "usual", usual).notes
+    assert f"{root}{name}/settings.py" in [each.file for each in found.changes]
+
+
+@pytest.mark.parametrize(("command", "is_read"), [("uvicorn example.main:app", True), ("uvicorn main:app", False)])
+def test_a_folder_of_examples_is_read_only_if_the_command_starts_it(command, is_read, tmp_path):
+    files = {"requirements.txt": "fastapi", "example/main.py": "import fastapi\nos.getenv('SECRET_KEY')"}
+    assert bool(needs(tmp_path, {"files": files, "given": {"command": command}}).generated) == is_read
 
 
 @pytest.mark.parametrize("created", ["Flask(__name__)", "FastAPI()", "Bottle()", "Litestar([])"])
