@@ -33,7 +33,8 @@ def run(
     databases, notes = stores.needed(subjects, screen, registry, pulls=pulls)
     every = [*databases.values(), *(stores.with_passwords(each, databases) for each in subjects)]
     known = {each.app.id for each in every}
-    with screen.progress("Trying it in a closed network...") as show, sandbox.opened(screen.warn) as place:
+    title = "Trying it..." if any(each.is_online for each in subjects) else "Trying it in a closed network..."
+    with screen.progress(title) as show, sandbox.opened(screen.warn) as place:
         watch = _Watch(tuple(domains), show)
         for wave in waves(every):
             parts = [process for subject in wave for process in _processes(place, subject, known)]

@@ -15,7 +15,7 @@ HELP = "Create utopia.yaml: try the application, and detect its settings"
 _NEWER: dict[str, Any] = {  # options that callers of an earlier release do not pass
     **dict.fromkeys(("team", "project"), ""),
     **dict.fromkeys(("compose", "profile", "database"), ()),
-    **dict.fromkeys(("no_compose", "no_pull", "keep_names", "no_trial", "online"), False),
+    **dict.fromkeys(("no_compose", "no_pull", "keep_names", "no_trial", "offline"), False),
 }
 
 
@@ -65,9 +65,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     trial = parser.add_mutually_exclusive_group()
     trial.add_argument("--no-trial", action="store_true", help="start nothing, and write only what the files show")
-    trial.add_argument(
-        "--online", action="store_true", help="let the main process reach outside addresses in the trial"
-    )
+    trial.add_argument("--offline", action="store_true", help="let no process of the trial reach outside addresses")
 
 
 def _variable(text: str) -> tuple[str, str] | Path:
@@ -96,9 +94,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             "--from starts no container, so it needs no .env file", "afterwards: utopia config import FILE"
         )
     path = Path(args.file)
-    for_one = "--database" if args.database else "--online" if args.online else ""
-    if args.source and for_one:
-        raise UsageError(f"--from starts no container, so it cannot use {for_one}", "leave out one of them")
+    if args.source and args.database:
+        raise UsageError("--from starts no container, so it cannot use --database", "leave out one of them")
     if path.exists() and not ending.is_replaceable(path):
         raise UsageError(f"{path} exists already", "utopia deploy", f"or delete {path} first")
     folder = path.absolute().parent
@@ -106,8 +103,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         raise UsageError(f"there is no folder {folder}", "create it, or choose another file: -f FILE")
     saved = _context.environment(args)
     if project := _compose.project(args, screen, folder):
-        if for_one:
-            what = f"{for_one} is for a single application, and this folder has a Compose file"
+        if args.database:
+            what = "--database is for a single application, and this folder has a Compose file"
             raise UsageError(what, "leave out the option, or add --no-compose")
         if not (args.team or args.app or saved.url):
             raise UsageError("`utopia` does not know your team", "utopia login URL", "or: utopia init --team NAME")

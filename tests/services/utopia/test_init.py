@@ -65,13 +65,13 @@ def test_a_server_that_needs_its_database_gets_one_with_the_migration(project):
     assert [each["state"] for each in document["trial"]["processes"]] == ["finished", "listens", "runs"]
 
 
-def test_online_lets_only_the_main_process_out(project):
+def test_only_the_main_process_gets_out_and_offline_stops_that(project):
     with socket.create_server(("0.0.0.0", 0)) as own:
         call = f"nc {container.gateway()} {own.getsockname()[1]} -e true"
         project(BASE, f"web: {call} && {SERVE}\nrelease: {call}\n")
-        status, document, _ = init()
+        status, document, _ = init("--offline")
         assert (status, ["blocks outside" in each["cause"] for each in document["open"]]) == (0, [True, True])
-        status, document, app = init("--online")
+        status, document, app = init()
     assert (status, app.health.path) == (0, "/health")
     assert [each["what"] for each in document["open"]] == ["the release command ended with exit status 1"]
 

@@ -45,6 +45,8 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         screen.warn(text)
     attempt = trying.Attempt(settings=needs.settings)
     if not args.no_trial:
+        if files and not args.offline:
+            screen.remark(f"In the trial, the server can reach what {', '.join(files)} names. --offline prevents that.")
         attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)
     found = conclusions.of(attempt, build.text, is_server=bool(needs.found))
     settings, notes = _original_marathon.fit_container(found.settings) if is_original else (found.settings, [])

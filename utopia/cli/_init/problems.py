@@ -68,7 +68,7 @@ def _diagnosis(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ...
         return _of_database(process, attempt)
     if process.outside:
         cause = f"probably the trial, which blocks outside addresses: {printable(process.outside, 200)}"
-        online = ("if it may reach them from this machine: utopia init --online",) if process.process == MAIN else ()
+        online = ("if it may reach them from this machine, leave out --offline",) if process.process == MAIN else ()
         return cause, (*online, "on the platform, it reaches public addresses and the applications in `uses`")
     return _of_program(process, attempt)
 

@@ -82,6 +82,9 @@ class Trier:
                 if (better := self._with_database(attempt, image)) is None:
                     break
                 attempt = better
+            if attempt.has_stand_ins and not self.args.offline and attempt.main and attempt.main.problem:
+                self.screen.line("It does not work with an empty database. Trying again with the one that you named.")
+                attempt = self._tried(attempt, image, replaces=False)
         return attempt
 
     @contextmanager
@@ -137,9 +140,10 @@ class Trier:
             self.passed
         )
 
-    def _tried(self, attempt: Attempt, image: str) -> Attempt:
+    def _tried(self, attempt: Attempt, image: str, *, replaces: bool = True) -> Attempt:
+        """`replaces`: an empty database takes the place of each one on another host."""
         settings, notes = attempt.settings, []
-        stand_ins = databases.elsewhere(settings["config"], self.passed)
+        stand_ins = databases.elsewhere(settings["config"], self.passed) if replaces else {}
         stand_ins = {name: each for name, each in stand_ins.items() if name not in settings.get("databases", ())}
         for name, each in list(stand_ins.items())[:_MOST_ADDITIONS]:
             settings = each.to({**settings, "config": {k: v for k, v in settings["config"].items() if k != name}})
@@ -151,7 +155,7 @@ class Trier:
             secrets=secrets.needed(app),
             variables=self.passed,
             finds_port=True,
-            is_online=self.args.online,
+            is_online=not self.args.offline,
         )
         attempt = replace(attempt, has_stand_ins=bool(stand_ins))
         try:

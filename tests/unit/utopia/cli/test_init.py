@@ -92,7 +92,9 @@ def test_an_error_in_the_procfile_names_that_file(place, capsys):
     assert (f" {place}Procfile:1 " in shown, "utopia.yaml" in shown) == (True, False)
 
 
-@pytest.mark.parametrize("words", [["--database", "oracle"], ["--database", "a b=redis"], ["--from=a/b", "--online"]])
+@pytest.mark.parametrize(
+    "words", [["--database", "oracle"], ["--database", "a b=redis"], ["--from=a/b", "--database=redis"]]
+)
 def test_a_wrong_option_of_the_trial_starts_nothing(words, engine):
     calls = engine()
     Path("Dockerfile").touch()

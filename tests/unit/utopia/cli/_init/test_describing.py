@@ -223,8 +223,31 @@ def test_a_blocked_program_without_a_sign_of_a_server_gets_no_route(init, monkey
     Path("Dockerfile").unlink()
     Path("package.json").write_text('{"scripts": {"start": "node bot.js"}}')
     script(monkeypatch, replace(ENDED, outside=BLOCKED))
-    app, shown = init()
-    assert (app.port, "a server needs `port`" in shown, "utopia init --online" in shown) == (None, True, True)
+    app, shown = init("--offline")
+    assert (app.port, "a server needs `port`" in shown, "leave out --offline" in shown) == (None, True, True)
+
+
+@pytest.mark.parametrize(
+    ("words", "is_online", "warns"),
+    [([], True, False), (["--config=.env"], True, True), (["--config=.env", "--offline"], False, False)],
+)
+def test_the_main_process_reaches_outside_addresses_by_default(words, is_online, warns, init, monkeypatch):
+    Path(".env").write_text("API=https://api.example.com")
+    tried = script(monkeypatch, WEB)
+    _, shown = init(*words)
+    assert (tried[0].is_online, "the server can reach what .env names" in shown) == (is_online, warns)
+
+
+def test_a_server_that_needs_the_rows_of_its_outside_database_gets_that(init, monkeypatch):
+    Path(".env").write_text("DATABASE_URL=postgres://db.example.com/shop")
+    tried = script(monkeypatch, ENDED, WEB)
+    app, shown = init("--config=.env")
+    assert [engines(each.app) for each in tried] == [{"DATABASE_URL": "postgres"}, {}]
+    assert (app.health.path, engines(app), "used an empty one" in shown) == (WEB.path, {}, False)
+    Path("utopia.yaml").unlink()
+    tried = script(monkeypatch, ENDED, WEB)
+    init("--config=.env", "--offline", status=Exit.PROBLEM)
+    assert len(tried) == 1
 
 
 def test_a_server_that_could_not_be_requested_is_private_on_an_unusual_port(init, monkeypatch):
