@@ -8,8 +8,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from utopia._frameworks import needs
-from utopia.compose.conversion import images
+from utopia._frameworks import django_files, needs
+from utopia._frameworks.proposal import Proposal
+from utopia.compose.conversion import images, mounts
 from utopia.compose.conversion.draft import CHECK, Draft
 from utopia.compose.reading import values
 from utopia.dockerfiles.project import Project
@@ -55,6 +56,9 @@ def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool) -> None:
             draft.note(CHECK, key, f"added for {' and '.join(found.found) or 'its server'}: {text}")
     for text in found.notes:
         draft.note(CHECK, "build", text)
-    draft.changes += [
-        replace(each, file=each.file and draft.relative(code.folder / each.file)) for each in found.changes
-    ]
+    changes = list(found.changes)
+    is_served = "Django" in found.found and any(mounts.is_served_by(draft, each) for each in fronts)
+    if is_served and (django := needs.code_of(code, images.text(build))):  # it must take over the proxy's uploads
+        django_files._serve(django, proposal := Proposal(given, {}, original=original, only_web=True))
+        changes += proposal.result().changes
+    draft.changes += [replace(each, file=each.file and draft.relative(code.folder / each.file)) for each in changes]

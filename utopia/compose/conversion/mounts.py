@@ -77,7 +77,23 @@ def check_sharing(drafts: Sequence[Draft]) -> None:
             is_shared = left.source and right.source and _overlap(_place(left), _place(right))
             if is_shared and not (left.read_only and right.read_only):
                 for draft, mount, partner in ((one, left, other), (other, right, one)):
-                    draft.note(REFUSED, _key(mount), f"{partner.key} has it too, and applications cannot share `data`")
+                    why = f"{partner.key} has it too, and applications cannot share `data`"
+                    draft.note(REFUSED, _key(mount), f"{why}. {_instead_of_sharing(draft, partner)}")
+
+
+def is_served_by(draft: Draft, proxy: Draft) -> bool:
+    """Return whether a web server in front of the service reads one of its folders."""
+    pairs = product(draft.kept, proxy.kept)
+    is_shared = any(left.source and right.source and _overlap(_place(left), _place(right)) for left, right in pairs)
+    return is_shared and proxy.image.is_proxy and draft in proxy.named
+
+
+def _instead_of_sharing(draft: Draft, partner: Draft) -> str:
+    if is_served_by(draft, partner):
+        return f"Let {draft.key} serve these files. Keep the volume here for uploads, and remove it for static files"
+    if is_served_by(partner, draft):
+        return f"Remove the volume here, and the rule that serves this folder, so that {partner.key} gets the requests"
+    return "Keep the volume in one of them. If both need the files, start both programs in one service"
 
 
 def _place(mount: Mount) -> str:

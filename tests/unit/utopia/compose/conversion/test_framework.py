@@ -48,3 +48,15 @@ def test_what_the_user_wrote_stays(drafts):
     web = drafts(web=WEB | {"environment": environment})["web"]
     assert environment.items() <= web.settings["config"].items()
     assert "environment.DJANGO_ALLOWED_HOSTS" in {note.key for note in web.notes}
+
+
+def test_a_folder_that_the_proxy_serves_gets_a_recipe(convert):
+    urls = {"back/shop/urls.py": "urlpatterns = static(settings.MEDIA_URL, document_root=settings.MEDIA_ROOT)\n"}
+    shared = {"volumes": ["media:/srv/media"]}
+    services = {"web": WEB | shared, "proxy": {"image": "nginx", "ports": ["80:80"], "depends_on": ["web"]} | shared}
+    found = {
+        each.key: each for each in convert({"services": services, "volumes": {"media": {}}, "files": FILES | urls})
+    }
+    assert "Let web serve these files" in str(found["web"].notes)
+    assert "Remove the volume here" in str(found["proxy"].notes)
+    assert [each.file for each in found["web"].changes] == ["back/shop/settings.py", "back/shop/urls.py"]
