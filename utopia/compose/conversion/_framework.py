@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from collections.abc import Sequence
@@ -33,8 +34,20 @@ def convert(drafts: Sequence[Draft], *, original: bool) -> None:
         if "build" in draft.service and not values.is_remote(draft.service["build"]["context"]):
             try:
                 _convert(draft, fronts, original=original)
+                if not any(each.runs_once or "release" in each.settings for each in drafts):
+                    _note_migrations(draft, original=original)
             except UtopiaError as error:
                 draft.note(CHECK, "build", f"what its framework needs is unknown: {error.what}")
+
+
+def _note_migrations(draft: Draft, *, original: bool) -> None:
+    """Name the step that many projects leave to `docker compose exec`. An application is healthy without it."""
+    build, command = draft.service["build"], shlex.join(draft.service.get("command") or ())
+    given = {"name": draft.name, "team": draft.team, "config": draft.settings["config"]}
+    found = needs.of(Project(Path(build["context"]), command), images.text(build), given)
+    if not original and (release := found.settings.get("release")):
+        line = f"release: {json.dumps(release)}"
+        draft.note(CHECK, "release", f"nothing in Compose runs its migrations, so it may lack its tables; add `{line}`")
 
 
 def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool) -> None:

@@ -60,3 +60,16 @@ def test_a_folder_that_the_proxy_serves_gets_a_recipe(convert):
     assert "Let web serve these files" in str(found["web"].notes)
     assert "Remove the volume here" in str(found["proxy"].notes)
     assert [each.file for each in found["web"].changes] == ["back/shop/settings.py", "back/shop/urls.py"]
+
+
+@pytest.mark.parametrize(
+    ("own", "others", "is_named"),
+    [
+        ({}, {}, True),
+        ({"command": "sh -c 'python manage.py migrate && gunicorn shop.wsgi'"}, {}, False),
+        ({}, {"migrate": {"build": "back", "command": "python manage.py migrate"}}, False),
+    ],
+)
+def test_migrations_that_nothing_runs_are_named(own, others, is_named, drafts):
+    web = drafts(web=WEB | own, **others)["web"]
+    assert ('add `release: "python3 manage.py migrate --no-input"`' in str(web.notes)) == is_named
