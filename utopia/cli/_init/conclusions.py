@@ -45,6 +45,12 @@ def of(attempt: Attempt, dockerfile: str, *, is_server: bool) -> Conclusions:
     if found.settings.get("private") and not volumes and not data:
         found.notes.append("the image has no VOLUME; if the application stores files, add `data: FOLDER`")
     _memory(found, attempt)
+    for each in attempt.trial.observed if attempt.trial else ():
+        if main and each is not main and main.port in each.ports:
+            found.notes.append(
+                f"{each.process} listens on port {main.port}, so it may run the server instead of its command. "
+                "If the image's ENTRYPOINT starts the server, give it `entrypoint: []`"
+            )
     if edge and found.settings.get("port") and not found.settings.get("private"):
         found.settings["edge"] = edge
     return found

@@ -254,3 +254,34 @@ def test_a_server_that_could_not_be_requested_is_private_on_an_unusual_port(init
     script(monkeypatch, replace(WEB, port=6333, ports=(6333,), is_http=None, path="", notes=("not fully observed",)))
     app, shown = init()
     assert (app.private, "warning: not fully observed" in shown) == (True, True)
+
+
+@pytest.mark.parametrize(
+    ("line", "end", "expected"),
+    [
+        ('ENTRYPOINT ["./start.sh"]', "exec serve", ()),
+        ('ENTRYPOINT ["/bin/sh", "/app/start.sh"]', "exec serve", ()),
+        ('ENTRYPOINT ["./start.sh"]', 'exec "$@"', None),
+        ('ENTRYPOINT ["tini", "--"]', "exec serve", None),
+        ('CMD ["./start.sh"]', "exec serve", None),
+    ],
+)
+def test_a_worker_bypasses_an_entry_point_that_ignores_its_command(line, end, expected, init, monkeypatch):
+    Path("Dockerfile").write_text(f"FROM a\n{line}\n")
+    Path("start.sh").write_text(f"#!/bin/sh\n{end}\n")
+    Path("Procfile").write_text("web: serve\nmail: send\nrelease: migrate\n")
+    tried = script(monkeypatch, WEB)
+    app, shown = init()
+    for each in (app, tried[0].app):
+        assert (each.entrypoint, each.processes["mail"].entrypoint, each.release.entrypoint) == (
+            None,
+            expected,
+            expected,
+        )
+    assert ("ENTRYPOINT ignores `command`" in shown) == (expected == ())
+
+
+def test_a_worker_that_starts_the_server_again_is_named(init, monkeypatch):
+    Path("Procfile").write_text("web: serve\nmail: send\n")
+    script(monkeypatch, WEB, mail=WEB)
+    assert "mail listens on port 8080, so it may run the server" in init()[1]
