@@ -41,7 +41,9 @@ def add(code: Code, proposal: Proposal) -> None:
     if lines or SWITCH in code.files[settings.file]:
         proposal.config(SWITCH, "1", f"switches on the last lines of {settings.file}")
     if lines:
-        block = ("", "import os", "", f'if os.environ.get("{SWITCH}"):', *(f"    {line}" for line in lines))
+        has_os = re.search(r"(?m)^import (\w+, *)*os\b(?! as)", code.files[settings.file])
+        start = () if has_os else ("", "import os  # noqa: E402")  # some builds run a linter
+        block = (*start, "", f'if os.environ.get("{SWITCH}"):', *(f"    {line}" for line in lines))
         proposal.change(Change(settings.file, "for production. Your machine keeps its settings", block))
     if "GZipMiddleware" not in settings.text("MIDDLEWARE"):
         proposal.edge("compress", "Django does not compress")
@@ -88,11 +90,19 @@ def _hosts(settings: Settings, proposal: Proposal) -> list[str]:
     for name in settings.variables("CSRF_TRUSTED_ORIGINS"):
         if any(each.name == name and each.is_required for each in settings.reads()):
             proposal.config(name, "https://localhost", "Django trusts its own host name without it")
-    if names := [name for name in names if "ALLOWED" in name or "HOSTS" in name]:
+    names = [name for name in names if "ALLOWED" in name or "HOSTS" in name]
+    if names and proposal.is_given(names[0]) and _is_only_local(proposal.settings.get("config", {}).get(names[0], "")):
+        names = []
+    elif names:
         proposal.config(names[0], '["*"]' if re.search("json|literal_eval", text) else "*", _ANY_HOST, over_image=True)
     is_open = names or re.search(r"[\[(,] ?'\*'", text)
     is_certain = is_open and not settings.conditions("ALLOWED_HOSTS")
     return [] if is_certain else [f'ALLOWED_HOSTS = ["*"]  # {_ANY_HOST.replace("`", "")}']
+
+
+def _is_only_local(hosts: str) -> bool:
+    """Return whether a list has no host name that a route could have. A secret list is unknown, and is treated so."""
+    return not re.search(r"\*|\.[A-Za-z]", hosts)
 
 
 def _migrate(code: Code, proposal: Proposal, manage: str) -> None:

@@ -6,7 +6,7 @@ import posixpath
 import re
 import shlex
 
-from utopia._frameworks import edits
+from utopia._frameworks import edits, entry_point
 from utopia._frameworks.code import Code
 from utopia._frameworks.proposal import Proposal
 from utopia.dockerfiles.project import search
@@ -34,10 +34,7 @@ def release(code: Code, proposal: Proposal, command: str) -> None:
         return
     runner = search(r"\b((?:uv|poetry|pipenv|pdm) run) ", code.start)
     command = re.sub(r"^((?:cd \S+ && )?(?:\w+=\S+ )*)", rf"\1{runner} ", command, count=1) if runner else command
-    passes_on = re.search(
-        r"\$\{?@|^\S*(tini|dumb-init)( --)?$", code.start if "@" in code.start else code.image.entrypoint
-    )
-    proposal.release(command, "migrations", without_entrypoint=bool(code.image.entrypoint and not passes_on))
+    proposal.release(command, "migrations", without_entrypoint=not entry_point.passes_on(code))
 
 
 def add(code: Code, proposal: Proposal) -> None:

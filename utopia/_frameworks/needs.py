@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from utopia._frameworks import (
     django,
+    entry_point,
     express,
     fastapi,
     flask,
@@ -60,9 +61,12 @@ def of(
 
     `original` and `only_web` leave some out, as `Proposal` describes.
     """
-    if not (code := code_of(project, dockerfile)):
-        return Needs(settings=given)
+    code = code_of(project, dockerfile) or Code(project, "", dockerfile)
     proposal = Proposal(given, code.image.variables, original=original, only_web=only_web)
+    if not only_web:  # the commands of a Compose file are meant for the entry point
+        entry_point.add(code, proposal)
+    if not code.language:
+        return proposal.result()
     found = [each for each in _FRAMEWORKS if each.language == code.language and _is_used(code, each)]
     found = found[:1] if code.language == "Python" else found
     proposal.found += [each.name for each in found]

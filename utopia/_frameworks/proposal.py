@@ -73,6 +73,20 @@ class Proposal:
             self.settings["release"] = {"command": command, "entrypoint": []} if without_entrypoint else command
             self._facts.append(("release", f"{command} ({why})"))
 
+    def skip_entrypoint(self) -> None:
+        """Run the given release command and workers without the image's ENTRYPOINT."""
+
+        def alone(key: str, name: str, command: object) -> object:
+            if not (command and isinstance(command, str)):
+                return command
+            self._facts.append((key, f"{name} runs without the image's ENTRYPOINT, which may ignore a command"))
+            return {"command": command, "entrypoint": []}
+
+        if command := self.settings.get("release"):
+            self.settings["release"] = alone("release", "it", command)
+        if workers := self.settings.get("processes"):
+            self.settings["processes"] = {name: alone("processes", name, each) for name, each in workers.items()}
+
     def data(self, folder: str, what: str) -> bool:
         """Keep a folder. Return whether that is possible, and warn if it is not."""
         written = self.settings.get("data") or []

@@ -105,6 +105,40 @@ def test_a_compose_service_gets_only_what_the_web_needs(name, tmp_path):
     assert not re.search("SECRET|DATABASE|/data", str(found.changes))
 
 
+@pytest.mark.parametrize("language", ["requirements.txt", "Gemfile"])
+@pytest.mark.parametrize(
+    ("entrypoint", "script", "skips"),
+    [
+        ('["./start.sh"]', "exec server", True),
+        ('["server", "--port=80"]', "", True),
+        ('["./start.sh"]', 'prepare\nexec "$@"', False),
+        ('["/usr/bin/tini", "--"]', "", False),
+        ('["uv", "run"]', "", False),
+        ("[]", "", False),
+    ],
+)
+def test_workers_skip_an_entry_point_that_ignores_them(language, entrypoint, script, skips, tmp_path):
+    files = {"Dockerfile": f"FROM base\nENTRYPOINT {entrypoint}", "start.sh": script, language: ""}
+    given = {"command": "serve", "release": "migrate", "processes": {"mail": "send"}}
+    found = needs(tmp_path, {"files": files, "given": given})
+    definition.read(definition.file_text(found.settings), "utopia.yaml", "")
+    expected = [{"command": each, "entrypoint": []} if skips else each for each in ("migrate", "send")]
+    assert [found.settings["release"], found.settings["processes"]["mail"]] == expected
+    assert ("`command` may have no effect" in str(found.notes)) == (script == "exec server")
+
+
+@pytest.mark.parametrize(
+    ("hosts", "is_opened"), [("localhost 127.0.0.1 [::1] web", True), ("shop.example.com", False), ("*", False)]
+)
+def test_host_names_of_a_laptop_do_not_close_django(hosts, is_opened, tmp_path):
+    files = dict(PROJECTS["Django as it is created"]["files"])
+    files["shop/settings.py"] = "import os\nALLOWED_HOSTS = os.environ['ALLOWED_HOSTS'].split()"
+    found = needs(tmp_path, {"files": files, "given": {"config": {"ALLOWED_HOSTS": hosts}}})
+    assert ('ALLOWED_HOSTS = ["*"]' in str(found.changes)) == is_opened
+    assert found.settings["config"]["ALLOWED_HOSTS"] == hosts
+    assert "import os" not in str(found.changes)
+
+
 def test_damaged_code_gives_valid_settings(tmp_path):
     chance = random.Random(64)
     for number, project in enumerate(PROJECTS.values()):
