@@ -140,7 +140,12 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         )
     screen.json(document)
     option = " --local-secrets" if any(each.secrets for each in drafts) else ""
-    screen.lines(layout.steps("next: ", [*["paste the lines above"] * bool(changes), f"utopia deploy --all{option}"]))
+    steps = ["paste the lines above"] if changes else []
+    if tried and (unsettled := [*findings.open_problems(drafts, tried), *tried.skipped]):
+        steps.append(
+            f"settle what the trial reports for {names.some(unsettled)}; a deployment may fail in the same way"
+        )
+    screen.lines(layout.steps("next: ", [*steps, f"utopia deploy --all{option}"]))
     return Exit.OK
 
 

@@ -8,6 +8,7 @@ import pytest
 from utopia.cli import main
 from utopia.cli._init import describing
 from utopia.cli._init.outcome import Outcome
+from utopia.compose._trying import starting
 from utopia.errors import Exit
 from utopia.machine import secrets
 
@@ -51,6 +52,12 @@ def test_without_an_engine_the_files_are_still_written(capsys, monkeypatch):
     assert "cannot try the services" in errors
     assert "Nothing was tried" in out
     assert Path("web.utopia.yaml").is_file()
+
+
+def test_a_failed_build_comes_before_the_deployment(capsys, monkeypatch):
+    monkeypatch.setattr(starting, "run", lambda *_, **__: starting.Result(skipped={"web": ("it cannot be built",)}))
+    assert main(INIT[:-1]) == Exit.OK
+    assert "next: settle what the trial reports for web" in capsys.readouterr().out
 
 
 def test_a_refused_service_fails_and_is_not_deployable(capsys):
