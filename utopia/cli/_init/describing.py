@@ -11,7 +11,7 @@ from typing import Any
 from utopia import definition, variables, yaml_file
 from utopia._frameworks.result import Needs
 from utopia.cli import _context, _original_marathon, _source, _variables
-from utopia.cli._init import conclusions, databases, entry_point, identity, problems, trying
+from utopia.cli._init import conclusions, databases, identity, problems, trying
 from utopia.cli._init.outcome import Outcome
 from utopia.console.environments import Environment
 from utopia.definition import Application, DefinitionError, procfile
@@ -41,7 +41,6 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     app = _checked(args, needs.settings)
     _source.keep_secrets(app.id, needs)
     build = recipe.of(folder, app.build or definition.Build())
-    needs = entry_point.bypassed(needs, build)
     for text in build.warnings():
         screen.warn(text)
     attempt = trying.Attempt(settings=needs.settings)

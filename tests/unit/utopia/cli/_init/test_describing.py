@@ -278,7 +278,7 @@ def test_a_worker_bypasses_an_entry_point_that_ignores_its_command(line, end, ex
             expected,
             expected,
         )
-    assert ("ENTRYPOINT ignores `command`" in shown) == (expected == ())
+    assert ("`command` may have no effect" in shown) == (expected == ())
 
 
 def test_a_worker_that_starts_the_server_again_is_named(init, monkeypatch):
