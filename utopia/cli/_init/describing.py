@@ -17,6 +17,7 @@ from utopia.console.environments import Environment
 from utopia.definition import Application, DefinitionError, procfile
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.machine import recipe
+from utopia.rules.of_safety import looks_secret
 from utopia.screen import layout
 from utopia.screen.output import Screen
 
@@ -56,13 +57,17 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     for note in (*attempt.notes, *found.notes, *notes):
         screen.warn(note)
     own = replace(needs, settings=settings).variables - dict(args.config).keys()
+    own |= frozenset(settings["config"])
     return Outcome(
         text=definition.file_text(settings),
         needs=needs,
         trial=attempt.trial,
         open=problems.of(attempt),
-        shadowed={
-            file: [name for name in each if name in own or name in settings["config"]] for file, each in files.items()
+        shadowed={file: [name for name in each if name in own] for file, each in files.items()},
+        secret={
+            file: [name for name, value in each.items() if name not in own and looks_secret(name, value)]
+            for file, each in files.items()
+            if not is_original  # it has no secrets
         },
     )
 

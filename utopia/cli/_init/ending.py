@@ -82,8 +82,10 @@ def _steps(saved: Environment, outcome: Outcome) -> list[str]:
     given = [shlex.quote(each) for each in outcome.shadowed]
     if not any(outcome.shadowed.values()):  # `run` refuses a variable with two sources
         steps[" --config ".join(["utopia run", *given[-1:]])] = "run it on this machine, as on the platform"
-    for file, names in zip(given, outcome.shadowed.values(), strict=True):
-        option = f" --except {' '.join(names)}" if names else ""
+    for file, (name, own) in zip(given, outcome.shadowed.items(), strict=True):
+        if secret := outcome.secret.get(name, []):  # `config import` would refuse them
+            steps[f"utopia secret import {file} --only {' '.join(secret)}"] = "and list them under `secrets`"
+        option = f" --except {' '.join([*own, *secret])}" if own or secret else ""
         steps[f"utopia config import {file}{option}"] = "give its variables to the platform"
     target = f" to {saved.name}" if saved.name else ""
     if generated := outcome.needs.generated:

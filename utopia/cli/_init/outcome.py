@@ -23,10 +23,14 @@ class Open(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Outcome:
-    """`text`: that of the file. `shadowed`: for each .env file, its variables to which the file gives a value."""
+    """`text`: that of the file. `shadowed`: for each .env file, its variables to which the file gives a value.
+
+    `secret`: for each .env file, its other variables that look like secrets.
+    """
 
     text: str
     needs: Needs = field(default_factory=Needs)
     trial: Trial | None = None
     open: Sequence[Open] = ()
     shadowed: dict[str, list[str]] = field(default_factory=dict)
+    secret: dict[str, list[str]] = field(default_factory=dict)

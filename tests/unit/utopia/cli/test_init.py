@@ -71,6 +71,8 @@ def test_a_file_only_starts_the_container_and_a_written_secret_causes_a_warning(
     shown, text = "".join(capsys.readouterr()), Path("utopia.yaml").read_text()
     assert (tried[0].variables, "SECRET_KEY" in text, "hunter2" in shown) == ({"SECRET_KEY": "hunter2"}, False, False)
     assert ("API_TOKEN looks like a secret" in shown, "utopia config import .env" in shown) == (True, True)
+    assert "utopia secret import .env --only SECRET_KEY " in shown
+    assert "utopia config import .env --except SECRET_KEY " in shown
 
 
 def test_each_volume_is_kept_or_named(engine, monkeypatch, capsys):
