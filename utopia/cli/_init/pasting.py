@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 from collections.abc import Sequence
@@ -46,7 +47,13 @@ def _is_ignored(build: Recipe, folder: Path) -> bool:
 
 
 def pasted(content: bytes, change: Change) -> bytes:
-    """Return a file's content after the change."""
+    """Return a file's content after the change, in the same encoding."""
+    if (encoding := json.detect_encoding(content)) != "utf-8":  # PowerShell saves `pip freeze` in UTF-16
+        return _with_lines(content.decode(encoding, "replace").encode(), change).decode().encode(encoding)
+    return _with_lines(content, change)
+
+
+def _with_lines(content: bytes, change: Change) -> bytes:
     lines = content.removesuffix(b"\n").split(b"\n") if content else []
     at = change.line - 1 if change.line else len(lines)
     lines[at : at + change.replaces] = [each.encode() for each in change.lines]

@@ -36,3 +36,9 @@ def test_a_command_or_a_way_out_of_the_copy_is_not_followed(file, copy):
 def test_a_large_folder_is_not_copied(copy, monkeypatch):
     monkeypatch.setattr(copies, "MOST_FILES", 2)
     assert not copy(Change("a.py", "", ("x",)))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32"])
+def test_a_file_keeps_its_encoding(encoding):
+    found = pasting.pasted("django\r\n".encode(encoding), Change("requirements.txt", "", ("whitenoise",)))
+    assert found == "django\r\nwhitenoise\n".encode(encoding)
