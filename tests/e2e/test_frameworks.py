@@ -117,7 +117,8 @@ def test_a_browser_gets_each_release_of_a_new_vite_project(local, tmp_path, page
     (folder / ".env").write_text("VITE_API=/api\n")
     with initialized(local, folder) as app:
         app.utopia("deploy")
-        assert page.goto(f"{address}/any/route").headers["cache-control"] == "no-cache"
+        caching = page.goto(f"{address}/any/route").headers["cache-control"].split()
+        assert caching == ["no-cache", "private"]  # the edge adds the second with its sticky cookie
         page.click("#counter")
         assert (page.title(), page.inner_text("#counter")) == ("first /api", "count is 1")
         script = page.get_attribute("script[type=module]", "src")

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import codecs
 import re
 import shlex
 
+from utopia import reading_files
 from utopia._frameworks.code import Code, Line
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Change
@@ -27,13 +29,17 @@ def lookup(code: Code, proposal: Proposal, file: str, name: str, default: str = 
     if default and int(search(r"^go 1\.([0-9]{1,4})", code.project.text("go.mod")) or 0) >= _FIRST_WITH_OR:
         _imported(code, proposal, file, "cmp")
         return f'cmp.Or(os.Getenv("{name}"), {default})'
+    if default:
+        return (
+            f'func() string {{ if given := os.Getenv("{name}"); given != "" {{ return given }}; return {default} }}()'
+        )
     return f'os.Getenv("{name}")'
 
 
 def replace(proposal: Proposal, line: Line, span: tuple[int, int], text: str, why: str) -> None:
     """Ask for the line with this text in the place of the span."""
     new = f"{line.text[: span[0]]}{text}{line.text[span[1] :]}"
-    if new != (bare := re.sub(r"^([ \t]*)const (\w+(?: string)? *= *(?:os\.Getenv|cmp\.Or)\()", r"\1var \2", new)):
+    if new != (bare := re.sub(r"^([ \t]*)const (\w+(?: string)? *= *(?:os\.Getenv|cmp\.Or|func)\()", r"\1var \2", new)):
         new = bare  # Go's constants cannot call a function
     proposal.change(Change(line.file, why, (new,), line.number, replaces=True))
 
@@ -49,6 +55,8 @@ def install(code: Code, proposal: Proposal, requirement: str, why: str) -> None:
     named = re.findall(r"(?:-r|--requirement)[ =]+(?:\S*/)?([\w.-]+)", code.dockerfile)
     files = [file for name in (*named, "requirements.txt") for file in code.project.below(name, 2)]
     if files and (named or tool == "pip"):
+        if reading_files.start(code.project.folder / files[0], 2)[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE):
+            why += ". The file is in UTF-16, so use an editor"
         proposal.change(Change(files[0], why, (requirement,)))
     elif tool == "pip":
         proposal.note(f"add {requirement} to your dependencies, {why}")

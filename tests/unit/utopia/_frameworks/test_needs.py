@@ -139,6 +139,22 @@ def test_host_names_of_a_laptop_do_not_close_django(hosts, is_opened, tmp_path):
     assert "import os" not in str(found.changes)
 
 
+@pytest.mark.parametrize("version", ["1.16", "1.22"])
+def test_go_keeps_its_database_on_the_developers_machine(version, tmp_path):
+    main = 'package main\nimport "os"\nconst file = "shop.sqlite"\nfunc main() {}'
+    found = needs(tmp_path, {"files": {"go.mod": f"module shop\ngo {version}", "main.go": main}})
+    (line,) = next(each.lines for each in found.changes if each.replaces)
+    assert re.fullmatch(r'var file = .*Getenv\("SQLITE_DATABASE"\).*"shop.sqlite".*', line)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+def test_the_advice_names_a_file_that_a_shell_would_damage(encoding, tmp_path):
+    source_folders.write(tmp_path, PROJECTS["Django as it is created"]["files"])
+    (tmp_path / "requirements.txt").write_text("Django", encoding=encoding)
+    heading = next(each.heading for each in needs(tmp_path, {}).changes if each.file == "requirements.txt")
+    assert ("UTF-16" in heading) == (encoding == "utf-16")
+
+
 def test_damaged_code_gives_valid_settings(tmp_path):
     chance = random.Random(64)
     for number, project in enumerate(PROJECTS.values()):
