@@ -36,6 +36,9 @@ def add(code: Code, proposal: Proposal) -> bool:
         return True
     lines = [(line, span) for line in code.lines(r"(?i)sqlite|\.db|database") if (span := _literal(line))]
     files = list(dict.fromkeys(_file(line.text[slice(*span)]) for line, span in lines))
+    if len(lines) == 1 and (name := _replacing(code, *lines[0])):
+        _by_variable(code, proposal, name, is_url=False)
+        return True
     for line, span in lines:
         number = files.index(_file(line.text[slice(*span)]))
         _by_literal(code, proposal, line, span, f"{_VARIABLE}_{number + 1}" if number else _VARIABLE)
@@ -88,6 +91,21 @@ def _literal(line: Line) -> tuple[int, int] | None:
             around = (each for each in re.finditer(_JOINED, line.text) if each.start() < found.start() < each.end())
             return (found if line.file.endswith(".py") else next(around, found)).span()
     return None
+
+
+def _replacing(code: Code, line: Line, span: tuple[int, int]) -> str:
+    """Return a variable such as SHOP_DB, if the code puts its value in the place of this plain path."""
+    holder = re.search(r"(\w+) *:?= *$", line.text[: span[0]])
+    if not holder or not re.fullmatch(r"""["'][\w./-]+["'];?\s*""", line.text[span[0] :]):
+        return ""
+    texts = code.files[line.file].split("\n")
+    for each in code.reads:
+        if each.file == line.file and servers.in_production([each.name]) and each.name.endswith(("_DB", "_DATABASE")):
+            near = "\n".join(texts[each.line - 1 : each.line + 1])
+            value = re.search(r"(\w+)(?:, \w+)? *:?= *os\.", near)
+            if value and re.search(rf"(?m)\b{holder[1]} = {value[1]};?\s*$", near):
+                return each.name
+    return ""
 
 
 def _by_literal(code: Code, proposal: Proposal, line: Line, span: tuple[int, int], name: str) -> None:

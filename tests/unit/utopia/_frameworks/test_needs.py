@@ -155,6 +155,14 @@ def test_the_advice_names_a_file_that_a_shell_would_damage(encoding, tmp_path):
     assert ("UTF-16" in heading) == (encoding == "utf-16")
 
 
+@pytest.mark.parametrize(("target", "variable"), [("file", "SHOP_DB"), ("other", "SQLITE_DATABASE")])
+def test_a_variable_that_replaces_the_path_of_sqlite_is_used(target, variable, tmp_path):
+    main = 'package main\nfunc main() {\nfile := "shop.sqlite"\nif given, ok := os.LookupEnv("SHOP_DB"); ok {\n'
+    found = needs(tmp_path, {"files": {"go.mod": "module shop", "main.go": f"{main}{target} = given\n}}\n}}"}})
+    assert (found.settings["config"], found.settings["data"]) == ({variable: "/data/app.db"}, "/data")
+    assert bool(found.changes) == (target == "other")
+
+
 def test_damaged_code_gives_valid_settings(tmp_path):
     chance = random.Random(64)
     for number, project in enumerate(PROJECTS.values()):
