@@ -84,6 +84,8 @@ def of(
         migrations.add(code, proposal)
     if is_own_server:
         _any_server(code, proposal)
+    elif not code.is_site:
+        secret_keys.name_defaults(code, proposal)
     return proposal.result()
 
 

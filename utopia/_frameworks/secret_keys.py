@@ -35,6 +35,16 @@ def add(code: Code, proposal: Proposal) -> None:
             proposal.secret(each.name)
 
 
+def name_defaults(code: Code, proposal: Proposal) -> None:
+    """Name the keys that would keep the value in the code. For Compose, no key is generated."""
+    for each in code.reads:
+        if each.default and is_own(code, each.name) and not proposal.has(each.name):
+            proposal.note(
+                f"{each.name} keeps its default of {each.file}:{each.line}, so its readers can forge logins; "
+                f"add it to `secrets`, and run `openssl rand -hex 32 | utopia secret set {each.name}`"
+            )
+
+
 def replace_literals(code: Code, proposal: Proposal) -> None:
     """Ask for a variable in the place of a key that is in the code, or that each process draws for itself."""
     has_sessions = code.uses("express-session", "cookie-session", "@fastify/session")

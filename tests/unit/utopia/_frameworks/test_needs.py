@@ -163,6 +163,14 @@ def test_a_variable_that_replaces_the_path_of_sqlite_is_used(target, variable, t
     assert bool(found.changes) == (target == "other")
 
 
+@pytest.mark.parametrize("secrets", [[], ["SECRET_KEY"]])
+def test_a_compose_service_is_warned_of_the_key_in_its_code(secrets, tmp_path):
+    source_folders.write(tmp_path, {"app.py": "import flask\nKEY = os.environ.get('SECRET_KEY', 'hunter2')"})
+    found = frameworks.of(Project(tmp_path), "FROM python", APP | {"secrets": secrets}, only_web=True)
+    assert ("SECRET_KEY keeps its default of app.py:2" in str(found.notes)) == (not secrets)
+    assert "hunter2" not in str(found)
+
+
 def test_damaged_code_gives_valid_settings(tmp_path):
     chance = random.Random(64)
     for number, project in enumerate(PROJECTS.values()):
