@@ -72,7 +72,7 @@ def test_rejected_requests_a_missing_style_sheet_a_login_and_a_worker(project):
     shown = project.write(config={"ALLOWED": HOST}).utopia("deploy")
     assert f"But https://{HOST}:10443/ needs /static/site.css, which returns 404." in shown
     assert (request(), request("POST", "/login", Origin=f"https://{HOST}")) == (200, 403)
-    explains(project, "It rejects forms", "Origin checking failed", "/static/site.css", status=Exit.OK)
+    explains(project, "It rejects forms", f"403 POST {HOST}/login", "/static/site.css", status=Exit.OK)
 
     project.write(processes={"mail": {"command": ["python3", "-c", WORKER], "memory": 48}}).utopia("deploy")
     explains(project, "Process mail: It runs, but", "cannot reach its queue or database", status=Exit.PROBLEM)
