@@ -34,21 +34,18 @@ def convert(drafts: Sequence[Draft], *, original: bool) -> None:
         if "build" in draft.service and not values.is_remote(draft.service["build"]["context"]):
             try:
                 _convert(draft, fronts, original=original)
-                has_release = any(each.runs_once or "release" in each.settings for each in drafts)
-                _note_gaps(draft, has_release=has_release, original=original)
+                if not any(each.runs_once or "release" in each.settings for each in drafts):
+                    _note_migrations(draft, original=original)
             except UtopiaError as error:
                 draft.note(CHECK, "build", f"what its framework needs is unknown: {error.what}")
 
 
-def _note_gaps(draft: Draft, *, has_release: bool, original: bool) -> None:
-    """Name the migrations and secret keys that Compose lacks. An application is healthy without them."""
+def _note_migrations(draft: Draft, *, original: bool) -> None:
+    """Name the step that many projects leave to `docker compose exec`. An application is healthy without it."""
     build, command = draft.service["build"], shlex.join(draft.service.get("command") or ())
-    given = {"name": draft.name, "team": draft.team, "config": draft.settings["config"], "secrets": list(draft.secrets)}
+    given = {"name": draft.name, "team": draft.team, "config": draft.settings["config"]}
     found = needs.of(Project(Path(build["context"]), command), images.text(build), given)
-    for name in (each for each in found.generated if each not in str(found.changes)):  # the code reads it already
-        step = "set a random value" if original else f"list it under `secrets`: utopia secret set {name} -a {draft.id}"
-        draft.note(CHECK, name, f"Compose does not set this key, so anyone who reads the code may know it; {step}")
-    if not (original or has_release) and (release := found.settings.get("release")):
+    if not original and (release := found.settings.get("release")):
         line = f"release: {json.dumps(release)}"
         draft.note(CHECK, "release", f"nothing in Compose runs its migrations, so it may lack its tables; add `{line}`")
 

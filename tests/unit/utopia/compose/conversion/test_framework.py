@@ -73,10 +73,3 @@ def test_a_folder_that_the_proxy_serves_gets_a_recipe(convert):
 def test_migrations_that_nothing_runs_are_named(own, others, is_named, drafts):
     web = drafts(web=WEB | own, **others)["web"]
     assert ('add `release: "python3 manage.py migrate --no-input"`' in str(web.notes)) == is_named
-
-
-@pytest.mark.parametrize("environment", [{}, {"SECRET_KEY": "hunter2"}])
-def test_a_secret_key_that_compose_does_not_set_is_named(environment, convert):
-    code = {"back/shop/settings.py": "import os\nSECRET_KEY = os.environ.get('SECRET_KEY', 'known')\n"}
-    (web,) = convert({"services": {"web": WEB | {"environment": environment}}, "files": FILES | code})
-    assert ("utopia secret set SECRET_KEY -a shop/web" in str(web.notes)) == (not environment)
