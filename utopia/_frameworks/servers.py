@@ -81,7 +81,10 @@ def add_sql(code: Code, proposal: Proposal) -> bool:
     if not urls and "host" not in variables.values():
         if code.first(r"(?i)sqlite"):
             return False
-        proposal.note(f"found a driver of {engine}, but no variable for its address; let the code read DATABASE_URL")
+        proposal.note(
+            f"found a driver of {engine}, but no variable for its address, so your data may NOT be in that database; "
+            "let the code read DATABASE_URL. If it stores files instead, delete `databases`, and add `data: FOLDER`"
+        )
     elif missing := [each for each in ("user", "password", "name") if not urls and each not in variables.values()]:
         proposal.note(f"no variable was found for the {' and '.join(missing)} of the database; add it in `variables`")
     _add(code, proposal, engine, urls, variables)
@@ -132,7 +135,8 @@ def _add(code: Code, proposal: Proposal, engine: str, urls: list[str], variables
             proposal.config(name, "disable", "the platform's PostgreSQL has no TLS")
     for name in urls or ["DATABASE_URL"]:
         options = {"scheme": _scheme(code, engine, name) if urls else "", "name": host if urls[1:] else ""}
-        proposal.database(name, engine, "the code calls it", variables=variables, **options)
+        why = "the code calls it" if urls or "host" in variables.values() else "a guess from its driver"
+        proposal.database(name, engine, why, variables=variables, **options)
 
 
 def _scheme(code: Code, engine: str, name: str) -> str:

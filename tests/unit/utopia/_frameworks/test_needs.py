@@ -171,6 +171,13 @@ def test_a_compose_service_is_warned_of_the_key_in_its_code(secrets, tmp_path):
     assert "hunter2" not in str(found)
 
 
+def test_a_driver_alone_does_not_show_where_the_data_is(tmp_path):
+    files = {"go.mod": "module shop\nrequire github.com/lib/pq v1.0.0", "main.go": "package main\nfunc main() {}"}
+    found = needs(tmp_path, {"files": files})
+    assert "a guess" in dict(found.facts)["databases"]
+    assert "may NOT be in that database" in found.notes[0]
+
+
 def test_damaged_code_gives_valid_settings(tmp_path):
     chance = random.Random(64)
     for number, project in enumerate(PROJECTS.values()):
