@@ -285,3 +285,18 @@ def test_a_worker_that_starts_the_server_again_is_named(init, monkeypatch):
     Path("Procfile").write_text("web: serve\nmail: send\n")
     script(monkeypatch, WEB, mail=WEB)
     assert "mail listens on port 8080, so it may run the server" in init()[1]
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "warns"),
+    [
+        ("requirements.txt", "tinydb==4.8.0\n", True),
+        ("package.json", '{"dependencies": {"lowdb": "7"}}', True),
+        ("package.json", "{", False),
+        ("requirements.txt", "requests\n", False),
+    ],
+)
+def test_a_database_in_files_that_the_trial_does_not_see_is_named(file, text, warns, init, monkeypatch):
+    Path(file).write_text(text)
+    script(monkeypatch, WEB)
+    assert ("stores its database in files" in init()[1]) == warns
