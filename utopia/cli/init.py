@@ -63,9 +63,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="[VARIABLE=]ENGINE",
         help="add postgres, mariadb or redis to `databases`. Can be repeated",
     )
-    trial = parser.add_mutually_exclusive_group()
-    trial.add_argument("--no-trial", action="store_true", help="start nothing, and write only what the files show")
-    trial.add_argument("--offline", action="store_true", help="let no process of the trial reach outside addresses")
+    parser.add_argument("--no-trial", action="store_true", help="start nothing, and write only what the files show")
+    parser.add_argument("--offline", action="store_true", help="let no process of the trial reach outside addresses")
 
 
 def _variable(text: str) -> tuple[str, str] | Path:

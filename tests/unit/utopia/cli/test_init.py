@@ -101,3 +101,9 @@ def test_a_wrong_option_of_the_trial_starts_nothing(words, engine):
     calls = engine()
     Path("Dockerfile").touch()
     assert (cli.main(["init", "-a", "shop/cart", *words]), calls.exists()) == (2, False)
+
+
+def test_offline_is_accepted_without_a_trial(engine):
+    engine()
+    Path("Dockerfile").touch()
+    assert cli.main(["init", "-a", "shop/cart", "--offline", "--no-trial"]) == 0
