@@ -1,6 +1,7 @@
 """`deploy` and `why` see a Django project that is healthy but does not work."""
 
 import http.client
+import json
 import shutil
 
 import pytest
@@ -56,9 +57,14 @@ def project(local, tmp_path):
 
 
 def explains(project, *texts, status):
-    """Wait until the lines have reached the log index."""
-    eventually(lambda: all(map(project.utopia("why", status=None).__contains__, texts)), 60, f"why lacks {texts}")
-    project.utopia("why", status=status)
+    """Wait until the lines have reached the log index. One answer decides: the next console may be a second behind."""
+
+    def answer():
+        shown = project.utopia("why --json", status=None)
+        return shown if all(text in shown for text in texts) else None
+
+    found = json.loads(eventually(answer, 60, f"why lacks {texts}"))
+    assert bool(found["problems"]) == (status == Exit.PROBLEM)
 
 
 def test_rejected_requests_a_missing_style_sheet_a_login_and_a_worker(project):
