@@ -12,6 +12,8 @@ import yaml
 from harness.waiting import eventually
 from labs.lab import say
 
+from utopia.errors import Exit
+
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly, pytest.mark.usefixtures("local")]
 
 UTOPIA = str(Path(sys.executable).with_name("utopia"))
@@ -43,7 +45,7 @@ EDGE = {"sticky": True, "compress": True, "strict_headers": True}
 
 @pytest.fixture
 def utopia(tmp_path):
-    def run(*words, version=None, **settings):
+    def run(*words, version=None, status=0, **settings):
         if version:
             written = SETTINGS | {"config": {"VERSION": version}, "edge": EDGE, "update": {"watch": 0}} | settings
             (tmp_path / "utopia.yaml").write_text(yaml.safe_dump(written))
@@ -51,7 +53,7 @@ def utopia(tmp_path):
             [UTOPIA, *words], cwd=tmp_path, input="", capture_output=True, text=True, timeout=400, check=False
         )
         say(shown := done.stdout + done.stderr)
-        assert done.returncode == 0, shown
+        assert done.returncode == status, shown
         return shown
 
     (tmp_path / "app.py").write_text(SERVER)
@@ -85,7 +87,8 @@ def test_what_a_web_application_expects(local, utopia):
     seen = gzip.decompress(get(edges[0], forged | {"Accept-Encoding": "gzip"})[1])
     assert (b"forged" in seen, b"x-real-ip" in seen) == (False, True)
 
-    utopia("deploy", version="2", update={"watch": 0, "canary": "50%", "promote": "manual", "compare": "5s"})
+    waiting = {"watch": 0, "canary": "50%", "promote": "manual", "compare": "5s"}
+    utopia("deploy", version="2", update=waiting, status=Exit.CONTINUES)
     assert {visit(edges, "version") for _ in range(30)} == {"1", "2"}
     eventually(lambda: "too few" in utopia("status"), 60, "no verdict")
     utopia("promote")
