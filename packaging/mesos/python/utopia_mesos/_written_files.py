@@ -59,10 +59,10 @@ def _of_container(docker_socket: str, container: str, skipped: Collection[str]) 
         source = Path(mount.get("Source") or "/")
         if mount.get("RW") and source.parent.name.startswith(docker_files.STORE):
             places[mount["Destination"]] = source
-    times = (
+    created, started = (
         datetime.fromisoformat(each).timestamp() for each in (inspected["Created"], inspected["State"]["StartedAt"])
     )
-    search = Search(*times, skipped)
+    search = Search(created, started, skipped)
     search.run(places)
     image = _image(docker_socket, inspected) if search.files else {}
     return {"files": search.files, "complete": search.complete, "image": image}
