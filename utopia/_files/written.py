@@ -35,6 +35,7 @@ _DISPOSABLE = re.compile(
 )
 _DATABASE = re.compile(
     r".+\.(sqlite3?|db3?|s3db|duckdb|mdb|rdb|aof|ibd|wt|ldb|sst|bolt|boltdb|nedb|realm|fdb)|pg_version|ibdata1"
+    r"|(.*[-_.])?db\.json"  # of TinyDB and lowdb
 )
 _JOURNAL = re.compile(r"-(wal|journal)$")
 _UPLOADS = re.compile(r"(.*[-_.])?(upload(s|ed)?|media|attachments?|avatars?|photos|documents)([-_.].*)?")

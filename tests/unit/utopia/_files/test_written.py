@@ -18,6 +18,7 @@ def found(*paths, kept=(), image=APP):
     ("expected", "paths"),
     [
         ("database", "/app/db.sqlite3 /app/instance/app.db /app/prisma/dev.db-wal /tmp/test.db /data/dump.rdb"),
+        ("database", "/app/db.json /app/notes_db.json"),
         ("database", "/var/lib/postgresql/data/PG_VERSION /root/.local/share/app/x.duckdb /etc/app/users.db"),
         ("uploads", "/app/media/a.png /app/static/uploads/x.js /tmp/uploads/a /srv/user_uploads/server.log"),
         ("uploads", "/app/uploads /var/www/html/wp-content/uploads/2026/12/a.jpg"),
