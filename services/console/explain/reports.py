@@ -166,12 +166,13 @@ async def _state(console: Console, name: str) -> Json:
     }
 
 
-async def explanation(console: Console, name: str, *, for_team: bool = False) -> Json:
+async def explanation(console: Console, name: str, *, for_team: bool = False, brief: bool = False) -> Json:
     """Return what is wrong with TEAM/NAME, and what to do next. Raise ConsoleError.
 
     With `private_teams`, only an answer `for_team` quotes the logs.
+    `brief`: only the first problem is wanted, so the logs are searched only for a process without one.
     """
-    of_process = partial(_explanation, quotes=for_team or not console.settings.private_teams)
+    of_process = partial(_explanation, quotes=for_team or not console.settings.private_teams, brief=brief)
     found, failed, scalings = await asyncio.gather(
         _with_workers(console, name, of_process), jobs.failed(console, name), autoscaling.read(console, name)
     )
@@ -187,11 +188,13 @@ async def explanation(console: Console, name: str, *, for_team: bool = False) ->
     return certificates.in_explanation(document, await verdicts(console.router, name), time.time())
 
 
-async def _explanation(console: Console, name: str, *, quotes: bool) -> Json:
+async def _explanation(console: Console, name: str, *, quotes: bool, brief: bool) -> Json:
     began = time.monotonic()
     found = await situation.gather(console, name)
     document, bypass = why.explain(found), await _open_calls.risks(console, found.settings)
-    document = await symptoms.in_explanation(console, found, document, quotes=quotes, spent=time.monotonic() - began)
+    if not (brief and document["problems"]):
+        spent = time.monotonic() - began
+        document = await symptoms.in_explanation(console, found, document, quotes=quotes, spent=spent)
     return document | {"risks": [*document["risks"], *(each.document() for each in bypass)]}
 
 

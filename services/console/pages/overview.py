@@ -127,7 +127,9 @@ def _first_choice(person: Person, own: Sequence[str]) -> str:
 async def _reason(console: Console, sections: Sections, name: str) -> Reason | None:
     """Return the first reason that `utopia why` shows, or None if it is unknown."""
     try:
-        why = await sections.get(("why", name), lambda: reports.explanation(console, name), every=APPS_EVERY)
+        why = await sections.get(
+            ("reason", name), lambda: reports.explanation(console, name, brief=True), every=APPS_EVERY
+        )
     except ConsoleError:  # the application is gone since the list was made
         return None
     return Reason(why.data["title"], why.data["problems"][0]["text"]) if why.data and why.data["problems"] else None
