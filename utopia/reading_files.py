@@ -46,13 +46,17 @@ def read(path: Path | str, most: int = MOST_BYTES) -> bytes:
     return _within(start(path, most + 1), most, str(path))
 
 
+def _encoding(data: bytes) -> str:
+    return json.detect_encoding(data)  # JSON and YAML recognize encodings in the same way
+
+
 def decode(data: bytes, errors: str = "strict") -> str:
     """Return the text as editors save it, with "\\n" at the end of each line. Raise NotTextError.
 
     Windows saves text with a byte order mark, or in UTF-16.
     """
     try:
-        decoded = data.decode(json.detect_encoding(data), errors)  # JSON and YAML recognize encodings in the same way
+        decoded = data.decode(_encoding(data), errors)
     except UnicodeDecodeError as error:
         raise NotTextError(data[: error.start].count(b"\n") + 1) from error
     return decoded.replace("\r\n", "\n").replace("\r", "\n")

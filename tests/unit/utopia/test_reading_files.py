@@ -13,10 +13,11 @@ from utopia import cli, reading_files
 ROOT = Path(reading_files.__file__).parents[1]
 ALL = ("bootstrap", "services", "utopia")
 STREAMS = {"_database_streams.py", "_database_import.py"}  # they pass a dump on, in pieces
+FIND_LEAKS = {"under_way.py", "_local_files.py"}  # they only look for the start of a key
 ONLY_IN = [  # what a reader contains, where to search, and the files that may have it
     (r"yaml\.\w*(load|compose|parse|scan)\w*\(", ALL, {"items.py", "pure_yaml.py", "compose_yaml.py"}),
     (r"detect_encoding|utf-8-sig", ALL, {"reading_files.py", "_secret_value.py", "queries.py"}),  # the last: HTTP
-    (r"re\.compile\(r?b?f?\"-----BEGIN(?! PGP)", ALL, {"pem_file.py", "under_way.py"}),  # the second finds leaks
+    (r"re\.compile\(r?b?f?\"-----BEGIN(?! PGP)", ALL, {"pem_file.py", *FIND_LEAKS}),
     (r"import (dotenv|ruamel)|from (dotenv|ruamel)", ALL, set()),
     (r"get_close_matches", ALL, {"suggestions.py"}),
     (r"read_(text|bytes)\(|\.open\(\"r|stdin\.(buffer\.)?read\(", ("utopia/cli", "utopia/definition"), STREAMS),

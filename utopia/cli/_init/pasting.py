@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import os
 import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
+from utopia import reading_files
 from utopia._frameworks.result import Change
 from utopia._trial import copies
 from utopia.machine import build_context
@@ -38,7 +38,7 @@ def copy(build: Recipe, changes: Sequence[Change], target: Path) -> bool:
         if file.resolve() != target.resolve() / change.file or not file.resolve().is_relative_to(target.resolve()):
             return False  # a link may lead to the developer's own file
         file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_bytes(pasted(file.read_bytes() if file.exists() else b"", change))
+        file.write_bytes(pasted(reading_files.read(file) if file.exists() else b"", change))
     return True
 
 
@@ -48,7 +48,7 @@ def _is_ignored(build: Recipe, folder: Path) -> bool:
 
 def pasted(content: bytes, change: Change) -> bytes:
     """Return a file's content after the change, in the same encoding."""
-    if (encoding := json.detect_encoding(content)) != "utf-8":  # PowerShell saves `pip freeze` in UTF-16
+    if (encoding := reading_files._encoding(content)) != "utf-8":  # PowerShell saves `pip freeze` in UTF-16
         return _with_lines(content.decode(encoding, "replace").encode(), change).decode().encode(encoding)
     return _with_lines(content, change)
 
