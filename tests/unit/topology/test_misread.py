@@ -62,7 +62,7 @@ def test_a_word_for_true_or_false(check, text, read):
         assert check("domain:", f"production: {text}\ndomain:")[0] == [f"warning: 2: production: {said}"]
 
 
-@pytest.mark.parametrize("text", SAME)
+@pytest.mark.parametrize("text", [each for each in SAME if each != "-5"])  # Mesos rejects negative attributes
 def test_a_value_that_stays_as_it_is_written(check, text):
     found, agent = check("os: debian", f"os: {text}")
     assert (found, agent.attributes) == ([], {"os": text})

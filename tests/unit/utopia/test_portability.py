@@ -20,7 +20,7 @@ from utopia.screen.output import Screen
 EVERYWHERE = {
     "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|[RX]_OK|access|pathsep|walk"
     r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom",
-    "signal": r"SIGINT|SIGTERM|signal",
+    "signal": r"SIGINT|SIGTERM|SIG_IGN|signal",
     "socket": r"AF_INET6?|IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"
     r"|create_(connection|server)|gaierror|getaddrinfo|socket",
     "time": r"gmtime|localtime|monotonic|sleep|strftime|time",

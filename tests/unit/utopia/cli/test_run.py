@@ -23,6 +23,8 @@ def run(engine, settings, tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(container.Container, "exit_status", None)
     monkeypatch.setattr(container.Container, "listening", lambda _self: ([4222], []))
 
+    program.write_text(program.read_text() + """[ "$1 $2" != "container inspect" ] || echo '[{"Config": {}}]'\n""")
+
     def start(more="", script=""):
         program.write_text(program.read_text() + script)
         Path("utopia.yaml").write_text(f"name: bus\nteam: shop\nimage: bus:1\n{more}")

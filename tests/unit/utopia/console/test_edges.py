@@ -13,7 +13,7 @@ from samples import self_signed
 from stand_ins.scripted_console import ScriptedConsole
 
 from utopia import cli
-from utopia.cli import _deployment
+from utopia.cli import _deployment, _follower
 from utopia.console import _edges, _without_dns, client, environments
 from utopia.console.client import AwayError, Console, UntrustedError
 from utopia.console.environments import Environment
@@ -91,7 +91,7 @@ def test_a_caller_can_open_the_sockets(one, edge):
 
 def test_the_printed_curl_works_until_dns_does(one, dns, monkeypatch, capsys):
     url = f"{one.url.replace('utopia', 'cart')}/v1/me"
-    monkeypatch.setattr(_deployment, "follow", lambda *_, **_more: [{"end": {"status": 0, "text": "", "url": url}}])
+    monkeypatch.setattr(_follower, "follow", lambda *_, **_more: [{"end": {"status": 0, "text": "", "url": url}}])
     assert _deployment.Deployment(screen=Screen(), console=Console(one), app="shop/cart").follow(1) == 0
     command = capsys.readouterr().out.splitlines()[-1]
     assert b"dev1" in subprocess.run(["sh", "-c", command], capture_output=True, check=True).stdout

@@ -51,7 +51,11 @@ VALUES = {
     "data": [None, "/data", "/db"],
     "backup": [None, "a", "b", {"command": "a", "timeout": "1m"}, {"command": "a", "folder": "/data/b"}],
     "routes": [None, ["a.example.com"], ["*.a.example.com/b"], [{"route": "*.a.example.com/b", "strip": True}]],
-    "edge": [None, {"https_only": True}, {"timeout": "2m"}, {"allow": "10.0.0.0/8"}, {"http2": True}],
+    "edge": [
+        *(None, {"https_only": True}, {"timeout": "2m"}, {"allow": "10.0.0.0/8"}, {"http2": True}),
+        *({name: True} for name in ("sticky", "compress", "strict_headers", "maintenance")),
+        *({"maintenance": True, "maintenance_page": page} for page in ("Back soon", {"file": "b"})),
+    ],
     "tcp": [None, 15000],
     "uses": [None, ["db"]],
     "config": [None, {"A": ""}, {"A": "1"}, {"PORT": "8080"}],
@@ -102,7 +106,7 @@ def test_every_setting_is_varied():
     # The image is in the request. `release` has no `extra` or `patience`. rules/test_container.py varies the folders.
     # Databases need deployments of their own: see test_databases.py.
     # So do canaries and previews. autoscaling/test_check.py has the sequences with `autoscale`.
-    apart = {"canary", "compare", "promote", "preview", "autoscale"}
+    apart = {"canary", "compare", "promote", "preview", "autoscale", "html"}  # a page's `html` is in the request
     assert set(unvaried(every)) - apart == {"name", "team", "image", "extra", "patience", "more_data", "databases"}
 
 
