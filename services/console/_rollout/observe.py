@@ -9,10 +9,10 @@ from typing import Any
 
 from services.console._rollout import questions
 from services.console._rollout.snapshot import Part, Role, Snapshot
-from services.console._visit.release import visited
 from services.console.data.move_state import State
 from services.console.errors import AwayError
 from services.console.explain import evidence, failing_hosts, traffic
+from services.console.explain._visit.release import visited
 from services.console.explain.certificates import in_deployment
 from services.console.logs.last import last_lines
 from services.console.platform import certificates, drains, edge, marathon, marathon_lists, mesos

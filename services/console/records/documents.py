@@ -51,7 +51,7 @@ class Release(HasKind):
     removed: bool = False  # the application was removed after it
     canary: Json | None = None  # if it began as one: share, verdict, text, promoted_by, and its versions in Marathon
     paused: Json = field(default_factory=dict)  # the processes whose `autoscale` a `scale` overrides: by, at
-    visit: Json | None = None  # what a browser got, if it has had faults. See _visit/
+    visit: Json | None = None  # what a browser got, if it has had faults. See explain/_visit/
 
     def document(self) -> Json:
         """Return it for the API. All teams read this, so it lacks `spec`, which has the values of `config`."""

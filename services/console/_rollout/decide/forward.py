@@ -5,8 +5,8 @@ from __future__ import annotations
 from services.console._rollout import effects, questions
 from services.console._rollout.decide import back, canary, ending, parts, removal, stalled
 from services.console._rollout.decide.turn import Turn
-from services.console._visit import texts
 from services.console.errors import Exit
+from services.console.explain._visit import texts
 from services.console.explain.routing import OTHER_ROUTES
 from services.console.platform.marathon import App, RejectedError
 from services.console.platform.router import RouteError

@@ -6,11 +6,11 @@ import asyncio
 from collections.abc import Sequence
 from typing import Any
 
-from services.console._visit import faults, visit
 from services.console.errors import AwayError
 from services.console.explain import restarts, traffic
 from services.console.explain._symptoms import answers, causes, requests, worker
 from services.console.explain._symptoms.finding import LOGS, Finding, Json, added, with_cause
+from services.console.explain._visit import faults, visit
 from services.console.explain.problem import Problem
 from services.console.explain.why import Situation
 from services.console.logs import lines

@@ -10,10 +10,10 @@ from typing import Any
 
 from yarl import URL
 
-from services.console._visit import faults, page
-from services.console._visit.browser import Answer, BrokenError, Browser, UncheckedError
-from services.console._visit.faults import Fault
-from services.console._visit.places import Place, Site, joined, shown
+from services.console.explain._visit import faults, page
+from services.console.explain._visit.browser import Answer, BrokenError, Browser, UncheckedError
+from services.console.explain._visit.faults import Fault
+from services.console.explain._visit.places import Place, Site, joined, shown
 
 SECONDS = 3.0  # for a whole visit: "live" waits for it
 MOST_REDIRECTS = 10

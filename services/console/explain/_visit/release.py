@@ -10,9 +10,9 @@ from typing import Any
 
 from yarl import URL
 
-from services.console._visit import visit
-from services.console._visit.browser import Browser, Edge
-from services.console._visit.places import Site
+from services.console.explain._visit import visit
+from services.console.explain._visit.browser import Browser, Edge
+from services.console.explain._visit.places import Site
 from services.console.platform import authorities
 from services.console.settings import Settings
 from utopia.definition import Application, route_options, routes

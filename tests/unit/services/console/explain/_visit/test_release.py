@@ -11,8 +11,8 @@ from harness.free_ports import free_port
 from samples.self_signed import certificate
 from stand_ins.small_console import small_console
 
-from services.console._visit import browser, release, visit
 from services.console.explain import error_rates
+from services.console.explain._visit import browser, release, visit
 from services.console.explain.error_rates import Requests
 from utopia.definition import Application
 from utopia.definition.application import Edge, RouteOptions

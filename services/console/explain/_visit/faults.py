@@ -7,9 +7,9 @@ from typing import Any, NamedTuple
 
 from yarl import URL
 
-from services.console._visit.browser import Answer
-from services.console._visit.places import Place, shown
 from services.console.explain._symptoms import causes
+from services.console.explain._visit.browser import Answer
+from services.console.explain._visit.places import Place, shown
 from services.console.explain.certificates import ADD
 
 STATUS, REDIRECT, FILE, CERTIFICATE = "status", "redirect", "file", "certificate"

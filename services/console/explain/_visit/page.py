@@ -7,7 +7,7 @@ from html.parser import HTMLParser
 
 from yarl import URL
 
-from services.console._visit.places import joined
+from services.console.explain._visit.places import joined
 
 MOST_BYTES = 256 * 1024  # that are searched: the leader's loop waits for the parser
 _MOST_LINKS = 500

@@ -4,8 +4,8 @@ import time
 import pytest
 from yarl import URL
 
-from services.console._visit import page
-from services.console._visit.places import Place, Site, shown
+from services.console.explain._visit import page
+from services.console.explain._visit.places import Place, Site, shown
 
 HOME = URL("https://cart.example.com/shop/")
 
