@@ -44,6 +44,7 @@ _TEMPORARY = re.compile(r"\.?(tmp|temp)|.*[-_](tmp|temp|cache)")
 # Files that a program derives from others, or that do not matter for long.
 _DERIVED = re.compile(r"logs?|run|pids|(.*_)?sessions?|staticfiles|static_?root|collected_?static|\.config|\.local")
 _MADE = re.compile(r".+\.(css|[cm]?js|map|py|php|class|so|woff2?|ttf|mo|conf)")
+_ASSETS = frozenset({"static", "assets", "public", "dist", "build"})
 _OF_SYSTEM = re.compile(r"/|/(etc|home|mnt|opt|root|srv|tmp|usr|var)|/var/(lib|tmp)|/usr/(local|share|src)")
 _SHARD = re.compile(r"[-\d]+|(?!db)[\da-f]{2}|[-\da-f]{8,}")
 _SHOWN = 3
@@ -54,7 +55,7 @@ class File(NamedTuple):
 
     path: str
     is_database: bool = False  # its content starts as SQLite's does
-    only_at_start: bool = False  # not written since the first seconds of the container
+    only_at_start: bool = False  # last written before the container could get a user's request
 
 
 class Folder(NamedTuple):
@@ -113,6 +114,12 @@ def kind(file: File) -> Kind | None:
     return "files"
 
 
+def is_asset(path: str) -> bool:
+    """Return whether a file is where a start puts what it generates for browsers."""
+    parents = path.lower().split("/")[:-1]
+    return not _ASSETS.isdisjoint(parents) or any(map(_DERIVED.fullmatch, parents))
+
+
 def _temporary(below: list[str], *, is_database: bool) -> Kind | None:
     """Tutorials use /tmp/app.db and /tmp/uploads. Deeper files belong to tools, such as a browser."""
     if is_database and len(below) < 2:
@@ -149,6 +156,12 @@ def folders(files: Iterable[File], kept: Collection[str] = (), image: Layout | N
         ordered = sorted((_KINDS.index(found), name) for name, found in members.items())
         result.append(Folder(path, _KINDS[ordered[0][0]], tuple(name for _, name in ordered), path in usable))
     return sorted(result, key=lambda each: (_KINDS.index(each.kind), each.path))
+
+
+def unclear(paths: Iterable[str], kept: Collection[str] = (), image: Layout | None = None) -> list[Folder]:
+    """Return the folders with unknown files that a start wrote. Each may be an empty store, or a generated key."""
+    files = (File(each, only_at_start=is_asset(each)) for each in paths)
+    return [each for each in folders(files, kept, image) if each.kind == "files"]
 
 
 def _parents(path: str) -> list[str]:

@@ -61,6 +61,7 @@ class Instance:
     failing_since: str = ""  # time of the last failed health check that Marathon knows
     unreached: str = ""  # which address an edge cannot connect to, and why
     was_healthy: bool = False
+    first_healthy: str = ""  # when the first of its health checks passed
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,6 +229,7 @@ def _instance(task: Mapping[str, Any]) -> Instance:
         state=task.get("state") or "",
         unreached=task.get("unreached") or "",
         was_healthy=bool(results) and all(each.get("lastSuccess") for each in results),
+        first_healthy=min(filter(None, (each.get("firstSuccess") for each in results)), default=""),
         staged_at=task.get("stagedAt") or "",
         failing_since=next((str(each["lastFailure"]) for each in results if each.get("lastFailure")), ""),
     )

@@ -58,10 +58,13 @@ def add_notes(drafts: Sequence[Draft], result: Result) -> None:
 def _note_files(draft: Draft, observed: _trial.Observed) -> None:
     data = mounts.folders(draft)
     paths = (written.File(each.path, only_at_start=True) for each in observed.written)
-    for folder in written.folders(paths, [*data, *draft.settings.get("files", ())], mounts.layout(draft))[
-        :_SHOWN_FOLDERS
-    ]:
+    kept, image = [*data, *draft.settings.get("files", ())], mounts.layout(draft)
+    lasting = written.folders(paths, kept, image)
+    kept += [each for folder in lasting for each in folder.files]
+    unclear = written.unclear((each.path for each in observed.written), kept, image)
+    for folder in [*lasting, *unclear][:_SHOWN_FOLDERS]:
         advice = folder.advice(data) if draft.settings.get("instances", 1) <= 1 else "use a database or a file service"
+        advice = advice if folder in lasting else f"if they matter, {advice}"
         draft.note(CHECK, "data", f"each restart DELETES {folder.what}, which it wrote in the trial; {advice}")
 
 

@@ -150,7 +150,7 @@ class Search:
             return
         self._characters += len(path)
         text, is_early = os.fsencode(path).decode(errors="replace"), status.st_mtime < self.started + START_SECONDS
-        self.files.append({"path": text, "is_database": is_database, "only_at_start": is_early})
+        self.files.append({"path": text, "is_database": is_database, "only_at_start": is_early, "at": status.st_mtime})
 
 
 def _start_of(handle: int) -> bytes:

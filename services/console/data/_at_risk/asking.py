@@ -7,6 +7,7 @@ import logging
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -44,10 +45,13 @@ class Seen:
 
 
 async def seen(
-    console: Console, host: str, tasks: tuple[str, ...], kept: tuple[str, ...], patience: Patience
+    console: Console, host: str, tasks: Mapping[str, str], kept: tuple[str, ...], patience: Patience
 ) -> dict[str, Seen]:
-    """Return what each task on a host has written, except for one that has just stopped. `kept`: its `data`."""
-    key = ("written files", host, tasks, kept, patience.kept)
+    """Return what each task on a host has written, except for one that has just stopped.
+
+    `tasks`: when each first became healthy, or an empty text. `kept`: their `data`.
+    """
+    key = ("written files", host, tuple(tasks.items()), kept, patience.kept)
 
     async def now() -> float:
         return time.monotonic()
@@ -63,7 +67,7 @@ async def seen(
     return asking.result() if done else dict.fromkeys(tasks, Seen(unknown=f"{host}: no answer in time"))
 
 
-async def _asked(settings: Settings, host: str, tasks: tuple[str, ...], kept: tuple[str, ...]) -> dict[str, Seen]:
+async def _asked(settings: Settings, host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> dict[str, Seen]:
     query = [*(("task", each) for each in tasks), *(("skip", each) for each in written.SKIPPED)]
     try:
         urls, tls = data_service.access(settings, "the files of instances")
@@ -75,7 +79,7 @@ async def _asked(settings: Settings, host: str, tasks: tuple[str, ...], kept: tu
                 return dict.fromkeys(tasks, Seen(unknown=f"{host} runs an older release"))
             response.raise_for_status()
             answers = orjson.loads(await response.read())["tasks"]
-        return {each: _judged(answers[each], host, kept) for each in tasks if each in answers}
+        return {each: _judged(answers[each], host, kept, tasks[each]) for each in tasks if each in answers}
     except ConsoleError as error:
         reason = error.what
     except (aiohttp.ClientResponseError, LookupError, ValueError, TypeError, AttributeError) as error:
@@ -86,11 +90,20 @@ async def _asked(settings: Settings, host: str, tasks: tuple[str, ...], kept: tu
     return dict.fromkeys(tasks, Seen(unknown=reason))
 
 
-def _judged(answer: Mapping[str, Any], host: str, kept: tuple[str, ...]) -> Seen:
+def _judged(answer: Mapping[str, Any], host: str, kept: tuple[str, ...], healthy: str) -> Seen:
     if "error" in answer:
         return Seen(unknown=f"{host}: {hidden.printable(answer['error'])}")
     image = answer["image"]
     layout = hidden.layout(image.get("workdir", ""), image.get("history", ()), [image.get("command", "")])
-    files = (written.File(each["path"], each["is_database"], each["only_at_start"]) for each in answer["files"])
+    files = (written.File(each["path"], each["is_database"], _is_of_start(each, healthy)) for each in answer["files"])
     unknown = "" if answer["complete"] else "an instance has too many files"
     return Seen(tuple(written.folders(files, kept, layout)), unknown)
+
+
+def _is_of_start(file: Mapping[str, Any], healthy: str) -> bool:
+    """Return whether no user can have caused the file. Requests arrive as soon as the instance is healthy."""
+    if not file["only_at_start"]:
+        return False
+    if healthy and "at" in file:
+        return bool(file["at"] < datetime.fromisoformat(healthy).timestamp())
+    return written.is_asset(file["path"])  # without a health check, its work can begin at once

@@ -143,18 +143,20 @@ async def _observed(
     if console.settings.agents is None or server.of(settings):  # a database keeps all that matters in its folder
         return [], []
     hosts: dict[str, dict[str, str]] = {}
+    process_of: dict[str, str] = {}
     for name, app in processes.items():
         running = sorted((each for each in app.instances if each.running), key=lambda each: (each.started_at, each.id))
         for each in running[:MOST_INSTANCES]:
-            hosts.setdefault(each.host, {})[each.id] = name
+            hosts.setdefault(each.host, {})[each.id] = each.first_healthy
+            process_of[each.id] = name
     answers = await asyncio.gather(
-        *(asking.seen(console, host, tuple(tasks), settings.folders, patience) for host, tasks in hosts.items())
+        *(asking.seen(console, host, tasks, settings.folders, patience) for host, tasks in hosts.items())
     )
     places: dict[tuple[str, str, str], _Place] = {}
-    for tasks, answer in zip(hosts.values(), answers, strict=True):
+    for answer in answers:
         for task, found in answer.items():
             for folder in found.folders:
-                key = tasks[task], folder.path, folder.kind
-                places.setdefault(key, _Place(folder, tasks[task], settings)).instances.append(short_id(task))
+                key = process_of[task], folder.path, folder.kind
+                places.setdefault(key, _Place(folder, process_of[task], settings)).instances.append(short_id(task))
     unknown = sorted({each.unknown for answer in answers for each in answer.values() if each.unknown})
     return sorted(places.values(), key=lambda each: _URGENCY[each.folder.kind])[:_MOST_FOLDERS], unknown

@@ -5,7 +5,7 @@ import random
 import pytest
 
 from utopia._files.hidden import Layout, is_inside
-from utopia._files.written import SKIPPED, File, folders, kind
+from utopia._files.written import SKIPPED, File, folders, kind, unclear
 
 APP = Layout("/app", ("/app",))
 
@@ -42,6 +42,11 @@ def test_content_shows_a_database_under_any_name():
 def test_what_only_the_start_wrote_counts_if_it_is_a_database_or_an_upload():
     paths = ("/app/db.sqlite3", "/app/media/a.png", "/app/settings.json", "/app/static/media/logo.svg")
     assert [kind(File(each, only_at_start=True)) for each in paths] == ["database", "uploads", None, None]
+
+
+def test_a_start_may_create_a_store_but_its_assets_are_generated():
+    paths = ("/app/state/a.json", "/app/public/Assets/manifest.json", "/app/static/media/a.svg", "/app/db/a.db")
+    assert [each.path for each in unclear(paths, image=APP)] == ["/app/state"]
 
 
 def test_the_folder_of_the_code_is_never_advised():

@@ -50,6 +50,22 @@ def test_the_status_warns_and_reports_no_problem(platform, written):
     assert rescue.endswith(": utopia exec --instance 5d3e -- tar -cf - /app > saved.tar")
 
 
+@pytest.mark.parametrize(
+    ("healthy", "times", "named"),
+    [
+        ("1970-01-01T00:00:05.000Z", {"at": 4.9}, []),
+        ("1970-01-01T00:00:05.000Z", {"at": 5.1}, ["/app/public/a.png", "/app/state/a.json"]),
+        ("", {"at": 4.9}, ["/app/state/a.json"]),
+        ("1970-01-01T00:00:05.000Z", {}, ["/app/state/a.json"]),
+    ],
+)
+def test_an_early_file_counts_if_a_user_can_have_caused_it(healthy, times, named):
+    flags = {"is_database": False, "only_at_start": True, **times}
+    files = [{"path": path, **flags} for path in ("/app/public/a.png", "/app/state/a.json")]
+    seen = asking._judged({"files": files, "complete": True, "image": {}}, "agent-1", (), healthy)
+    assert [each for folder in seen.folders for each in folder.files] == named
+
+
 def test_an_instance_with_only_disposable_files_adds_nothing(platform, written):
     written["5d3e"] = ["/tmp/a", "/app/a.pid"]
     platform.run("5d3e")
@@ -129,7 +145,7 @@ def test_a_silent_agent_is_asked_once_and_delays_only_the_first_viewer(platform)
     async def views():
         times, answers = [time.monotonic()], []
         for _ in range(4):
-            answers.append(await asking.seen(platform.console, "agent-1", ("t",), (), asking.Patience(0.3, 30)))
+            answers.append(await asking.seen(platform.console, "agent-1", {"t": ""}, (), asking.Patience(0.3, 30)))
             times.append(time.monotonic())
         return answers, times[-1] - times[1]
 
