@@ -6,6 +6,7 @@ Until then it reads nothing of an environment, so it may start while a run still
 import gc
 import importlib
 import json
+import os
 import sys
 
 # Not the checks and their plugins: pytest must import those, to explain their assertions.
@@ -23,6 +24,9 @@ _LIBRARIES = (
 
 def _main() -> int:
     gc.set_threshold(100_000)  # nearly all objects live until the end
+    # pytest sets and removes a variable around each check, while other threads start programs and resolve names. Those
+    # read the environment of the process without a lock, and a start then fails with "Bad address".
+    os.environ = os.environ.copy()  # type: ignore[assignment]  # noqa: B003 - the real one must stay as it is
     import pytest
 
     for name in _LIBRARIES:
