@@ -25,6 +25,7 @@ _NOT_SERVING = re.compile(
 _ASIDE = re.compile(
     r"_*tests?_*|e2e|cypress|docs?|examples?|build|coverage|generated"
 )  # unless the application is there
+_EXAMPLE = re.compile(r"\.?env[._-](\w+\.)?(example|sample|template|dist|defaults?)|\.?(example|sample|template)\.env")
 _COMMENT = re.compile(r"^[ \t]*(#|//|/\*|\* ).*", re.MULTILINE)
 _DEPTH, _MOST_FILES, _MOST_CHARACTERS, _LONGEST_LINE = 5, 2000, 200_000, 1000
 
@@ -120,10 +121,15 @@ class Code:
         return [each for name, text in self.files.items() for each in reads.of(name, text)]
 
     @cached_property
+    def examples(self) -> dict[str, str]:
+        """Return the values in files such as .env.example, also of the folders of a workspace."""
+        files = [name for name in self.project.below("*env*", 1) if _EXAMPLE.fullmatch(posixpath.basename(name))]
+        return _assigned(self.project.text(*reversed(files)))
+
+    @cached_property
     def samples(self) -> dict[str, str]:
-        """Return the values in files such as .env.example, which show the form that the code expects."""
-        text = self.project.text(*self.project.having(".env", "*env*example*", "*env*sample*", ".env.template"))
-        return dict(re.findall(r"""(?m)^(?:export +)?(\w+) *= *["']?([^\s"']*)""", text))
+        """Return the values of the examples and of .env, which show the form that the code expects."""
+        return _assigned(self.project.text(".env")) | self.examples
 
     @cached_property
     def start(self) -> str:
@@ -163,6 +169,11 @@ class Code:
         """Return a usual value of a variable: its default in the code, or else its sample."""
         found = (each.default for each in self.reads if each.name == name and each.default)
         return next(found, "") or self.image.variables.get(name, "") or self.samples.get(name, "")
+
+
+def _assigned(text: str) -> dict[str, str]:
+    found = re.findall(r"""(?m)^(?:export +)?(\w+) *= *(?:"([^"\n]*)"|'([^'\n]*)'|([^#\n]*))""", text)
+    return {name: "".join(values).strip() for name, *values in found}
 
 
 def _plain(text: str) -> str:

@@ -6,7 +6,7 @@ import posixpath
 import re
 import shlex
 
-from utopia._frameworks import edits, entry_point
+from utopia._frameworks import edits, entry_point, tables
 from utopia._frameworks.code import Code
 from utopia._frameworks.proposal import Proposal
 from utopia.dockerfiles.project import search
@@ -14,10 +14,6 @@ from utopia.dockerfiles.project import search
 _AT_START = re.compile(r"\bmigrate\b|db upgrade|alembic\b.* upgrade|db push|migration:run")
 _SCRIPTS = ("migrate:deploy", "db:deploy", "migrate:prod", "db:migrate", "migrate", "migration:run", "migrate:up")
 _UNSAFE = re.compile(r"\b(dev|reset|fresh|drop|undo|rollback|down|force|seed|generate|make|create)\b|env-file|dotenv")
-_IN_CODE = (
-    r"(?i)create_all|generate_schemas|create table|automigrate|\.sync\(|synchronize: *true|migrate\.(latest|new)"
-    r"|goose\.up|migrationsRun|create_tables|\bmigrate\("
-)
 _OF_NODE = (  # the package with the program, a sign of its migrations, and the command
     ("prisma", "migration.sql", "prisma migrate deploy"),
     ("prisma", "schema.prisma", "prisma db push"),  # it stops before it would lose data
@@ -47,12 +43,8 @@ def add(code: Code, proposal: Proposal) -> None:
         _alembic(code, proposal, settings[0])
     elif code.language == "Node" and (command := of_node(code)):
         _with_node(code, proposal, command)
-    elif not (proposal.settings.get("release") or _AT_START.search(code.start) or code.first(_IN_CODE)):
-        files = [each for each in code.project.below("*.sql", 3) if not re.search("test|quer", each)]
-        proposal.note(
-            f"nothing was found that creates the tables of a new database{f' from {files[0]}' if files else ''}. "
-            "Add a `release` command that is safe to repeat, or create them once with `utopia job run -- COMMAND`"
-        )
+    elif not (proposal.settings.get("release") or _AT_START.search(code.start)):
+        tables.add(code, proposal)
 
 
 def of_node(code: Code) -> str:

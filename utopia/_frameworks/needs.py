@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any, NamedTuple
 
 from utopia._frameworks import (
@@ -18,6 +18,7 @@ from utopia._frameworks import (
     nextjs,
     public_values,
     python_servers,
+    required,
     secret_keys,
     servers,
     sqlite,
@@ -51,18 +52,23 @@ _FRAMEWORKS = (
 # Their clients send several requests that must reach the same process.
 _STICKY = re.compile(r"socket\.io|sockjs|(flask|python)-socketio|streamlit|gradio|nicegui|.*/go-socket\.io")
 _MODE = re.compile(r"((APP|FLASK|DJANGO|GO|FASTAPI)_)?(ENV|ENVIRONMENT|CONFIG)")
-_SHOWN = 12
 
 
 def of(
-    project: Project, dockerfile: str, given: Mapping[str, Any], *, original: bool = False, only_web: bool = False
+    project: Project,
+    dockerfile: str,
+    given: Mapping[str, Any],
+    *,
+    original: bool = False,
+    only_web: bool = False,
+    passed: Collection[str] = (),
 ) -> Needs:
     """Return the needs. `dockerfile` has each instruction on one line, and `given` has settings of utopia.yaml.
 
-    `original` and `only_web` leave some out, as `Proposal` describes.
+    `Proposal` describes the other arguments.
     """
     code = code_of(project, dockerfile) or Code(project, "", dockerfile)
-    proposal = Proposal(given, code.image.variables, original=original, only_web=only_web)
+    proposal = Proposal(given, code.image.variables, original=original, only_web=only_web, passed=passed)
     if not only_web:  # the commands of a Compose file are meant for the entry point
         entry_point.add(code, proposal)
     if not code.language:
@@ -118,7 +124,4 @@ def _any_server(code: Code, proposal: Proposal) -> None:
     if code.first(r"""["']production["']"""):
         for name in (each.name for each in code.reads if _MODE.fullmatch(each.name)):
             proposal.config(name, "production", "production mode")
-    required = dict.fromkeys(each.name for each in code.reads if each.is_required and each.name != "PORT")
-    if missing := [name for name in required if not proposal.has(name) and name not in code.image.variables]:
-        names = ", ".join(missing[:_SHOWN]) + (" and more" if missing[_SHOWN:] else "")
-        proposal.note(f"the code reads {names} without a default; add each that it needs to `config` or `secrets`")
+    required.add(code, proposal)

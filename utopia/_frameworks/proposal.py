@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from utopia import variables
@@ -19,13 +19,24 @@ class Proposal:
     """`fixed`: the variables that the Dockerfile sets. `original`: the environment runs the original Marathon.
 
     `only_web`: a Compose file has chosen the databases, secrets, migrations and mode.
+    `passed`: the names in .env files.
     """
 
-    def __init__(self, given: Mapping[str, Any], fixed: Mapping[str, str], *, original: bool, only_web: bool) -> None:
+    def __init__(
+        self,
+        given: Mapping[str, Any],
+        fixed: Mapping[str, str],
+        *,
+        original: bool,
+        only_web: bool,
+        passed: Collection[str] = (),
+    ) -> None:
         self.only_web = only_web
         self.settings: dict[str, Any] = copy.deepcopy(dict(given))
         self.found: list[str] = []
-        self._fixed, self._original = fixed, original
+        self.missing: list[str] = []
+        self._fixed, self._original, self._passed = fixed, original, passed
+        self._afterwards: list[tuple[str, str]] = []
         self._given = Needs(settings=given, generated=tuple(given.get("secrets", ()))).variables
         self._generated: list[str] = []
         self._facts: list[tuple[str, str]] = []
@@ -36,6 +47,15 @@ class Proposal:
     def has_workers(self) -> bool:
         """Return whether several processes run, which cannot share `data`."""
         return bool(self.settings.get("processes"))
+
+    @property
+    def engines(self) -> dict[str, str]:
+        """Return the engine for each variable of `databases`."""
+        return Needs(settings=self.settings).engines
+
+    def is_passed(self, name: str) -> bool:
+        """Return whether a .env file has the variable. Its value may fit only the developer's machine."""
+        return name in self._passed
 
     def is_given(self, name: str) -> bool:
         """Return whether the developer chose the value of this variable."""
@@ -134,6 +154,10 @@ class Proposal:
         ):
             self._changes.append(change)
 
+    def afterwards(self, command: str, why: str) -> None:
+        """Name a command that the developer runs after the first deployment."""
+        self._afterwards.append((command, why))
+
     def note(self, text: str) -> None:
         """Name something that the developer must check."""
         self._notes.append(printable(text, 600))
@@ -142,7 +166,16 @@ class Proposal:
         """Return everything. The changes of a file go from its end to its top."""
         changes = sorted(self._changes, key=lambda each: (each.file, each.line != 0, -each.line, not each.replaces))
         notes = tuple(dict.fromkeys(self._notes))
-        return Needs((*self.found,), self.settings, (*self._generated,), (*self._facts,), (*changes,), notes)
+        return Needs(
+            (*self.found,),
+            self.settings,
+            (*self._generated,),
+            (*self._facts,),
+            (*changes,),
+            notes,
+            (*self.missing,),
+            (*self._afterwards,),
+        )
 
     def _is_free(self, name: str) -> bool:
         return not (self.has(name) or name == "PORT" or variables.name_problem(name))

@@ -21,6 +21,7 @@ _FORMS = (
 _UNPACKED = re.compile(r"\{([^{}]{1,2000})\}\s*=\s*process\.env\b")
 _IMPLIED = re.compile(r"\b(?:dj_database_url\.config|env\.db(?:_url)?)\((?!\s*[\"'][A-Z])(?:[^()]{0,200}env=.(\w+))?")
 _DEFAULT = re.compile(r"""[\])]?\s*(?:,\s*(?:default\s*=\s*)?|\|\||\?\?|or\b|=(?!=))\s*f?(["'`])(.*?)\1""")
+_FALLBACK = re.compile(r"""["'\])]*(?:, *10\))?\s*(?:\|\||\?|&&|or\b|[!=]=)|.{0,100}(?i:default|optional)""")
 _SETTINGS = re.compile(r"^class \w+\([^)]*BaseSettings[^)]*\):.*\n((?:[ \t].*\n|\n)*)", re.MULTILINE)
 _FIELD = re.compile(r"^(?: {2,4}|\t)(\w+) *: *([^=\n]+)(?:= *(.*))?", re.MULTILINE)
 
@@ -33,13 +34,14 @@ class Read(NamedTuple):
     line: int
     default: str = ""
     is_required: bool = False
+    has_fallback: bool = True  # also a number or an expression
 
 
 def of(file: str, text: str) -> Iterator[Read]:
     """Yield the variables of a file."""
 
-    def read(name: str, at: int, default: str = "", *, is_required: bool = False) -> Read:
-        return Read(name, file, text.count("\n", 0, at) + 1, default, is_required)
+    def read(name: str, at: int, default: str = "", *, is_required: bool = False, is_bare: bool = False) -> Read:
+        return Read(name, file, text.count("\n", 0, at) + 1, default, is_required, not (is_required or is_bare))
 
     for found in _CALL.finditer(text):
         rest = text[found.end() : found.end() + 300]
@@ -47,12 +49,16 @@ def of(file: str, text: str) -> Iterator[Read]:
         if is_item and (found["call"].endswith("config") or re.match(r"\]\s*=(?!=)", rest)):
             continue
         raises = is_item or bool(re.fullmatch(r"env(\.\w+)?|config", found["call"]) and re.match(r"\s*\)", rest))
-        yield read(found["name"], found.start(), _default(rest), is_required=raises and file.endswith(".py"))
+        is_bare = not (re.match(r"\s*,(?!\s*cast)", rest) or _FALLBACK.match(rest))
+        yield read(
+            found["name"], found.start(), _default(rest), is_required=raises and file.endswith(".py"), is_bare=is_bare
+        )
     for found in (each for form in _FORMS for each in form.finditer(text)):
-        yield read(found["name"], found.start("name"), _default(text[found.end() : found.end() + 300]))
+        rest = text[found.end() : found.end() + 300]
+        yield read(found["name"], found.start("name"), _default(rest), is_bare=not _FALLBACK.match(rest))
     for found in _UNPACKED.finditer(text):
         for name, default in re.findall(r"""\b([A-Z][A-Z0-9_]*)\b(?:\s*=\s*["']([^"']*))?""", found[1]):
-            yield read(name, found.start(), default)
+            yield read(name, found.start(), default, is_bare=not default)
     for found in _IMPLIED.finditer(text):
         yield read(found[1] or "DATABASE_URL", found.start())
     for found in _SETTINGS.finditer(f"{text}\n"):  # of pydantic, which ignores the case of names
@@ -62,7 +68,8 @@ def of(file: str, text: str) -> Iterator[Read]:
             alias = re.search(r"""(?:env|alias)\s*=\s*["'](\w+)""", value)
             name = alias[1] if alias else f"{prefix[1] if prefix else ''}{field[1]}"
             default = _default("=" + re.sub(r"^Field\((default=)?", "", value))
-            yield read(name.upper(), found.start(1) + field.start(), default, is_required=not value)
+            is_required = not value or bool(re.match(r"Field\(\s*\.\.\.", value))
+            yield read(name.upper(), found.start(1) + field.start(), default, is_required=is_required)
 
 
 def _default(rest: str) -> str:

@@ -36,6 +36,7 @@ class Needs:
 
     `generated`: the secrets that get a random value. `facts`: each added setting with its reason.
     `changes` are in an order that keeps their line numbers valid. `notes`: what the developer must check.
+    `missing`: variables that the code may need. `afterwards`: commands for after the first deployment, with reasons.
     """
 
     found: tuple[str, ...] = ()
@@ -44,6 +45,14 @@ class Needs:
     facts: tuple[tuple[str, str], ...] = ()
     changes: tuple[Change, ...] = ()
     notes: tuple[str, ...] = ()
+    missing: tuple[str, ...] = ()
+    afterwards: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def engines(self) -> dict[str, str]:
+        """Return the engine for each variable of `databases`."""
+        entries = self.settings.get("databases", {})
+        return {name: each if isinstance(each, str) else each["engine"] for name, each in entries.items()}
 
     @property
     def variables(self) -> frozenset[str]:

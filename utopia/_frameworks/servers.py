@@ -27,6 +27,9 @@ _PARTS = {
     "password": "PASSWORD|PASS|PASSWD|PWD",
     "name": "NAME|DB|DATABASE|DBNAME|DB_NAME",
 }
+_SWITCH = rf"{_OF_SQL}(?:TYPE|DIALECT|CLIENT|ENGINE|DRIVER|BACKEND|VENDOR)"
+OF_LIBPQ = {"PGHOST": "host", "PGPORT": "port", "PGUSER": "user", "PGPASSWORD": "password", "PGDATABASE": "name"}
+_LOOKUP = r"""["']?\s*[:=]\s*(?:\w+\()?(?:process\.env\.|os\.(?:getenv\(|environ\.get\(|environ\[)["'])(\w+)"""
 _VALUE = rf"""["'\]]*\s*[:=]\s*({edits.STRING}|\d+\b)"""
 _WINDOW = 6  # lines around the host of a connection
 
@@ -63,34 +66,91 @@ def parts(among: Iterable[str], prefix: str = _OF_SQL) -> dict[str, str]:
 
 
 def add_sql(code: Code, proposal: Proposal) -> bool:
-    """Ask for PostgreSQL or MariaDB. Return whether the code has such a server."""
+    """Ask for PostgreSQL or MariaDB. Return whether the code has such a server. A driver alone does not show that."""
     known = [each for each in drivers(code) if each != "redis"]
     names = [each.name for each in code.reads]
     urls, variables = url_names(code, names), parts(names)
     if not known or known == ["sqlite"]:
         return False
     if given := [name for name in (*urls, *variables) if proposal.is_given(name)]:
-        proposal.note(f"you set {given[0]}, so the file has no `databases`")
+        if not proposal.engines.keys() & set(given):
+            proposal.note(f"you set {given[0]}, so the file has no `databases`")
         return True
-    engine = next((each for name in urls if (each := engine_of(code.default(name))) in known), known[0])
+    switches = [name for name in in_production(names) if re.fullmatch(_SWITCH, name)]
+    chosen = [engine_of(proposal.settings.get("config", {}).get(name) or code.default(name)) for name in switches]
+    if "sqlite" in chosen:
+        _set_switches(code, proposal, "sqlite", [switches[chosen.index("sqlite")]])
+        return False
+    engine = next(
+        (each for each in (*chosen, *(engine_of(code.default(name)) for name in urls)) if each in known), known[0]
+    )
+    if not urls:
+        urls, variables = _address(code, proposal, engine, variables)
+    if not urls and "host" not in variables.values():
+        if not code.first(r"(?i)sqlite"):
+            proposal.note(
+                f"found a driver of {engine}, but no variable for its address, so the code may not use it. "
+                f"If it needs one, let the code read DATABASE_URL, and add `databases: {{DATABASE_URL: {engine}}}`. "
+                "If it stores files instead, add `data: FOLDER`"
+            )
+        return False
     if known[1:]:
         proposal.note(f"the dependencies have drivers of PostgreSQL and MySQL; check the choice of {engine}")
-    if not urls:
-        variables = _from_literals(code, proposal, variables)
-        urls = [] if "host" in variables.values() else _from_literal_url(code, proposal)
-    if not urls and "host" not in variables.values():
-        if code.first(r"(?i)sqlite"):
-            return False
-        proposal.note(
-            f"found a driver of {engine}, but no variable for its address, so your data may NOT be in that database; "
-            "let the code read DATABASE_URL. If it stores files instead, delete `databases`, and add `data: FOLDER`"
-        )
-    elif missing := [each for each in ("user", "password", "name") if not urls and each not in variables.values()]:
+    if missing := [each for each in ("user", "password", "name") if not urls and each not in variables.values()]:
         proposal.note(f"no variable was found for the {' and '.join(missing)} of the database; add it in `variables`")
+    _set_switches(code, proposal, engine, switches)
     _add(code, proposal, engine, urls, variables)
     if engine == "postgres" and (line := code.first(r"rejectUnauthorized|ssl[\"']?: *true|sslmode=require")):
-        proposal.note(f"{line} may demand TLS, which the platform's PostgreSQL lacks; switch that off")
+        _without_tls(code, proposal, line)
+    if line := code.first(r"""(sqlite3\.(connect|Database)|new Database)\((?!["']:memory:)"""):
+        proposal.note(f"{line} also opens SQLite; if that runs here, each restart DELETES its file. Keep it in `data`")
     return True
+
+
+def _address(code: Code, proposal: Proposal, engine: str, named: dict[str, str]) -> tuple[list[str], dict[str, str]]:
+    """Return the variables for the URL and for its parts, where no usual name of a URL is read."""
+    variables = _from_literals(code, proposal, _from_keys(code) | named)
+    if "host" not in variables.values() and (urls := _from_literal_url(code, proposal)):
+        return urls, variables
+    # The code may build the names, or read them through a library.
+    listed = {name: part for name, part in parts(code.examples).items() if part not in variables.values()}
+    if "host" in variables.values() or not code.first(r"(?i)sqlite"):
+        variables |= listed
+        if "host" not in variables.values() and (urls := url_names(code, code.examples)):
+            return [name for name in urls if engine_of(code.default(name)) != "sqlite"], variables
+    if engine == "postgres" and code.first(r"new (pg\.)?(Pool|Client)\(\)|\bpostgres\(\)"):
+        variables |= {name: part for name, part in OF_LIBPQ.items() if part not in variables.values()}
+    return [], variables
+
+
+def _set_switches(code: Code, proposal: Proposal, engine: str, names: list[str]) -> None:
+    """Set variables such as DB_DIALECT, unless the code's own default names the engine."""
+    for name in names:
+        if not any(each.name == name and engine_of(each.default) == engine for each in code.reads):
+            usual = code.default(name)
+            proposal.config(
+                name, usual if engine_of(usual) == engine else _dialect(code, engine), "the kind of database"
+            )
+
+
+def _dialect(code: Code, engine: str) -> str:
+    if engine == "postgres":
+        return "postgresql" if code.language == "Python" else "postgres"
+    return "mysql2" if code.uses("knex") and code.uses("mysql2") else "mysql"
+
+
+def _without_tls(code: Code, proposal: Proposal, first: Line) -> None:
+    """Ask for lines that do not demand TLS, which the platform's PostgreSQL lacks."""
+    lines = list(code.lines(r"sslmode=(require)|\bssl: *(true|\{[^{}]*\})"))
+    for line in lines:
+        span, value = (line.match.span(1), "disable") if line.match[1] else (line.match.span(2), "false")
+        if "://" in line.text:  # the line may have a password
+            proposal.note(f"{line} demands TLS, which the platform's PostgreSQL lacks; switch that off")
+        else:
+            edits.replace(proposal, line, span, value, "because the platform's PostgreSQL has no TLS")
+    if not lines:
+        advice = "write `ssl: false` there" if code.language == "Node" else "switch that off"
+        proposal.note(f"{first} may demand TLS, which the platform's PostgreSQL lacks; {advice}")
 
 
 def add_redis(code: Code, proposal: Proposal) -> None:
@@ -135,8 +195,7 @@ def _add(code: Code, proposal: Proposal, engine: str, urls: list[str], variables
             proposal.config(name, "disable", "the platform's PostgreSQL has no TLS")
     for name in urls or ["DATABASE_URL"]:
         options = {"scheme": _scheme(code, engine, name) if urls else "", "name": host if urls[1:] else ""}
-        why = "the code calls it" if urls or "host" in variables.values() else "a guess from its driver"
-        proposal.database(name, engine, why, variables=variables, **options)
+        proposal.database(name, engine, "the code calls it", variables=variables, **options)
 
 
 def _scheme(code: Code, engine: str, name: str) -> str:
@@ -180,6 +239,22 @@ def _from_literal_url(code: Code, proposal: Proposal) -> list[str]:
     for line in lines:
         edits.replace(proposal, line, line.match.span(), edits.lookup(code, proposal, line.file, "DATABASE_URL"), why)
     return ["DATABASE_URL"] if lines else []
+
+
+def _from_keys(code: Code) -> dict[str, str]:
+    """Return the variables in the options of a connection. The key says more than a name such as USER."""
+    keys = _PARTS | {"name": "database|db|dbname"}
+    for anchor in code.lines(rf"(?i)\b(?:{keys['name']}){_LOOKUP}"):
+        lines = code.files[anchor.file].split("\n")[max(anchor.number - 1 - _WINDOW, 0) : anchor.number + _WINDOW]
+        found = {
+            name: part
+            for part, key in keys.items()
+            for name in in_production(re.findall(rf"(?i)\b(?:{key}){_LOOKUP}", "\n".join(lines)))[:1]
+            if not re.search("REDIS|MAIL|SMTP", name)
+        }
+        if in_production([anchor.match[1]]) and {"user", "name"} <= set(found.values()):
+            return found
+    return {}
 
 
 def _from_literals(code: Code, proposal: Proposal, variables: dict[str, str]) -> dict[str, str]:

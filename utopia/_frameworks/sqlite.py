@@ -29,7 +29,8 @@ def add(code: Code, proposal: Proposal) -> bool:
         for name in servers.in_production(names)
         if re.fullmatch(r"\w*(DB|DATABASE|SQLITE)_?(PATH|FILE\w*)|SQLITE_DATABASE[_0-9]*", name)
     ]
-    paths += [name for name in servers.in_production(names) if servers.engine_of(code.default(name)) == "sqlite"]
+    named = [name for name in servers.in_production(names) if servers.engine_of(code.default(name)) == "sqlite"]
+    paths += [name for name in named if not code.default(name).isalnum()]  # "sqlite3" alone names the driver
     if variables := list(dict.fromkeys([*urls, *paths])):
         for name in variables:
             _by_variable(code, proposal, name, is_url=name in urls)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from pathlib import Path
 from secrets import token_hex
@@ -78,11 +78,11 @@ def write(screen: Screen, folder: Path, draft: Draft) -> None:
         screen.warn(f"your .dockerignore lets {', '.join(copied)} into the image; add a line for each")
 
 
-def needs(folder: Path, given: Mapping[str, Any], *, original: bool = False) -> Needs:
+def needs(folder: Path, given: Mapping[str, Any], *, original: bool = False, passed: Collection[str] = ()) -> Needs:
     """Return what the folder's framework needs besides the `given` settings. Raise UtopiaError without a Dockerfile."""
     build = recipe.of(folder, definition.Build(context=given.get("build") or "."))
     project = Project(build.context, given.get("command", ""))
-    return frameworks.of(project, build.text, given, original=original)
+    return frameworks.of(project, build.text, given, original=original, passed=passed)
 
 
 def keep_secrets(app: str, needed: Needs) -> None:

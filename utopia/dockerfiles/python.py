@@ -27,6 +27,8 @@ def draft(project: Project) -> Draft:
     manager = python_managers.of(project, pyproject)
     version = _version(project, pyproject, manager)
     command = project.command or _command(project, pyproject, manager)
+    if not project.command and command.startswith("gunicorn"):
+        command = command.replace("gunicorn", f"gunicorn{_worker(manager)}", 1)
     lines = _base(manager, version)
     lines += layers("app", manager.needed, manager.install) + [f"RUN {each}" for each in manager.finish]
     notes = []
@@ -35,7 +37,8 @@ def draft(project: Project) -> Draft:
             f"your dependencies do not name {server}, so the Dockerfile installs it; add it to pin its version"
         )
         last = len(lines) if manager.finish or manager.needed is None else len(lines) - 2  # `uv sync` would remove it
-        lines.insert(last, f"RUN {manager.add} {server}")
+        wanted = "'gunicorn<26'" if "eventlet" in command else server  # later ones lack that worker
+        lines.insert(last, f"RUN {manager.add} {wanted}")
     if "whitenoise" in manager.packages and project.building.collects and (manage := project.below("manage.py", 1)):
         lines += ["# The build has no secrets and no database, so variables that your settings need get stand-ins."]
         lines += [project.building.run(f"python {manage[0]} collectstatic --no-input")]
@@ -47,6 +50,17 @@ def draft(project: Project) -> Draft:
             "if a pinned package fails to install, choose an older one in the Dockerfile's line FROM"
         )
     return Draft(f"Python {version} with {manager.name}", [*lines, *starting(command)], [*ignored], notes)
+
+
+def _worker(manager: Manager) -> str:
+    """Return Gunicorn's options for WebSockets and long polls, each of which would block its usual worker."""
+    if manager.packages.isdisjoint({"flask-socketio", "python-socketio", "flask-sock"}):
+        return ""
+    if "eventlet" in manager.packages:  # Socket.IO chooses its mode by what is installed, in this order
+        return " --worker-class eventlet"
+    if "gevent-websocket" in manager.packages:
+        return " --worker-class geventwebsocket.gunicorn.workers.GeventWebSocketWorker"
+    return " --worker-class gevent" if "gevent" in manager.packages else " --threads 100"
 
 
 def _base(manager: Manager, version: Version) -> list[str]:
@@ -66,6 +80,8 @@ def _base(manager: Manager, version: Version) -> list[str]:
 def _version(project: Project, pyproject: Document, manager: Manager) -> Version:
     if pin := next(versions.pins(project, (".python-version", "runtime.txt"), "python"), None):
         return versions.exact(pin, "3")
+    if manager.name == "Pipenv" and (named := project.toml("Pipfile").get(str, "requires", "python_version")):
+        return versions.exact(Version(named, "Pipfile"), "3")
     wanted = pyproject.get(str, "tool", "poetry", "dependencies", "python")  # if both exist, this one is narrower
     wanted = wanted or pyproject.get(str, "project", "requires-python")
     newest, package = _python_age.newest(manager.listed)

@@ -1,4 +1,4 @@
-"""Find out how a Python project installs its dependencies: with uv, Poetry or pip."""
+"""Find out how a Python project installs its dependencies: with uv, Poetry, Pipenv or pip."""
 
 from __future__ import annotations
 
@@ -42,9 +42,11 @@ def of(project: Project, pyproject: Document) -> Manager:
         return _uv(project, pyproject)
     if project.having("poetry.lock") or (pyproject.find("tool", "poetry") and not has_list):
         return _poetry(project, pyproject)
-    for name, export in (("Pipfile", "pipenv requirements"), ("pdm.lock", "pdm export --prod")):
-        if project.having(name) and not has_list:
-            raise UnclearError(f"found {name}, but only pip, uv and Poetry are known", f"{export} > requirements.txt")
+    if project.having("Pipfile") and not has_list:
+        return _pipenv(project)
+    if project.having("pdm.lock") and not has_list:
+        cause = "found pdm.lock, but only pip, uv, Poetry and Pipenv are known"
+        raise UnclearError(cause, "pdm export --prod > requirements.txt")
     return _uv(project, pyproject) if pyproject.find("project") and not has_list else _pip(project)
 
 
@@ -107,6 +109,25 @@ def _poetry(project: Project, pyproject: Document) -> Manager:
         install=["poetry install --only main --no-root --compile && rm -rf ~/.cache"],
         finish=["poetry install --only-root"] if is_package else [],
         tool=_requirement("poetry", wanted or pyproject.get(str, "tool", "poetry", "requires-poetry")),
+    )
+
+
+def _pipenv(project: Project) -> Manager:
+    declared = project.toml("Pipfile").get(dict, "packages")
+    locked = project.json("Pipfile.lock").get(dict, "default")
+    lines = []
+    for name, written in {**declared, **locked}.items():
+        entry = Document(name, written)
+        extras = f"[{','.join(map(str, entry.get(list, 'extras')))}]" if entry.find("extras") else ""
+        lines.append(f"{name}{extras}{entry.get(str) or entry.get(str, 'version')}".removesuffix("*"))
+    reads_code = any(Document("", each).find("path") for each in declared.values())
+    return Manager(
+        name="Pipenv",
+        listed="\n".join(lines),
+        packages=_names([*declared, *locked]),
+        needed=None if reads_code else project.having("Pipfile", "Pipfile.lock"),
+        install=["pipenv install && rm -rf ~/.cache"],  # it uses the active environment, and a lock file that fits
+        tool="pipenv",
     )
 
 

@@ -169,6 +169,9 @@ def protocol(port: int, outside: int, host: str) -> Detected:
     statuses = {path: answer.status for path, answer in answers.items()}
     # A redirect to HTTPS or to a login comes for paths that do not exist, too.
     path = _failing(statuses, outside, host) or next((path for path in PATHS if 200 <= statuses[path] < 300), "/")
+    if answers[path].is_page and answers["/"].status == statuses[path] == 200:
+        is_fallback = probes.request(outside, "/no-such-page", host).status == 200  # of a single-page application
+        path = "/" if is_fallback else path
     status = statuses[path]
     rejects_all = all(each in _REJECTED for each in statuses.values())
     if health_request.passes(status) or rejects_all or _is_error(status):  # a check of the port would hide a failure

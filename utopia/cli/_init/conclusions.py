@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from utopia._files import hidden, written
@@ -28,11 +28,17 @@ class Conclusions:
     notes: list[str] = field(default_factory=list)
 
 
-def of(attempt: Attempt, dockerfile: str, *, is_server: bool) -> Conclusions:
-    """Return the settings of the file. `is_server`: the code is that of a known web framework."""
+def of(attempt: Attempt, dockerfile: str, *, is_server: bool, lacks_tables: bool = False) -> Conclusions:
+    """Return the settings of the file. `is_server`: the code is that of a known web framework.
+
+    `lacks_tables`: the developer creates them after the first deployment, so that must not wait for a page.
+    """
     given = dict(attempt.settings)
     data, edge = given.pop("data", None) or [], given.pop("edge", None)
     found, main = Conclusions(given), attempt.main
+    if main and lacks_tables and main.status >= 500:
+        found.facts.append(("health", f"only the port is checked; when the tables exist, add `health: {main.path}`"))
+        main = replace(main, path="")
     stage = re.split(r"(?im)^\s*FROM\s", dockerfile)[-1]
     if main and ((main.port and main.ports) or not _is_hindered(main)):
         _observed_port(found, main, attempt)

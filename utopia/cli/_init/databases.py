@@ -18,7 +18,6 @@ from utopia.definition.reading_databases import _OTHER_NAMES
 Settings = Mapping[str, Any]
 
 _USUAL = "postgres"
-_OF_LIBPQ = {"PGHOST": "host", "PGPORT": "port", "PGUSER": "user", "PGPASSWORD": "password", "PGDATABASE": "name"}
 
 
 class Addition(NamedTuple):
@@ -46,8 +45,7 @@ class Addition(NamedTuple):
 
 def engines(settings: Settings) -> dict[str, str]:
     """Return the engine for each variable of `databases`."""
-    entries = settings.get("databases", {})
-    return {name: each if isinstance(each, str) else each["engine"] for name, each in entries.items()}
+    return Needs(settings=settings).engines
 
 
 def with_named(settings: Settings, options: Iterable[str]) -> dict[str, Any]:
@@ -107,7 +105,7 @@ def _for_engine(engine: str, known: Mapping[str, str], taken: frozenset[str]) ->
     urls = [name for name in servers.in_production(known) if _parsed(known[name])[0] == engine]
     parts = servers.parts(known, "REDIS_") if engine == "redis" else servers.parts(known)
     if engine == "postgres" and not (urls or parts):
-        parts = _OF_LIBPQ  # nearly every driver reads them
+        parts = servers.OF_LIBPQ  # nearly every driver reads them
     variable = urls[0] if urls else _variable(engine)
     if taken & {variable, *parts}:
         return None

@@ -49,7 +49,7 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         if files and not args.offline:
             screen.remark(f"In the trial, the server can reach what {', '.join(files)} names. --offline prevents that.")
         attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)
-    found = conclusions.of(attempt, build.text, is_server=bool(needs.found))
+    found = conclusions.of(attempt, build.text, is_server=bool(needs.found), lacks_tables=bool(needs.afterwards))
     settings, notes = _original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
     facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
     shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]
@@ -58,17 +58,19 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         screen.warn(note)
     own = replace(needs, settings=settings).variables - dict(args.config).keys()
     own |= frozenset(settings["config"])
+    secret = {
+        file: [name for name, value in each.items() if name not in own and looks_secret(name, value)]
+        for file, each in files.items()
+        if not is_original  # it has no secrets
+    }
+    listed = dict.fromkeys([*settings.get("secrets", ()), *(name for each in secret.values() for name in each)])
     return Outcome(
-        text=definition.file_text(settings),
+        text=definition.file_text({**settings, "secrets": list(listed)}),
         needs=needs,
         trial=attempt.trial,
-        open=problems.of(attempt),
+        open=problems.of(attempt, needs, build.text),
         shadowed={file: [name for name in each if name in own] for file, each in files.items()},
-        secret={
-            file: [name for name, value in each.items() if name not in own and looks_secret(name, value)]
-            for file, each in files.items()
-            if not is_original  # it has no secrets
-        },
+        secret=secret,
     )
 
 
@@ -83,7 +85,7 @@ def _needs(
 
     def ask(settings: Mapping[str, Any]) -> Needs:
         # As `secrets`, these variables count as given.
-        found = _source.needs(folder, {**settings, "secrets": elsewhere}, original=is_original)
+        found = _source.needs(folder, {**settings, "secrets": elsewhere}, original=is_original, passed=passed)
         secrets = [name for name in found.settings["secrets"] if name not in elsewhere]
         return replace(found, settings={**found.settings, "secrets": secrets})
 

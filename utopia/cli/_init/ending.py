@@ -84,7 +84,7 @@ def _steps(saved: Environment, outcome: Outcome) -> list[str]:
         steps[" --config ".join(["utopia run", *given[-1:]])] = "run it on this machine, as on the platform"
     for file, (name, own) in zip(given, outcome.shadowed.items(), strict=True):
         if secret := outcome.secret.get(name, []):  # `config import` would refuse them
-            steps[f"utopia secret import {file} --only {' '.join(secret)}"] = "and list them under `secrets`"
+            steps[f"utopia secret import {file} --only {' '.join(secret)}"] = "set the values for `secrets`"
         option = f" --except {' '.join([*own, *secret])}" if own or secret else ""
         steps[f"utopia config import {file}{option}"] = "give its variables to the platform"
     target = f" to {saved.name}" if saved.name else ""
@@ -93,6 +93,7 @@ def _steps(saved: Environment, outcome: Outcome) -> list[str]:
     else:
         steps["utopia deploy"] = f"deploy it{target}"
     width = max(map(len, steps))
+    steps |= dict(outcome.needs.afterwards)
     first = ["make the changes to your code that are printed above"] if outcome.needs.changes else []
     first += ["settle what is open; a deployment may fail in the same way"] if outcome.open else []
     return [*first, *(f"{words:{width}}    {what}" for words, what in steps.items())]

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import json
+import re
+
 from utopia._files.hidden import printable
+from utopia._frameworks.result import Needs
 from utopia._trial import RELEASE, Observed
-from utopia.cli._init import databases
+from utopia.cli._init import databases, versions
 from utopia.cli._init.outcome import Open
 from utopia.cli._init.trying import Attempt
 from utopia.definition.databases import ENGINES
@@ -15,15 +19,17 @@ _VARIABLES = (
     "if it needs variables: utopia init --config .env   a file; its values are not written to utopia.yaml",
     "or, for one that is no secret: utopia init --config NAME=VALUE",
 )
+_MOST_VARIABLES = 20
+_NO_TABLE = re.compile(r"no such table|relation \S+ does not exist|Table \S+ doesn't exist")
 _PARTS = "{DB_HOST: host, DB_PORT: port, DB_USER: user, DB_PASSWORD: password, DB_NAME: name}"
 
 
-def of(attempt: Attempt) -> list[Open]:
+def of(attempt: Attempt, needs: Needs, dockerfile: str) -> list[Open]:
     """Return what is open, the main process first."""
     if error := attempt.failure:
         return [Open(f"the trial could not run: {error.what.partition(';')[0]}", error.lines, error.cause)]
     observed = sorted(attempt.trial.observed if attempt.trial else (), key=lambda each: each.process != MAIN)
-    return [_open(each, attempt) for each in observed if each.problem or _is_waiting(each)]
+    return [_open(each, attempt, needs, dockerfile) for each in observed if each.problem or _is_waiting(each)]
 
 
 def _is_waiting(process: Observed) -> bool:
@@ -33,15 +39,48 @@ def _is_waiting(process: Observed) -> bool:
     )
 
 
-def _open(process: Observed, attempt: Attempt) -> Open:
+def _open(process: Observed, attempt: Attempt, needs: Needs, dockerfile: str) -> Open:
     names = {
         MAIN: "the application" if process.exit_status is None else "the container",
         RELEASE: "the release command",
     }
     what = f"{names.get(process.process, f'the worker {process.process}')} {process.problem or 'cannot connect'}"
-    cause, steps = _diagnosis(process, attempt)
     lines = [printable(each.expandtabs(), 300) for each in process.lines]
+    is_answering = process.state == "listens" and process.status >= 500
+    if needs.afterwards and (is_answering or _NO_TABLE.search("\n".join(lines))):
+        return Open(
+            what,
+            lines,
+            "probably its missing tables",
+            _for_tables(needs, is_answering=is_answering),
+            _status(process, attempt),
+        )
+    cause, steps = versions.advice(process.lines, dockerfile)
+    if not steps:
+        cause, steps = _diagnosis(process, attempt)
+    if steps == _VARIABLES and needs.missing:
+        cause, steps = _of_variables(process, needs)
     return Open(what, lines, cause, steps, _status(process, attempt))
+
+
+def _for_tables(needs: Needs, *, is_answering: bool) -> tuple[str, ...]:
+    command = needs.afterwards[0][0]
+    if is_answering:
+        return (f"deploy it, then create them: {command}",)
+    if (script := command.removeprefix("utopia job run -- ")) != command:  # a job needs a live release
+        return (f"for the first deployment only, add `release: {json.dumps(script)}`. Then REMOVE that line",)
+    return ("utopia deploy --local-secrets   it creates the database, and fails", command, "then deploy again")
+
+
+def _of_variables(process: Observed, needs: Needs) -> tuple[str, tuple[str, ...]]:
+    """Prefer the variables that the log names."""
+    words = set(re.findall(r"\w+", " ".join(process.lines).upper()))
+    named = [name for name in needs.missing if name.upper() in words]
+    lines = " ".join(f"{name}=VALUE" for name in needs.missing[:_MOST_VARIABLES])
+    return f"it lacks {', '.join(named)}" if named else "perhaps a missing variable", (
+        f"write your values into .env, a line each: {lines}",
+        "then: utopia init --config .env   its values are not written to utopia.yaml",
+    )
 
 
 def _status(process: Observed, attempt: Attempt) -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import re
 import tempfile
+from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -14,7 +15,7 @@ from typing import Any
 from utopia import _trial, definition
 from utopia._files.hidden import Layout
 from utopia._frameworks.result import Change, Needs
-from utopia.cli._init import databases, pasting
+from utopia.cli._init import databases, pasting, versions
 from utopia.cli._request import registry_of
 from utopia.console.environments import Environment
 from utopia.definition import Application, Build, command
@@ -25,6 +26,7 @@ from utopia.machine.recipe import Recipe
 from utopia.screen.output import Screen
 
 _MOST_ADDITIONS = 3
+_BUILD_LINES = 2000
 _EXAMPLES = (".env.example", ".env.sample", ".env.template", "env.example", "example.env", ".env")
 _ASSIGNMENT = re.compile(r"""^(?:export +)?([A-Z][A-Z0-9_]*) *= *["']?([^\s"']*)""", re.MULTILINE)
 
@@ -169,5 +171,17 @@ class Trier:
         return registry_of(self.saved, self.saved.registry)
 
     def _built(self, title: str, folder: Path, settings: Build) -> str:
+        log: deque[str] = deque(maxlen=_BUILD_LINES)  # the error itself has only the last few
         with self.screen.progress(title) as show:
-            return images.build(folder, self._registry, settings, show)
+
+            def keep(line: str) -> None:
+                log.append(line)
+                show(line)
+
+            try:
+                return images.build(folder, self._registry, settings, keep)
+            except UtopiaError as error:
+                if error.status == Exit.INVALID and not error.next_steps:
+                    cause, error.next_steps = versions.advice(log, self.build.text)
+                    error.cause = error.cause or cause
+                raise

@@ -1,5 +1,5 @@
 # Each project has `files`, and perhaps `given` settings. Then: all `settings` except `edge` and FORWARDED_ALLOW_IPS,
-# the keys of `edge`, texts that the `pasted` files have, and texts of its `notes`.
+# the keys of `edge`, texts that the `pasted` files have, texts of its `notes`, and the commands for `afterwards`.
 Django as it is created:
   files:
     requirements.txt: Django
@@ -146,7 +146,7 @@ Flask's development server with SQLite beside the code:
   given: {command: python app.py}
   files:
     requirements.txt: Flask
-    schema.sql: ""
+    schema.sql: CREATE TABLE a (b);
     app.py: |
       from __future__ import annotations
       from flask import Flask
@@ -157,7 +157,8 @@ Flask's development server with SQLite beside the code:
   settings: {data: /data, config: {SQLITE_DATABASE: /data/app.db, FLASK_DEBUG: "0"}}
   edge: [strict_headers, compress]
   pasted: {app.py: ['HERE, os.environ.get("SQLITE_DATABASE", "notes.db"))', debug=False, ProxyFix(app.wsgi_app)]}
-  notes: [tables of a new database from schema.sql]
+  afterwards:
+    - utopia job run -- python3 -c 'import sqlite3; sqlite3.connect("/data/app.db").executescript(open("schema.sql").read())'
 FastAPI with pydantic's settings and Alembic:
   files:
     requirements.txt: "fastapi\nsqlalchemy\nasyncpg\nalembic\npyjwt"
@@ -309,3 +310,84 @@ Go with SQLite in a constant:
     main.go: "package main\nimport \"os\"\nconst file = \"./a.db\"\nfunc main() { db.AutoMigrate() }"
   settings: {data: /data, config: {SQLITE_DATABASE: /data/app.db}}
   pasted: {main.go: ['import "cmp"', 'var file = cmp.Or(os.Getenv("SQLITE_DATABASE"), "./a.db")']}
+a switch that chooses SQLite:
+  files:
+    package.json: '{"main": "app.js", "dependencies": {"pg": "8", "sqlite3": "5"}}'
+    app.js: |
+      const {DB_TYPE = 'sqlite', DB_HOST, DB_USER, DB_PASSWORD, DB_NAME, DB_FILE = 'shop.db'} = process.env
+      db.sync()
+  settings: {data: /data, config: {DB_FILE: /data/shop.db}}
+a connection with unusual names, and its tables in a file:
+  files:
+    package.json: &pg '{"main": "app.js", "dependencies": {"pg": "8"}}'
+    app.js: |
+      new Pool({
+        user: process.env.USER, password: process.env.PASSWORD,
+        host: process.env.SERVER, port: Number(process.env.DBP),
+        database: process.env.SCHEMA,
+        ssl: {rejectUnauthorized: false},
+      })
+    db/shop.sql: "CREATE DATABASE shop;\n\\c shop\nCREATE TABLE a (b int);"
+  settings:
+    databases:
+      DATABASE_URL: {engine: postgres, variables: {SERVER: host, DBP: port, USER: user, PASSWORD: password, SCHEMA: name}}
+  pasted: {app.js: ["ssl: false,"]}
+  afterwards:
+    - grep -hviE '^ *((create|drop) +database|use |\\c(onnect)? )' db/shop.sql | utopia database connect DATABASE_URL
+a driver that reads its own variables, and its tables in a script:
+  files:
+    package.json: *pg
+    app.js: new Pool()
+    db/populate.js: client.query("CREATE TABLE a (b int)")
+  settings:
+    databases:
+      DATABASE_URL:
+        engine: postgres
+        variables: {PGHOST: host, PGPORT: port, PGUSER: user, PGPASSWORD: password, PGDATABASE: name}
+  afterwards: [utopia job run -- node db/populate.js]
+variables that only an example names:
+  files:
+    package.json: *pg
+    api/.env.example: |
+      DB_HOST=localhost
+      DB_USER=me
+      DB_PASS=hunter2
+      DB_NAME=shop
+      DB_DIALECT=mysql
+      TOKEN_LIFE=30d # a month
+      PAGE=20
+      ADMIN_PIN=1234
+      MAIL_KEY=hunter2
+    app.js: |
+      connect(settings("DB"), process.env.DB_DIALECT).sync()
+      sign(process.env.TOKEN_LIFE, process.env.ADMIN_PIN, process.env.MAIL_KEY)
+      const page = process.env.PAGE || 10
+  settings:
+    databases:
+      DATABASE_URL: {engine: postgres, variables: {DB_HOST: host, DB_USER: user, DB_PASS: password, DB_NAME: name}}
+    config: {DB_DIALECT: postgres, TOKEN_LIFE: 30d}
+  notes: ["ADMIN_PIN, MAIL_KEY without a default; for those that it needs, add `ADMIN_PIN: VALUE` to `config`, or add MAIL_KEY"]
+Flask with a command that creates its tables:
+  files:
+    requirements.txt: Flask
+    blog/schema.sql: "DROP TABLE IF EXISTS a; CREATE TABLE a (b);"
+    blog/__init__.py: |
+      from flask import Flask
+      def create_app():
+          app = Flask(__name__)
+          sqlite3.connect(os.path.join(app.instance_path, "blog.sqlite"))
+      @click.command("init-db")
+      def init_db_command():
+          db.executescript(read("schema.sql"))
+  settings: {data: /app/instance}
+  edge: [strict_headers, compress]
+  afterwards: ["utopia job run -- env FLASK_APP='blog:create_app()' flask init-db"]
+Go with numbered files of SQL:
+  files:
+    go.mod: "module a\nrequire github.com/lib/pq v1.9.0"
+    main.go: "package main\nfunc main() { open(os.Getenv(\"DB_URL\")) }"
+    sql/10_b.up.sql: ALTER TABLE a ADD c int;
+    sql/10_b.down.sql: ALTER TABLE a DROP c;
+    sql/9_a.up.sql: CREATE TABLE a (b int);
+  settings: {databases: {DB_URL: postgres}, config: {PGSSLMODE: disable}}
+  afterwards: [cat sql/9_a.up.sql sql/10_b.up.sql | utopia database connect DB_URL]

@@ -44,6 +44,7 @@ def test_settings(name, tmp_path):
     assert (len(notes) < len(found.notes)) == any(key == "data" and "SQLite" in text for key, text in found.facts)
     assert len(notes) == len(project.get("notes", ())), notes
     assert all(text in note for text, note in zip(project.get("notes", ()), notes, strict=True)), notes
+    assert [command for command, _ in found.afterwards] == project.get("afterwards", [])
     dockerfile = (tmp_path / "Dockerfile").read_text()
     assert all(text in dockerfile for text in project.get("dockerfile", ())), dockerfile
     assert "hunter2" not in f"{found}{dockerfile}"
@@ -174,8 +175,8 @@ def test_a_compose_service_is_warned_of_the_key_in_its_code(secrets, tmp_path):
 def test_a_driver_alone_does_not_show_where_the_data_is(tmp_path):
     files = {"go.mod": "module shop\nrequire github.com/lib/pq v1.0.0", "main.go": "package main\nfunc main() {}"}
     found = needs(tmp_path, {"files": files})
-    assert "a guess" in dict(found.facts)["databases"]
-    assert "may NOT be in that database" in found.notes[0]
+    assert "databases" not in found.settings
+    assert "`databases: {DATABASE_URL: postgres}`" in found.notes[0]
 
 
 def test_damaged_code_gives_valid_settings(tmp_path):

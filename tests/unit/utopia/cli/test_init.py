@@ -69,7 +69,8 @@ def test_a_file_only_starts_the_container_and_a_written_secret_causes_a_warning(
     tried = script(monkeypatch, WEB)
     assert cli.main(["init", "-a", "shop/cart", "--config", ".env", "--config", "API_TOKEN=written"]) == 0
     shown, text = "".join(capsys.readouterr()), Path("utopia.yaml").read_text()
-    assert (tried[0].variables, "SECRET_KEY" in text, "hunter2" in shown) == ({"SECRET_KEY": "hunter2"}, False, False)
+    assert (tried[0].variables, "hunter2" in text + shown) == ({"SECRET_KEY": "hunter2"}, False)
+    assert "secrets: [SECRET_KEY]" in text
     assert ("API_TOKEN looks like a secret" in shown, "utopia config import .env" in shown) == (True, True)
     assert "utopia secret import .env --only SECRET_KEY " in shown
     assert "utopia config import .env --except SECRET_KEY " in shown

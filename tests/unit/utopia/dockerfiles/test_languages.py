@@ -43,6 +43,19 @@ CASES = {  # files, and what the Dockerfile has in this order
         },
         ["python:3.10", "poetry==1.8.3", "--no-root", CODE, "--only-root", '["serve"]'],
     ),
+    "Pipenv": (
+        {"Pipfile": "[packages]\nflask='*'\n[requires]\npython_version='3.8'", "app.py": "app = Flask(a)"},
+        ["python:3.8-slim", "dir pipenv", "Pipfile ./", "pipenv install", "dir gunicorn", CODE, "app:app"],
+    ),
+    "Pipenv with an old lock file": (
+        {"Pipfile": "", "Pipfile.lock": '{"default": {"psycopg2": {"version": "==2.9.5"}}}', "main.py": ""},
+        ["python:3.11\n", "Pipfile Pipfile.lock ./"],
+    ),
+    "Socket.IO": ({"requirements.txt": "Flask-SocketIO", "app.py": "app = Flask(a)"}, ["gunicorn --threads 100"]),
+    "Socket.IO with eventlet": (
+        {"requirements.txt": "Flask-SocketIO\neventlet\ngevent", "app.py": "app = Flask(a)"},
+        ["'gunicorn<26'", "--worker-class eventlet"],
+    ),
     "npm": (
         node(engines={"node": "20.x"}) | {"package-lock.json": "{}", ".npmrc": "//a/:_authToken=b"},
         ["node:20-slim", "package-lock.json ./", "npm ci --omit=dev", CODE, '["node", "a.js"]'],
@@ -78,7 +91,7 @@ UNCLEAR = {
     "no known site": node("vite", scripts={"build": "vite build"}),
     "lock files of yarn and npm": node() | {"yarn.lock": "", "package-lock.json": ""},
     "starts with bun": node(scripts={"start": "bun a.ts"}),
-    "found Pipfile": {"Pipfile": ""},
+    "found pdm.lock": {"pdm.lock": "", "pyproject.toml": ""},
     "'pypy3.10'": {"main.py": "", ".python-version": "pypy3.10"},
     "programs: a, b": {"go.mod": "module m", "cmd/a/a.go": MAIN, "cmd/b/b.go": MAIN},
     "'../up'": {"Staticfile": "root: ../up"},

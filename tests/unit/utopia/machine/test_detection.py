@@ -64,6 +64,17 @@ def test_a_failing_check_is_not_replaced_by_a_weaker_one(statuses, others, path)
     assert found.path == path
 
 
+@pytest.mark.parametrize(
+    ("kind", "others", "path"), [("html", 200, "/"), ("html", 404, "/health"), ("json", 200, "/health")]
+)
+def test_the_page_for_every_path_is_no_health_path(kind, others, path):
+    def answer(request):
+        status = 200 if request.split()[1] in ("/", "/health") else others
+        return f"HTTP/1.0 {status} -\r\nContent-Type: text/{kind}\r\n\r\n"
+
+    assert detected(answer).path == path
+
+
 def test_an_endless_redirect_is_named():
     found = detected(lambda request: strict(request.replace("X-Forwarded", "Ignored")))
     assert (found.path, "X-Forwarded-Proto" in found.notes[0]) == ("/", True)

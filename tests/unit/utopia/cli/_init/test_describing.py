@@ -11,7 +11,7 @@ from utopia import _trial, cli, definition
 from utopia._files.hidden import Layout
 from utopia._trial import Want, Written
 from utopia.errors import Exit, UtopiaError
-from utopia.machine import _image_settings, container, secrets
+from utopia.machine import _image_settings, container, images, secrets
 from utopia.screen.output import Screen
 
 ENDED = replace(WORKER, state="failed", exit_status=1, lines=("boom",))
@@ -95,7 +95,8 @@ def test_a_database_elsewhere_is_replaced_only_in_the_trial(option, init, monkey
     Path("app.py").write_text("import os\nos.environ['DATABASE_URL']\n")
     tried = script(monkeypatch, WEB)
     app, shown = init("--config", option)
-    assert (engines(tried[0].app), engines(app), app.secrets) == ({"DATABASE_URL": "postgres"}, {}, {})
+    assert (engines(tried[0].app), engines(app)) == ({"DATABASE_URL": "postgres"}, {})
+    assert list(app.secrets) == (["DATABASE_URL"] if option == ".env" else [])
     assert ("used an empty one" in shown, "hunter2" in shown) == (True, False)
 
 
@@ -300,3 +301,54 @@ def test_a_database_in_files_that_the_trial_does_not_see_is_named(file, text, wa
     Path(file).write_text(text)
     script(monkeypatch, WEB)
     assert ("stores its database in files" in init()[1]) == warns
+
+
+def python(code, packages="flask", **files):
+    Path("Dockerfile").write_text("FROM python:3.13-slim\nWORKDIR /app\nCOPY . .\nCMD gunicorn app:app\n")
+    for name, text in {"app.py": f"import flask, os\n{code}\n", "requirements.txt": packages, **files}.items():
+        Path(name).write_text(text)
+
+
+def test_the_advice_for_a_missing_variable_is_enough(init, monkeypatch):
+    python("os.environ['API_KEY'], os.environ['TITLE']")
+    script(monkeypatch, replace(ENDED, lines=("KeyError: 'API_KEY'",)), WEB)
+    shown = init(status=Exit.PROBLEM)[1]
+    assert ("it lacks API_KEY" in shown, "API_KEY=VALUE TITLE=VALUE" in shown) == (True, True)
+    Path(".env").write_text("API_KEY=hunter2\nTITLE=Shop\n")
+    app, shown = init("--config", ".env")
+    assert (list(app.secrets), "without a default" in shown) == (["API_KEY"], False)
+    assert "utopia secret import .env --only API_KEY" in shown
+
+
+@pytest.mark.parametrize(
+    ("main", "status", "path"),
+    [
+        (WEB, Exit.OK, "/"),
+        (replace(WEB, status=500), Exit.OK, ""),
+        (replace(ENDED, lines=('relation "a" does not exist',)), Exit.PROBLEM, ""),
+    ],
+)
+def test_a_first_deployment_does_not_wait_for_tables_that_come_after_it(main, status, path, init, monkeypatch):
+    python("os.environ['DATABASE_URL']", "flask\npsycopg2", **{"schema.sql": "CREATE TABLE a (b int);"})
+    script(monkeypatch, main)
+    app, shown = init(status=status)
+    assert (app.health.path, app.release) == (path, None)
+    assert "cat schema.sql | utopia database connect DATABASE_URL" in shown
+
+
+def test_a_failed_start_names_the_version_that_works(init, monkeypatch):
+    python("")
+    script(monkeypatch, replace(ENDED, lines=("ModuleNotFoundError: No module named 'distutils'",)))
+    assert "replace python:3.13-slim by python:3.11-slim" in init(status=Exit.PROBLEM)[1]
+
+
+def test_a_failed_build_is_explained_from_its_whole_log(monkeypatch, capsys):
+    def build(_folder, _registry, _settings, show):
+        for line in ["npm error code ERESOLVE", *["more"] * 100]:
+            show(line)
+        raise UtopiaError("the image cannot be built", Exit.INVALID, lines=["more"])
+
+    Path("Dockerfile").write_text("FROM node:24\n")
+    monkeypatch.setattr(images, "build", build)
+    assert cli.main(["init", "-a", "shop/cart"]) == Exit.INVALID
+    assert "ENV npm_config_legacy_peer_deps=true" in capsys.readouterr().err

@@ -1,0 +1,128 @@
+"""Name the command that creates the tables of a project without migrations.
+
+Such a file or script often drops the tables first. So the developer runs it once, and it is never a release command.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import shlex
+
+from utopia._frameworks.code import Code
+from utopia._frameworks.proposal import Proposal
+from utopia.dockerfiles.project import search
+
+_CREATES = (
+    r"(?i)create_all|generate_schemas|create table|automigrate|\.sync\(|synchronize: *true|migrate\.(latest|new)"
+    r"|goose\.up|migrationsRun|create_tables|\bmigrate\(|executescript\(|\.createTable\("
+)
+_SERVES = r"\b(Flask|FastAPI|Starlette|Bottle|express|fastify|createServer)\(|\.listen\("
+_SETS_UP = r"(?i)(init|create|setup)[-_:]?(db|database|tables?|schema)|(db|database|schema)[-_:]?(init|create|setup)"
+_COMMAND = r"""^[ \t]*@(?:click|\w+\.cli)\.command\((?:name=)?(?:["']([\w-]+))?.*\n(?:[ \t]*@.*\n)*[ \t]*def (\w+)"""
+_WHY = "only once, also if that deployment failed: create the tables"
+
+
+def add(code: Code, proposal: Proposal) -> None:
+    """Add the step, unless the application creates its tables when it starts."""
+    files = _sql_files(code)
+    names = "|".join(re.escape(posixpath.basename(each)) for each in files)
+    creators = list(dict.fromkeys(line.file for line in code.lines(f"{_CREATES}|{names}" if files else _CREATES)))
+    scripts = [each for each in creators if _is_script(code, each)]
+    command = _of_flask(code, proposal) if creators else ""
+    if not command and (creators != scripts or (files and _is_loaded(code, files[0]))):
+        return
+    command = command or (_started(code, scripts[0]) if scripts else "")
+    server = next((name for name, engine in proposal.engines.items() if engine != "redis"), "")
+    if files and server:  # this needs no running application
+        proposal.afterwards(_loading(code, files, server), _WHY)
+    elif command := command or (_into_sqlite(code, proposal, files) if files else ""):
+        proposal.afterwards(f"utopia job run -- {command}", "only once: create the tables")
+    else:
+        proposal.note(
+            f"nothing was found that creates the tables of a new database{f' from {files[0]}' if files else ''}. "
+            "Add a `release` command that is safe to repeat, or create them once with `utopia job run -- COMMAND`"
+        )
+
+
+def _sql_files(code: Code) -> list[str]:
+    """Return the file with the tables, or the numbered files of one folder in their order."""
+    found = [
+        each
+        for each in code.project.below("*.sql", 4)
+        if not re.search(r"(^|/)_*tests?\b|[._-](down|undo)\.sql$", each)
+        and re.search(r"(?i)\b(create|alter) +(table|(unique )?index|extension|type)", code.project.text(each))
+    ]
+    numbered = [each for each in found if re.match(r"V?[0-9]", posixpath.basename(each))]
+    if not numbered or numbered[0] != found[0]:
+        return found[:1]
+    series = [each for each in numbered if posixpath.dirname(each) == posixpath.dirname(numbered[0])]
+    return sorted(series, key=lambda each: [int(number[:20]) for number in re.findall(r"[0-9]+", each)])
+
+
+def _is_loaded(code: Code, file: str) -> bool:
+    """Return whether the command names the file, or a Go program contains it."""
+    sources = code.project.text(*code.files) if code.language == "Go" else ""
+    embedded = re.search(r"(?m)^//go:embed .*(\.sql|migrations)", sources)
+    return bool(embedded) or posixpath.basename(file) in code.start
+
+
+def _is_script(code: Code, file: str) -> bool:
+    """Return whether a file runs only if someone starts it."""
+    stem = posixpath.splitext(posixpath.basename(file))[0]
+    if (
+        code.language == "Go"
+        or stem in ("__init__", "index", "route", "page")
+        or re.search(r"(^|/)(migrations|models|app/api)/", file)
+    ):
+        return False
+    if re.search(rf"\b{re.escape(stem)}\b", code.start) or re.search(_SERVES, code.files[file]):
+        return False
+    imports = rf"\b(import|require|from)\b.*\b{re.escape(stem)}\b|^\s+{re.escape(stem)},?$"
+    return all(line.file == file for line in code.lines(imports))
+
+
+def _started(code: Code, file: str) -> str:
+    path = code.image.relative(file)
+    if code.language == "Python":  # as a module, it finds the packages of the project
+        module = path.removesuffix(".py").replace("/", ".")
+        return f"python3 -m {module}" if re.fullmatch(r"\w+(\.\w+)+", module) else f"python3 {path}"
+    scripts = code.package.get(dict, "scripts")
+    own = [name for name, text in scripts.items() if file in str(text) and "env-file" not in str(text)]
+    return f"npm run {shlex.quote(own[0])}" if own else f"{'node' if file.endswith('js') else 'npx tsx'} {path}"
+
+
+def _of_flask(code: Code, proposal: Proposal) -> str:
+    """Return a command such as `init-db` of Flask's tutorial."""
+    for text in code.files.values() if "Flask" in proposal.found else ():
+        for name, function in re.findall(_COMMAND, text, re.MULTILINE):
+            word = name or function.removesuffix("_command").replace("_", "-")
+            if re.fullmatch(_SETS_UP, word):
+                served = search(r"""corn\b.*[\s'"]([A-Za-z_][\w.]*:[A-Za-z_]\w*(?:\(\))?)""", code.start)
+                target = served or search(r"--app[ =](\S+)", code.start) or search(r"python3? (\S+\.py)", code.start)
+                return f"{f'env FLASK_APP={shlex.quote(target)} ' if target else ''}flask {word}"
+    return ""
+
+
+def _loading(code: Code, files: list[str], server: str) -> str:
+    """Return the command for a database server. The user `app` has only one database, so the file cannot choose it."""
+    text, listed = code.project.text(*files), " ".join(files)
+    if "+goose Down" in text:
+        return f"awk 'FNR == 1 {{up = 1}} /[+]goose Down/ {{up = 0}} up' {listed} | utopia database connect {server}"
+    if re.search(r"(?im)^\s*((create|drop) +database|use |\\c)", text):
+        others = shlex.quote(r"^ *((create|drop) +database|use |\\c(onnect)? )")
+        return f"grep -hviE {others} {listed} | utopia database connect {server}"
+    return f"cat {listed} | utopia database connect {server}"
+
+
+def _into_sqlite(code: Code, proposal: Proposal, files: list[str]) -> str:
+    paths = [search(r"(/data/[\w.-]+)", value) for value in proposal.settings.get("config", {}).values()]
+    if files[1:] or not (path := next(filter(None, paths), "")):
+        return ""
+    file = code.image.relative(files[0])
+    if code.language == "Python":
+        return f"""python3 -c 'import sqlite3; sqlite3.connect("{path}").executescript(open("{file}").read())'"""
+    if code.uses("better-sqlite3", "sqlite3"):
+        opener = 'require("better-sqlite3")' if code.uses("better-sqlite3") else 'require("sqlite3").Database'
+        return f"""node -e 'new ({opener})("{path}").exec(fs.readFileSync("{file}", "utf8"))'"""
+    return ""

@@ -1,0 +1,101 @@
+"""Read from the log of a failed build or start that versions do not fit each other, and say what to change. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from utopia.dockerfiles.project import search
+
+_AGAIN = "then run `utopia init` again"
+_OLDER_PYTHON = (  # a sign in the log, and the last Python without it
+    (r"from 'collections'|module 'collections' has no attribute", 9),
+    (r"module 'inspect' has no attribute '(get|format)argspec'|module 'asyncio' has no attribute 'coroutine'", 10),
+    (r"No module named '(distutils|imp|asyncore|\w+(\.\w+)*\.six\.moves)'|'ImpImporter'|'wrap_socket'", 11),
+    (r"No module named '(cgi|crypt|imghdr|audioop)'|directly inherits TypingOnly|'recursive_guard'", 12),
+)
+_OLDER_PACKAGE = (  # a list that pins only the framework gets newer versions of these, which it cannot use
+    (r"cannot import name '\w+' from 'werkzeug|Invalid hash method 'sha256'", "Werkzeug<2.3 Flask<2.3"),
+    (r"cannot import name '\w+' from '(jinja2|itsdangerous|markupsafe)'", "Jinja2<3.1 itsdangerous<2.1 MarkupSafe<2.1"),
+    (
+        r"cannot import name '(Markup|escape|_\w+_ctx_stack|JSONEncoder)' from 'flask|'before_first_request'",
+        "Flask<2.3",
+    ),
+    (r"module 'sqlalchemy' has no attribute '__all__'", "SQLAlchemy<2"),
+    (r"`BaseSettings` has been moved", "pydantic<2"),
+    (r"No module named 'pkg_resources'", "setuptools<81"),
+    (r"password cannot be longer than 72 bytes", "bcrypt<4.1"),
+    (r"numpy\.dtype size changed", "numpy<2"),
+)
+_OF_NODE = (
+    (r"ERR_OSSL_EVP_UNSUPPORTED|envelope routines::unsupported", "ENV NODE_OPTIONS=--openssl-legacy-provider"),
+    (r"npm (ERR!|error) (code )?ERESOLVE", "ENV npm_config_legacy_peer_deps=true"),
+    (r'The engine "node" is incompatible', "ENV YARN_IGNORE_ENGINES=true"),
+)
+_COMPILES = r"Failed (building|to build) |Getting requirements to build wheel.*error|metadata-generation-failed"
+_LACKS_TOOLS = (
+    r"'(gcc|g\+\+|cc)'|pg_config|pkg-config|mysql_config|Unknown compiler|gyp ERR! find Python|not found: make"
+)
+_OLDEST_PYTHON, _OLDEST_NODE = 8, 14
+
+
+def advice(log: Sequence[str], dockerfile: str) -> tuple[str, tuple[str, ...]]:
+    """Return the cause and the next steps. Without a known sign, both are empty."""
+    text = "\n".join(line[:500] for line in log)
+    base = search(r"(?i)^\s*FROM\s+(?:--\S+\s+)*(?:\S*/)?((?:python|node):[\w.-]+)", dockerfile)
+    cause, step = _of_node(text, base) if base.startswith("node") else _of_python(text, base)
+    return cause, (step, _AGAIN) if step else ()
+
+
+def _of_python(text: str, base: str) -> tuple[str, str]:
+    minor = int(search(r":3\.([0-9]{1,2})", base) or 99)
+    for sign, last in _OLDER_PYTHON:
+        if re.search(sign, text) and minor > last:
+            return "a package is too old for this Python", _instead(base, f"python:3.{last}{_variant(base)}")
+    for sign, pins in _OLDER_PACKAGE:
+        if re.search(sign, text):
+            lines = ", ".join(f"`{each}`" for each in pins.split())
+            return "a package without a pin is too new for the rest", f"add to requirements.txt, a line each: {lines}"
+    if module := search(r"ModuleNotFoundError: No module named '(\w+)'", "" if re.search(_COMPILES, text) else text):
+        return f"the image lacks {module}", f"if {module} is no file of yours, add its package to your dependencies"
+    return _of_installation(text, base, minor)
+
+
+def _of_installation(text: str, base: str, minor: int) -> tuple[str, str]:
+    if (needed := search(r"requires a different Python: \S+ not in '>= ?3\.([0-9]{1,2})\b", text)) and int(
+        needed
+    ) > minor:
+        return "a package needs a newer Python", _instead(base, f"python:3.{needed}{_variant(base)}")
+    if base and re.search(_COMPILES, text):
+        if re.search(_LACKS_TOOLS, text) and base.endswith("slim"):
+            return "a package must be compiled, and the slim image has no compiler", _instead(base, base[:-5])
+        if minor > _OLDEST_PYTHON:
+            older = f"python:3.{max(min(minor, 13) - 2, _OLDEST_PYTHON)}"
+            return "probably a pinned package that is too old for this Python", _instead(base, older)
+    return "", ""
+
+
+def _of_node(text: str, base: str) -> tuple[str, str]:
+    for sign, line in _OF_NODE:
+        if re.search(sign, text):
+            return "the packages are too old for this Node", f"in the Dockerfile, add below `FROM {base}`: {line}"
+    if re.search(r"`npm ci` (command )?can only install", text):
+        return "package-lock.json does not fit package.json", "in the Dockerfile, replace `npm ci` by `npm install`"
+    if re.search(_LACKS_TOOLS, text) and base.endswith("slim"):
+        return "a package must be compiled, and the slim image has no compiler", _instead(base, base[:-5])
+    major = int(search(r":([0-9]{1,2})\b", base) or 24)
+    if (
+        re.search(r"gyp ERR! build error|ERR_PACKAGE_PATH_NOT_EXPORTED|Node Sass does not", text)
+        and major > _OLDEST_NODE
+    ):
+        older = f"node:{max(major - 4, _OLDEST_NODE)}"
+        return "probably a package that is too old for this Node", _instead(base, older)
+    return "", ""
+
+
+def _variant(base: str) -> str:
+    return search(r"(-slim|-alpine)", base)
+
+
+def _instead(base: str, other: str) -> str:
+    return f"in the Dockerfile's line FROM, replace {base or 'the image'} by {other}"
