@@ -57,6 +57,7 @@ query preview: Only the preview with this name.
 query reveal: "`true` shows values that look like secrets, to the team and to operators."
 query since: All lines of so many seconds, instead of the newest 100.
 query team: Only applications of this team.
+query files: Add warnings of files outside `data` to `reminders`, for at most 20 of your applications. Those in this comma-separated list of TEAM/NAME come first.
 query wait: Delay the answer while `behind` clients are ahead, for so many seconds and at most 5.
 query why: The reason, for the team.
 GET /v1/apps/{team}/{name}/logs?after: The time of the newest line that the client has.

@@ -63,7 +63,7 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
     from utopia.screen import reports
 
     teams = console.get("/v1/me")["teams"]
-    listed = console.get("/v1/apps")
+    listed = console.get("/v1/apps", {"files": ",".join(list(members)[:20]) or "any"})
     apps = [(f"{app['team']}/{app['name']}", app) for app in listed["apps"]]
     queued = {name: each for name, each in listed.get("queued", {}).items() if name.split("/")[0] in teams or not teams}
     own = [

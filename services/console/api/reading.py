@@ -52,6 +52,7 @@ async def apps(request: web.Request) -> web.Response:
     queued = await _sets.queued(request.app[CONSOLE].store)
     queued = {name: each for name, each in queued.items() if team in (None, name.partition("/")[0])}
     rows = [row for row in rows if team in (None, row["team"])]
+    rows = await _with_files(request, rows) if "files" in request.query else rows
     return web.json_response({"apps": rows} | ({"queued": queued} if queued else {}))
 
 
@@ -87,6 +88,17 @@ async def app(request: web.Request) -> web.Response:
     reminders += await house.blocking(console, spec)
     reminders += drained.reminders(await drains.known(console)).get(name, [])
     return web.json_response({**document, **private, **({"reminders": reminders} if reminders else {})})
+
+
+async def _with_files(request: web.Request, rows: list[Json]) -> list[Json]:
+    """Add the warnings of files at risk. The parameter `files` names the applications to check first."""
+    named, first = {f"{row['team']}/{row['name']}": row for row in rows}, set(request.query["files"].split(","))
+    own = [name for name, row in named.items() if belongs(request[PERSON], row["team"])]
+    found = await at_risk.in_list(request.app[CONSOLE], sorted(own, key=lambda name: name not in first))
+    return [
+        row | {"reminders": [*row.get("reminders", ()), found[name]]} if name in found else row
+        for name, row in named.items()
+    ]
 
 
 async def _files(request: web.Request) -> Json:

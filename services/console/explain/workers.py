@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from services.console.explain._symptoms.exits import REPEATS
 from services.console.explain._symptoms.worker import ONLY_ERRORS
 from utopia.definition.canaries import PROCESS
 from utopia.definition.processes import MAIN
@@ -40,8 +41,8 @@ def in_explanation(main: Json, workers: Mapping[str, Json], *, has_canary: bool 
 
 
 def _own_risks(explanation: Json) -> list[Json]:
-    """Return the risks that a worker's log shows. Its other risks repeat those of the main process."""
-    return [each for each in explanation.get("risks", ()) if each["text"] == ONLY_ERRORS]
+    """Return the risks that only a worker has. Its other risks repeat those of the main process."""
+    return [each for each in explanation.get("risks", ()) if each["text"] in (ONLY_ERRORS, REPEATS)]
 
 
 def _of_process(name: str, problem: Json, *, is_canary: bool) -> Json:

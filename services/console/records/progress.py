@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
@@ -217,8 +218,15 @@ def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: l
             reported.append(key)
             text = f"{short_id(instance.id)} is {still_starting(allowed) if is_early else 'not healthy'}"
             details = () if is_early and failures.is_closed(first) else tuple(more[:MOST_LINES])
+            first = _not_yet(first) if is_early else first
             events.append(Event(f"{text}: {first}" if first else text, details))
     return replace(now, failing=failing, reported=reported)
+
+
+def _not_yet(cause: str) -> str:
+    """Word a failed health command as a part of the start. The statuses 126 and 127 mean that it cannot run."""
+    found = re.fullmatch(r"the command exited with status (?!12[67]$)\d+", cause)
+    return "its health command has not passed yet" if found else cause
 
 
 def _slow_starts(new: Sequence[Instance], now: Progress) -> list[str]:

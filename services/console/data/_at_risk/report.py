@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from services.console.data._at_risk import asking
+from services.console.errors import AwayError
 from services.console.platform import marathon_lists
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, short_id
@@ -25,6 +26,7 @@ from utopia.definition.processes import MAIN, most
 MOST_INSTANCES = 5  # of each process. They run the same code, and the oldest have written most
 MOST_WARNINGS, _MOST_FOLDERS, _MOST_FILES = 3, 20, 10
 _PLAN_SECONDS = 8.0  # with the planning. A request to the console fails after 10
+MOST_LISTED, _LIST_SECONDS = 20, 3.0  # applications of a list. Each starts a program on its hosts
 _URGENCY = {"database": 0, "uploads": 1, "files": 2}
 
 
@@ -85,6 +87,23 @@ async def of_app(console: Console, name: str) -> Json:
     places, unknown = await _observed(console, spec.application, {MAIN: app, **others}, asking.STATUS)
     found = {"folders": [each.document() for each in places], "rescue": _rescue(places), "unknown": unknown}
     return found if places or unknown else {}
+
+
+async def in_list(console: Console, names: Sequence[str]) -> dict[str, str]:
+    """Return one warning for each of the first applications that has such files, or that was not checked."""
+
+    async def line(name: str) -> str:
+        try:
+            async with asyncio.timeout(_LIST_SECONDS):
+                found = await of_app(console, name)
+        except (AwayError, TimeoutError):
+            found = {"unknown": ["no answer in time"]}
+        texts = [each["text"] for each in found.get("folders", ())]
+        texts += [f"Not all files outside `data` were checked ({each})." for each in found.get("unknown", ())]
+        return f"{texts[0]} Next: utopia status -a {name}" if texts else ""
+
+    lines = await asyncio.gather(*map(line, names[:MOST_LISTED]))
+    return {name: text for name, text in zip(names, lines, strict=False) if text}
 
 
 def reminders(document: Json) -> list[str]:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 from services.console.errors import AwayError
 from services.console.explain import restarts, traffic
-from services.console.explain._symptoms import answers, causes, requests, worker
+from services.console.explain._symptoms import answers, causes, exits, requests, worker
 from services.console.explain._symptoms.finding import LOGS, Finding, Json, added, with_cause
 from services.console.explain._visit import faults, visit
 from services.console.explain.problem import Problem
@@ -35,6 +36,7 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
     if not situation.app.wanted or DATABASE in situation.app.labels:  # a database has its own health and advice
         return document
     found = _cause("Its last lines show", causes.find(reversed(situation.last_output)))
+    ending = asyncio.ensure_future(_exits(console, situation))  # it needs no log index
     try:
         async with asyncio.timeout(max(_LEAST_SECONDS, _SECONDS - spent)):
             found += await _findings(console, situation)
@@ -43,7 +45,20 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
         if console.index:
             note = Problem("Its requests and its log were not checked, because the log index does not answer.")
             document = document | {"notes": [*document["notes"], note.document()]}
+    with suppress(TimeoutError):
+        found += await asyncio.wait_for(ending, _LEAST_SECONDS)
     return added(document, found, quotes=quotes)
+
+
+async def _exits(console: Console, situation: Situation) -> list[Finding]:
+    if situation.deploying:
+        return []
+    return await exits.find(console, situation, _since(situation), _logs_command(situation))
+
+
+def _logs_command(situation: Situation) -> str:
+    process = workers.process_of(situation.app)
+    return f"utopia logs{process and f' --process {process}'}"
 
 
 async def _findings(console: Console, situation: Situation) -> list[Finding]:
@@ -56,7 +71,7 @@ async def _findings(console: Console, situation: Situation) -> list[Finding]:
         return []
     running = {each.id for each in app.instances if each.running}
     log = [line for line in await _log(console, app.id, _since(situation)) if line.task in running]
-    return worker.judge(log, situation.now, f"utopia logs{process and f' --process {process}'}")
+    return worker.judge(log, situation.now, _logs_command(situation))
 
 
 async def _of_server(console: Console, situation: Situation) -> list[Finding]:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 
-from services.console.explain._symptoms import causes
+from services.console.explain._symptoms import causes, worker
 from services.console.explain._symptoms.answers import FORM_METHODS, Answers, Sample
 from services.console.explain._symptoms.causes import Found
 from services.console.explain._symptoms.finding import LOGS, Finding, with_cause
@@ -16,6 +16,7 @@ from services.console.phrases import count
 _ENOUGH = 10  # requests, for a verdict from numbers alone
 _ENOUGH_FORMS = 3
 _NEARLY_ALL = 0.9
+_STRAY = 0.01  # share of failed requests below which a busy site needs a known cause
 _LISTED = 3
 _MEANINGS = {
     400: "check that it accepts its host name (Django: ALLOWED_HOSTS). Socket.IO needs `edge.sticky`",
@@ -83,13 +84,16 @@ def _forms(answers: Answers, log: Sequence[str]) -> Finding | None:
 
 
 def _failed(answers: Answers, log: Sequence[str]) -> Finding | None:
-    """Find a few failures with a cause that will not pass by itself, as when only uploads fail."""
+    """Find a few failures, as when only uploads fail, or a developer has tried one form."""
     found = causes.find(log, [each for each in causes.behind([500]) if each != causes.ORIGIN])
-    if not (answers.failed and found):
+    samples = [each for each in answers.samples if each.status >= 500]
+    error = [] if found else worker.latest_error(log)
+    is_lasting = error or any(each.status == 500 and each.method in FORM_METHODS for each in samples)
+    if not answers.failed or not (found or (is_lasting and answers.failed >= _STRAY * answers.total)):
         return None
     short = f"{answers.failed:,} of {count(answers.total, 'request')} failed"
-    samples = [each for each in answers.samples if each.status >= 500]
-    return Finding(short, _with_samples(f"Some users get errors: {short}.", samples, found))
+    problem = _with_samples(f"Some users get errors: {short}.", samples, found)
+    return Finding(short, replace(problem, lines=[*problem.lines, *error]))
 
 
 def _cause(log: Sequence[str], samples: Sequence[Sample]) -> Found | None:

@@ -49,6 +49,14 @@ def judge(log: Sequence[Line], now: float, logs_command: str) -> list[Finding]:
     return [Finding("logs only errors", with_cause(problem, found), is_certain)]
 
 
+def latest_error(log: Sequence[str]) -> list[str]:
+    """Return the line that names the newest error, if there is one. `log`: messages, the newest first."""
+    for message in log:
+        if named := [each for each in causes.lines_of(message) if _ERROR.search(each)]:
+            return [causes.quoted(named[-1])]
+    return []
+
+
 def _errors(log: Sequence[Line]) -> list[Line]:
     """Return the errors of one instance since its last ordinary line."""
     found = []

@@ -68,7 +68,7 @@ def test_a_set_is_removed_only_on_request(capsys):
 def test_status_names_what_is_not_deployed(console, prod, capsys):
     write("a.utopia.yaml")
     Path("b.utopia.yaml").write_text("{")
-    console.script = [{"GET /v1/me": {"teams": ["t"]}}, {"GET /v1/apps": {"apps": []}}]
+    console.script = [{"GET /v1/me": {"teams": ["t"]}}, {"GET /v1/apps?files=t%2Fa": {"apps": []}}]
     assert cli.main(["status", "--all"]) == 0
     shown = capsys.readouterr()
     assert ("t/a   a.utopia.yaml   not deployed" in shown.out, "b.utopia.yaml names no" in shown.err) == (True, True)

@@ -134,6 +134,12 @@ def test_an_instance_is_starting_until_its_time_is_over(cause: str) -> None:
     assert watch([state] * 120, definition=slow)[0][1:] == [starting, f"cccc is not healthy: {cause}"]
 
 
+@pytest.mark.parametrize(("status", "end"), [(2, "its health command has not passed yet"), (127, "with status 127")])
+def test_a_health_command_may_fail_during_the_start(status: int, end: str) -> None:
+    state = {"tasks": [task("cccc", healthy=False, cause=f"the command exited with status {status}")], **BUSY}
+    assert watch([state] * 11, definition=NEW | {"healthChecks": [{"gracePeriodSeconds": 120}]})[0][-1].endswith(end)
+
+
 def test_a_start_gets_no_advice_about_its_address() -> None:
     state = {"tasks": [task("cccc", healthy=False, cause=f"{CLOSED}\nIt must listen on 0.0.0.0")], **BUSY}
     _, found = watch([state] * 11, definition=NEW | {"healthChecks": [{"gracePeriodSeconds": 120}]})

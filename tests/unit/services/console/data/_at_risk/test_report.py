@@ -11,7 +11,7 @@ from real_servers import data_agent
 from stand_ins.planning_console import file, lines
 from stand_ins.shop_console import TASK
 
-from services.console.data._at_risk import asking
+from services.console.data._at_risk import asking, report
 
 keys, platform = data_console.keys, files_console.platform
 STRANGER = "mail"
@@ -64,6 +64,19 @@ def test_an_early_file_counts_if_a_user_can_have_caused_it(healthy, times, named
     files = [{"path": path, **flags} for path in ("/app/public/a.png", "/app/state/a.json")]
     seen = asking._judged({"files": files, "complete": True, "image": {}}, "agent-1", (), healthy)
     assert [each for folder in seen.folders for each in folder.files] == named
+
+
+def test_the_list_warns_the_team_on_request(platform, written, monkeypatch):
+    monkeypatch.setattr(report, "_LIST_SECONDS", 60.0)
+    platform.run("5d3e")
+    document = platform.answers["/v2/apps/shop/cart"]["app"]
+    platform.answers["/v2/apps"] = {"apps": [document]}
+
+    def reminders(query, team="shop"):
+        return [each.get("reminders") for each in platform.send("GET", f"/v1/apps{query}", team=team)["apps"]]
+
+    warning = f"The end of instance 5d3e deletes {DATABASE}. Next: utopia status -a shop/cart"
+    assert (reminders("?files=any"), reminders(""), reminders("?files=any", STRANGER)) == ([[warning]], [None], [None])
 
 
 def test_an_instance_with_only_disposable_files_adds_nothing(platform, written):

@@ -12,8 +12,9 @@ from stand_ins.shop_console import CART, MARATHON, Answers, task
 from stand_ins.simulated_log_index import SimulatedLogIndex
 
 from services.console.explain import reports
-from services.console.explain._symptoms import causes
+from services.console.explain._symptoms import causes, exits
 from services.console.logs.lines import moment
+from services.console.platform import metrics
 from services.console.records import history
 
 HOST = "cart.example.com"
@@ -124,6 +125,13 @@ def test_only_uploads_fail():
     assert found["risks"][0]["lines"] == [f"500 POST {HOST}/upload", "open /data/a.png: permission denied"]
 
 
+def test_one_failure_on_a_quiet_site_is_shown_with_its_error():
+    error = "ValueError: Invalid hash method 'sha256'."
+    found = why(got(3, 200) + got(1, 500, "POST", "/sign-up"), [f"Traceback (most recent call last):\n  a\n{error}"])
+    assert (found["title"], found["problems"]) == ("2 of 2 running, 1 of 4 requests failed", [])
+    assert found["risks"][0]["lines"] == [f"500 POST {HOST}/sign-up", error]
+
+
 def test_many_failures_get_their_cause():
     first, second = why(got(40, 500), [TRACE])["problems"]
     assert first["text"].startswith("Users get errors")
@@ -140,6 +148,20 @@ def test_a_worker_that_only_logs_errors(line, kind):
     assert (found["title"], found[kind]) == ("2 of 2 healthy; mail: 1 of 1 running, logs only errors", [problem])
     assert (problem["text"][:22], problem["lines"]) == ("Process mail: It runs,", [line])
     assert problem["next"][-1].startswith("utopia logs --process mail")
+
+
+@pytest.mark.parametrize(("starts", "delay", "is_named"), [(1, 0, False), (4, 0, True), (None, 20, True)])
+def test_a_worker_that_exits_with_0_again_and_again(starts, delay, is_named, monkeypatch):
+    async def value(_console, query):
+        return starts if 'started_total{app="/shop/cart.mail"}' in query else None
+
+    monkeypatch.setattr(metrics, "value", value)
+    console = asyncio.run(platform(worker={}))
+    waiting = {"app": {"id": "/shop/cart.mail"}, "count": 1, "delay": {"timeLeftSeconds": delay}}
+    console.marathon.documents["/v2/queue"] = {"queue": [waiting] if delay else []}
+    found = asyncio.run(reports.explanation(console, "shop/cart"))
+    assert ("ends again and again" in found["title"], found["problems"]) == (is_named, [])
+    assert [each["text"] for each in found["risks"]] == [f"Process mail: {exits.REPEATS}"] * is_named
 
 
 def ended(message):
