@@ -46,6 +46,7 @@ def of(cluster: Cluster) -> dict[str, Any]:
         "apps_url": sites.url(cluster, "{name}", scheme="http" if cluster.lab else "https"),
         "app_domains": list(sites.domains(cluster)),
         "scheduler": cluster.roles["marathon"].provider,
+        "ingress": cluster.roles[sites.INGRESS].provider,
         "services": {name: _service(cluster, used) for name, used in _SERVICES.items() if cluster.with_role(used.role)},
         "logins": {
             "zookeeper": LOGIN,

@@ -129,7 +129,7 @@ body webhooks.url: The address that receives the messages.
 # The answer to each request.
 GET /health: "`OK`. A console that cannot serve answers 503."
 GET /v1/about: >-
-  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler", "company_login", "projects"}`.
+  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler", "ingress", "company_login", "projects"}`.
 GET /utopia{version}.whl: >-
   The wheel of `utopia`. `/utopia.whl` and the names of older versions lead to it. The page `/install` shows its whole
   address.

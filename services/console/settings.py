@@ -80,6 +80,7 @@ class Settings:
     webhooks_ca: str = ""  # PEM; besides the system's CAs
     exec: bool = False  # the agents' setting. They enforce it; with this copy, no run waits for input in vain
     internal_port: int = 0  # of the edges of a closed environment: they answer for NAME.TEAM only there
+    ingress: str = "utopia-router"  # the provider of that role
 
     @property
     def has_backups(self) -> bool:

@@ -62,13 +62,14 @@ def of(
     original: bool = False,
     only_web: bool = False,
     passed: Collection[str] = (),
+    bamboo: bool = False,
 ) -> Needs:
     """Return the needs. `dockerfile` has each instruction on one line, and `given` has settings of utopia.yaml.
 
     `Proposal` describes the other arguments.
     """
     code = code_of(project, dockerfile) or Code(project, "", dockerfile)
-    proposal = Proposal(given, code.image.variables, original=original, only_web=only_web, passed=passed)
+    proposal = Proposal(given, code.image.variables, original=original, only_web=only_web, passed=passed, bamboo=bamboo)
     if not only_web:  # the commands of a Compose file are meant for the entry point
         entry_point.add(code, proposal)
     if not code.language:

@@ -19,7 +19,7 @@ class Proposal:
     """`fixed`: the variables that the Dockerfile sets. `original`: the environment runs the original Marathon.
 
     `only_web`: a Compose file has chosen the databases, secrets, migrations and mode.
-    `passed`: the names in .env files.
+    `passed`: the names in .env files. `bamboo`: the edges run it, and so have no settings.
     """
 
     def __init__(
@@ -30,10 +30,12 @@ class Proposal:
         original: bool,
         only_web: bool,
         passed: Collection[str] = (),
+        bamboo: bool = False,
     ) -> None:
         self.only_web = only_web
         self.settings: dict[str, Any] = copy.deepcopy(dict(given))
         self.found: list[str] = []
+        self._has_edge = not (original or bamboo)
         self.missing: list[str] = []
         self._fixed, self._original, self._passed = fixed, original, passed
         self._afterwards: list[tuple[str, str]] = []
@@ -126,7 +128,7 @@ class Proposal:
 
     def edge(self, key: str, why: str) -> None:
         """Switch on a setting of the edge."""
-        if not self._original and key not in self.settings.get("edge", {}):
+        if self._has_edge and key not in self.settings.get("edge", {}):
             self.settings["edge"] = {**self.settings.get("edge", {}), key: True}
             self._facts.append(("edge", f"{key} ({why})"))
 

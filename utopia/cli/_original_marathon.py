@@ -27,11 +27,17 @@ _REASONS = {
 
 def is_used(screen: Screen, saved: Environment) -> bool:
     """Return whether the environment is known to run it."""
+    return originals(screen, saved)[0]
+
+
+def originals(screen: Screen, saved: Environment) -> tuple[bool, bool]:
+    """Return whether the environment is known to run it, and whether its edges run Bamboo, which has no `edge`."""
     try:
-        return bool(saved.url) and Console(saved).get("/v1/about").get("scheduler") == "marathon"
+        about = Console(saved).get("/v1/about") if saved.url else {}
     except UtopiaError as error:
         screen.warn(f"cannot check which settings the environment accepts: {error.what}")
-        return False
+        return False, False
+    return about.get("scheduler") == "marathon", about.get("ingress") == "bamboo"
 
 
 def fit_container(given: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:

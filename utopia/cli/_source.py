@@ -78,11 +78,18 @@ def write(screen: Screen, folder: Path, draft: Draft) -> None:
         screen.warn(f"your .dockerignore lets {', '.join(copied)} into the image; add a line for each")
 
 
-def needs(folder: Path, given: Mapping[str, Any], *, original: bool = False, passed: Collection[str] = ()) -> Needs:
+def needs(
+    folder: Path,
+    given: Mapping[str, Any],
+    *,
+    original: bool = False,
+    passed: Collection[str] = (),
+    bamboo: bool = False,
+) -> Needs:
     """Return what the folder's framework needs besides the `given` settings. Raise UtopiaError without a Dockerfile."""
     build = recipe.of(folder, definition.Build(context=given.get("build") or "."))
     project = Project(build.context, given.get("command", ""))
-    return frameworks.of(project, build.text, given, original=original, passed=passed)
+    return frameworks.of(project, build.text, given, original=original, passed=passed, bamboo=bamboo)
 
 
 def keep_secrets(app: str, needed: Needs) -> None:

@@ -7,7 +7,7 @@ import re
 _PYTHONS = (13, 12, 11, 10)
 # For each of them, the first release with wheels or with support. Old pins of these also date the rest of a list.
 _FIRST = {
-    "aiohttp": "3.10.2 3.9 3.8.3 3.8",
+    "aiohttp": "3.10.5 3.9 3.8.3 3.8",
     "asyncpg": "0.30 0.29 0.27 0.24",
     "cffi": "1.17 1.16 1.15.1 1.15",
     "django": "4.2 3.2 3.2 2.2",  # older ones import `cgi` or `distutils`

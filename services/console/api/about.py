@@ -37,6 +37,7 @@ async def about(request: web.Request) -> web.Response:
             "apps_url": settings.apps_url,
             "registry": asdict(settings.registry) if settings.registry else None,
             "scheduler": settings.scheduler,
+            "ingress": settings.ingress,
             "company_login": settings.login is not None,
             "projects": True,
             "run_input": settings.exec,

@@ -138,10 +138,7 @@ def _data(found: Conclusions, attempt: Attempt, folders: list[str], volumes: lis
             advice = "use `databases` or a file service" if has_workers else folder.advice(folders)
             found.notes.append(f"{before}each restart DELETES {folder.what}, which the trial saw; {advice}")
     named = [*folders, *(each for folder in lasting for each in folder.files)]
-    unknown = [
-        each for each in written.folders(map(written.File, paths), named, attempt.layout) if each.kind == "files"
-    ]
-    if unknown:
+    if unknown := written.unclear(paths, named, attempt.layout):
         listed = "; ".join(each.what for each in unknown[:_SHOWN_FOLDERS])
         advice = "use `databases`" if has_workers else unknown[0].advice(folders)
         found.notes.append(f"it wrote {listed}. Each restart deletes them; if they matter, {advice}")

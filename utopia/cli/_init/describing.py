@@ -33,12 +33,12 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     _checked(args, databases.with_named(given, args.database))
     files = _env_files(args, screen, folder)
     passed = {name: value for each in files.values() for name, value in each.items()}
-    is_original = _original_marathon.is_used(screen, saved)
+    is_original, is_bamboo = _original_marathon.originals(screen, saved)
     if is_original and args.database:
         raise UsageError("the original Marathon has no `databases`", "leave out --database")
     if draft:
         _source.write(screen, folder, draft)
-    needs = _needs(args, folder, given, passed, is_original=is_original)
+    needs = _needs(args, folder, given, passed, is_original=is_original, is_bamboo=is_bamboo)
     app = _checked(args, needs.settings)
     _source.keep_secrets(app.id, needs)
     build = recipe.of(folder, app.build or definition.Build())
@@ -78,14 +78,22 @@ _MAY_BE_DROPPED = ("edge", "private", "release")  # a fact must not name a setti
 
 
 def _needs(
-    args: argparse.Namespace, folder: Path, given: Mapping[str, Any], passed: Mapping[str, str], *, is_original: bool
+    args: argparse.Namespace,
+    folder: Path,
+    given: Mapping[str, Any],
+    passed: Mapping[str, str],
+    *,
+    is_original: bool,
+    is_bamboo: bool,
 ) -> Needs:
     """Return what the framework needs. A database that the developer names beats the one that it would choose."""
     elsewhere = [name for name in databases.elsewhere(given["config"], passed) if name not in given["config"]]
 
     def ask(settings: Mapping[str, Any]) -> Needs:
         # As `secrets`, these variables count as given.
-        found = _source.needs(folder, {**settings, "secrets": elsewhere}, original=is_original, passed=passed)
+        found = _source.needs(
+            folder, {**settings, "secrets": elsewhere}, original=is_original, passed=passed, bamboo=is_bamboo
+        )
         secrets = [name for name in found.settings["secrets"] if name not in elsewhere]
         return replace(found, settings={**found.settings, "secrets": secrets})
 

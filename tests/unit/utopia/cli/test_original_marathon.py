@@ -81,3 +81,14 @@ def test_compose_services_that_need_a_decision_stay_drafts(console, capsys):
     assert accepted("cart.utopia.yaml")["uses"] == ["db"]
     assert "call db as db.shop" in str(notes)
     assert "hunter2" not in Path("db.utopia.yaml.draft").read_text()
+
+
+def test_our_scheduler_with_bamboo_gets_no_edge(monkeypatch, console):
+    console.script = [{"GET /v1/about": {"scheduler": "utopia-scheduler", "ingress": "bamboo"}}]
+    script(monkeypatch, WEB)
+    Path("app.py").write_text("import flask, os\napp = flask.Flask(os.environ['SECRET_KEY'])\n")
+    assert main(INIT) == Exit.OK
+    platform, written = Planning(), yaml.safe_load(Path("utopia.yaml").read_text())
+    assert (written.pop("secrets"), "FORWARDED_ALLOW_IPS" in str(written)) == (["SECRET_KEY"], False)
+    del platform.answers["/api/problems"]
+    assert asyncio.run(platform.plan("deploy", file=yaml.safe_dump(written | {"image": "a:1"})))["changed"]

@@ -216,6 +216,7 @@ def test_what_everyone_sees(run: Run, tmp_path: Path, monkeypatch: pytest.Monkey
         (tmp_path / "utopia-2.0-py3-none-any.whl").write_text("a wheel")
         status, answer = await api.ask("GET", "/v1/about")
         assert (status, answer["environment"], answer["registry"]) == (200, "local", None)
+        assert answer["ingress"] == "utopia-router"
         assert answer["wheel"] == "https://utopia.localhost:10443/utopia-2.0-py3-none-any.whl"
         status, page = await api.page("GET", "/")
         download = f"--cacert ca.crt -O {answer['wheel']}\npip install ./utopia-2.0-py3-none-any.whl"
