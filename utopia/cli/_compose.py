@@ -190,6 +190,7 @@ def _write(screen: Screen, folder: Path, files: Mapping[str, Draft]) -> None:
     _refuse_present(folder, texts)
     for draft in files.values():
         old, new = secrets.read(draft.id), {name: value for name, value in draft.secrets.items() if value}
+        new |= {name: old[name] for name in draft.generated if name in old}  # a new key would end all logins
         if changed := [name for name, value in new.items() if old.get(name, value) != value]:
             screen.warn(f"this machine had other values for {', '.join(changed)} of {draft.id}; they are replaced")
         secrets.write(draft.id, old | new)

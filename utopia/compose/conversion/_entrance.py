@@ -17,6 +17,7 @@ NOT_HTTP = TLS | {21, 22, 25, 53, 110, 143, 389, 445, 465, 587, 636, 993, 995, 1
 _FRONT = re.compile(r"(.*[_-])?(app|web(app|site|server|ui)?|www|site|front(end)?|client|proxy|gateway)", re.IGNORECASE)
 # Only a last guard, for a project in which such a tool has the only published port.
 _TOOL = re.compile(r"admin|mongo-express|commander|insight|pgweb|dbgate|cloudbeaver|mail(hog|pit|dev|catcher)|smtp4dev")
+_MAY_BE_STORE = "it may be a store without a login"
 _UNCLEAR = "it is not clearly the project's entrance"
 
 
@@ -69,7 +70,14 @@ class _Evidence:
         if draft.named or not self.may_be_http(draft):
             return ""
         may_call_it = any(not (each.is_store or self._offered.get(each)) for each in strangers)
-        return "" if self._is_for_browsers(draft) and not may_call_it else _UNCLEAR
+        if may_call_it or not self._is_for_browsers(draft):
+            return _UNCLEAR
+        return "" if draft.image.is_proxy or self._is_only_a_site(draft) else _MAY_BE_STORE
+
+    def _is_only_a_site(self, draft: Draft) -> bool:
+        """Return whether it has a usual port and keeps nothing. Many stores have a page, too."""
+        answers = draft.seen.ports.values() if draft.seen else ()
+        return self._has_web_port(draft) and not draft.settings["data"] and _seen.HTTP not in answers
 
     def _of_own(self, draft: Draft, callers: Sequence[Draft]) -> str:
         if self._is_opened_by_browsers(draft):

@@ -9,7 +9,9 @@ from pathlib import Path
 from utopia import definition
 from utopia.compose.conversion import (
     _framework,
+    _front,
     _health,
+    _keys,
     _network,
     _shared_images,
     building,
@@ -77,7 +79,10 @@ def convert(
         _health.convert(draft)
         one_time.ask(draft)
         leftovers.report(draft)
+    if not original:
+        _keys.generate(drafts)
     drafts = one_time.fold(drafts)
+    _front.convert(drafts)
     _framework.convert(drafts, original=original)
     mounts.check_sharing(drafts)
     if not original:

@@ -58,6 +58,7 @@ class Draft:
     joined: list[str] = field(default_factory=list)  # the services that have become its `release`
     changes: list[Change] = field(default_factory=list)  # of its source code
     seen: Seen | None = None
+    generated: list[str] = field(default_factory=list)  # the secrets with a random value
 
     @property
     def service(self) -> Json:

@@ -81,6 +81,21 @@ def check_sharing(drafts: Sequence[Draft]) -> None:
                     draft.note(REFUSED, _key(mount), f"{why}. {_instead_of_sharing(draft, partner)}")
 
 
+def shared(one: Draft, other: Draft) -> list[tuple[Mount, Mount]]:
+    """Return the mounts with which both keep the same folder."""
+    return [pair for pair in product(one.kept, other.kept) if pair[0].source and _place(pair[0]) == _place(pair[1])]
+
+
+def drop(draft: Draft, mount: Mount, why: str) -> None:
+    """Take a folder out of `data` again."""
+    draft.kept = [each for each in draft.kept if each != mount]
+    rest = [each for each in folders(draft) if each != mount.target]
+    rest += [each.target for each in draft.kept if not any(hidden.is_inside(each.target, outer) for outer in rest)]
+    draft.settings["data"] = rest[0] if len(rest) == 1 else rest
+    draft.notes = [each for each in draft.notes if each.key != _key(mount)]
+    draft.note(LEFT_OUT, _key(mount), why)
+
+
 def is_served_by(draft: Draft, proxy: Draft) -> bool:
     """Return whether a web server in front of the service reads one of its folders."""
     pairs = product(draft.kept, proxy.kept)
@@ -93,6 +108,11 @@ def _instead_of_sharing(draft: Draft, partner: Draft) -> str:
         return f"Let {draft.key} serve these files. Keep the volume here for uploads, and remove it for static files"
     if is_served_by(partner, draft):
         return f"Remove the volume here, and the rule that serves this folder, so that {partner.key} gets the requests"
+    if any(each.image.is_proxy for each in (draft, partner)):
+        return (
+            "If one only builds the files, remove it, and build them in a first stage of the web server's Dockerfile, "
+            "with `COPY --from`. For a socket, use a port"
+        )
     return "Keep the volume in one of them. If both need the files, start both programs in one service"
 
 

@@ -15,7 +15,10 @@ CASES = {
     "a store with a Dockerfile": ("s: {build: ., ports: [6333]}, bot: {image: b, depends_on: [s]}", ""),
     "a store alone": ("s: {image: s, ports: [6333]}", ""),
     "a site alone": ("s: {image: s, ports: [8080]}", "s"),
-    "a page in the trial": ("page: {image: s, ports: [3001]}", "page"),
+    "a store with a page": ("page: {image: s, ports: [3001]}", ""),
+    "a store with a page on a web port": ("s: {image: s, ports: [8080], volumes: [/db]}", ""),
+    "a store with an API on a web port": ("json: {image: s, ports: [8000]}", ""),
+    "a web server with files": ("page: {image: nginx, ports: [3001], volumes: [/srv]}", "page"),
     "an unknown tool": (
         "db: {image: postgres}, app: {image: a, ports: [81], links: [db]}, t: {image: t, ports: [8080], links: [db]}",
         "app",
@@ -45,7 +48,7 @@ CASES = {
 @pytest.mark.parametrize("name", CASES)
 def test_what_is_public(name, convert):
     services, public = yaml.safe_load(f"{{{CASES[name][0]}}}"), CASES[name][1].split()
-    seen = {"page": {"ports": {3001: "page"}}}
+    seen = {"page": {"ports": {3001: "page"}}, "json": {"ports": {8000: "http"}}}
     for each in convert({"services": services, "files": {"Dockerfile": "FROM a"}, "seen": seen}):
         assert bool(each.settings["port"] and not each.settings.get("private")) == (each.key in public), each.key
         if "ports" in each.service and not (each.key in public and "build" in each.service):

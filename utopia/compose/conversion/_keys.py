@@ -1,0 +1,40 @@
+"""Give a random value to each secret key that would keep its default, which every reader of the code knows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+from secrets import token_hex
+
+from utopia._frameworks import needs, secret_keys
+from utopia._frameworks.reads import Read
+from utopia.compose.conversion import images
+from utopia.compose.conversion.draft import CHECK, Draft
+from utopia.compose.reading import values
+from utopia.dockerfiles.project import Project
+from utopia.errors import UtopiaError
+
+
+def generate(drafts: Sequence[Draft]) -> None:
+    """Add the secrets. Services with one default get one value, because they may check each other's tokens."""
+    written = {value for each in drafts for value in each.service["environment"].values()}
+    made: dict[str, bytes] = {}
+    for draft in drafts:
+        for read in _defaults(draft):
+            if not (read.default in written or read.name in (*draft.secrets, *draft.service["environment"])):
+                draft.add_secret(read.name, made.setdefault(read.default, token_hex(32).encode()))
+                draft.generated.append(read.name)
+                text = f"{read.name} gets a random value in place of its default in {read.file}:{read.line}"
+                draft.note(CHECK, "secrets", f"{text}; data that was encrypted with the default needs the old one")
+
+
+def _defaults(draft: Draft) -> Iterator[Read]:
+    build = draft.service.get("build")
+    if not build or values.is_remote(build["context"]):
+        return
+    with suppress(UtopiaError):  # the step for the framework reports it
+        code = needs.code_of(Project(Path(build["context"])), images.text(build))
+        for each in code.reads if code and not code.is_site else ():
+            if code and each.default and secret_keys.is_own(code, each.name) and each.name not in code.image.variables:
+                yield each
