@@ -5,14 +5,15 @@ from __future__ import annotations
 import argparse
 import os
 import shlex
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import asdict, replace
 from functools import cache, partial
 from pathlib import Path
 
 from utopia import editor_schema, names
 from utopia._frameworks.result import Needs
 from utopia.cli import _original_marathon, _source
+from utopia.cli._init import versions
 from utopia.cli._request import registry_of
 from utopia.compose import inspection, report
 from utopia.compose._naming import memory, origin
@@ -21,6 +22,7 @@ from utopia.compose._naming.deployed import Deployed
 from utopia.compose._trying import findings, starting
 from utopia.compose._trying.starting import Result
 from utopia.compose.conversion import converting
+from utopia.compose.conversion import images as recipes
 from utopia.compose.conversion.draft import REFUSED, Draft
 from utopia.compose.conversion.images import Image
 from utopia.compose.project import ComposeError, Project
@@ -100,8 +102,8 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     drafts = converted()
     _refuse_present(folder, (_file_name(each, alone=len(drafts) == 1) for each in drafts))
     named = _named(args, screen, saved, drafts)
-    is_original = _original_marathon.is_used(screen, saved)
-    converted = partial(converted, named.project if named.prefixed else "", original=is_original)
+    is_original, is_bamboo = _original_marathon.originals(screen, saved)
+    converted = partial(converted, named.project if named.prefixed else "", original=is_original, bamboo=is_bamboo)
     drafts = converted()
     if tried := _tried(args, screen, saved, drafts):
         drafts = converted(seen=findings.seen(drafts, tried))
@@ -120,6 +122,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     screen.lines(findings.lines(drafts, tried) if tried else [_UNTRIED])
     screen.gap()
     changes = tuple(dict.fromkeys(change for each in drafts for change in each.changes))
+    changes += tuple(replace(change, file=name) for name, each in files.items() for change in each.additions)
     _source.advise(screen, Needs(changes=changes))
     document: dict[str, object] = {
         "files": [_document(name, each) for name, each in files.items()],
@@ -142,11 +145,22 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     option = " --local-secrets" if any(each.secrets for each in drafts) else ""
     steps = ["paste the lines above"] if changes else []
     if tried and (unsettled := [*findings.open_problems(drafts, tried), *tried.skipped]):
+        steps += _remedies(drafts, tried)
         steps.append(
             f"settle what the trial reports for {names.some(unsettled)}; a deployment may fail in the same way"
         )
     screen.lines(layout.steps("next: ", [*steps, f"utopia deploy --all{option}"]))
     return Exit.OK
+
+
+def _remedies(drafts: Sequence[Draft], tried: Result) -> Iterator[str]:
+    """Yield the step for each failed build or start whose log shows versions that do not fit."""
+    failed = findings.open_problems(drafts, tried)
+    for draft in (each for each in drafts if "build" in each.service):
+        log = tried.observed[draft.key].lines if draft.key in failed else tried.skipped.get(draft.key, ())
+        cause, steps = versions.advice(log, recipes.text(draft.service["build"]))
+        if steps:
+            yield f"{draft.key}: {cause}; {steps[0]}"
 
 
 def _tried(args: argparse.Namespace, screen: Screen, saved: Environment, drafts: Sequence[Draft]) -> Result | None:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from utopia._frameworks import django_files, needs
 from utopia._frameworks.proposal import Proposal
+from utopia._frameworks.result import Change
 from utopia.compose.conversion import images, mounts
 from utopia.compose.conversion.draft import CHECK, Draft
 from utopia.compose.reading import values
@@ -21,23 +22,26 @@ _OF_HOSTS = re.compile(r"(ALLOWED|TRUSTED)_?(HOST|DOMAIN|ORIGIN)S?$", re.IGNOREC
 _LOCAL = re.compile(r"\blocalhost\b|\b127\.0\.0\.1\b")
 
 
-def convert(drafts: Sequence[Draft], *, original: bool) -> None:
+def convert(drafts: Sequence[Draft], *, original: bool, bamboo: bool = False) -> None:
     """Add to `config`, `edge` and `changes` of each service that browsers reach, also through a proxy."""
     public = [each for each in drafts if each.is_public and "tcp" not in each.settings]
     for draft in drafts:
         fronts = [draft] if draft in public else [each for each in public if draft in each.named]
         if not fronts or draft.is_store or not draft.settings.get("port"):
             continue
-        for name, value in draft.service["environment"].items():
-            if _OF_HOSTS.search(name) and _LOCAL.search(value) and "*" not in value:
-                draft.note(CHECK, f"environment.{name}", "it names localhost; add the host name of the route")
         if "build" in draft.service and not values.is_remote(draft.service["build"]["context"]):
             try:
-                _convert(draft, fronts, original=original)
+                _convert(draft, fronts, original=original, bamboo=bamboo)
                 if not any(each.runs_once or "release" in each.settings for each in drafts):
                     _note_migrations(draft, original=original)
             except UtopiaError as error:
                 draft.note(CHECK, "build", f"what its framework needs is unknown: {error.what}")
+        opens_hosts = any("ALLOWED_HOSTS =" in line for each in draft.changes for line in each.lines)
+        for name, value in draft.service["environment"].items():
+            if _OF_HOSTS.search(name) and _LOCAL.search(value) and "*" not in value:
+                is_settled = opens_hosts and "HOST" in name.upper()
+                advice = "the lines below replace it" if is_settled else "add the host name of the route"
+                draft.note(CHECK, f"environment.{name}", f"it names localhost; {advice}")
 
 
 def _note_migrations(draft: Draft, *, original: bool) -> None:
@@ -48,15 +52,16 @@ def _note_migrations(draft: Draft, *, original: bool) -> None:
     if not original and (release := found.settings.get("release")):
         line = f"release: {json.dumps(release)}"
         draft.note(CHECK, "release", f"nothing in Compose runs its migrations, so it may lack its tables; add `{line}`")
+        draft.additions.append(Change("", "so that its database gets its tables", (line,)))
 
 
-def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool) -> None:
+def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: bool) -> None:
     build, settings = draft.service["build"], draft.settings
     command = shlex.join(draft.service.get("command") or ())
     given = {"name": draft.name, "team": draft.team, "config": settings["config"], "secrets": list(draft.secrets)}
     given |= {"command": command} if command else {}
     code = Project(Path(build["context"]), command)
-    found = needs.of(code, images.text(build), given, original=original, only_web=True)
+    found = needs.of(code, images.text(build), given, original=original, only_web=True, bamboo=bamboo)
     settings["config"] = {**found.settings.get("config", {}), **settings["config"]}
     for front in fronts:
         # Only the edge's guard against forged headers also serves an application behind a proxy.

@@ -45,10 +45,12 @@ def convert(
     *,
     seen: Mapping[str, Seen] | None = None,
     original: bool = False,
+    bamboo: bool = False,
 ) -> list[Draft]:
     """Return the applications for a project. Their files are meant for `folder`, and get `project: PREFIX`.
 
     `seen` has the results of a trial, by service. `original`: the environment runs the original Marathon.
+    `bamboo`: its edges run Bamboo.
     """
     project, seen = _shared_images.resolved(project), seen or {}
     passwords = Passwords(project, files.secret_texts(project))
@@ -83,7 +85,7 @@ def convert(
         _keys.generate(drafts)
     drafts = one_time.fold(drafts)
     _front.convert(drafts)
-    _framework.convert(drafts, original=original)
+    _framework.convert(drafts, original=original, bamboo=bamboo)
     mounts.check_sharing(drafts)
     if not original:
         _network.join(drafts)

@@ -58,6 +58,7 @@ class Draft:
     joined: list[str] = field(default_factory=list)  # the services that have become its `release`
     changes: list[Change] = field(default_factory=list)  # of its source code
     seen: Seen | None = None
+    additions: list[Change] = field(default_factory=list)  # to its own file, whose name is chosen later
     generated: list[str] = field(default_factory=list)  # the secrets with a random value
 
     @property

@@ -60,6 +60,13 @@ def test_a_failed_build_comes_before_the_deployment(capsys, monkeypatch):
     assert "next: settle what the trial reports for web" in capsys.readouterr().out
 
 
+def test_a_known_conflict_of_versions_gets_its_remedy(capsys, monkeypatch):
+    log = ("it cannot be built", "ModuleNotFoundError: No module named 'pkg_resources'")
+    monkeypatch.setattr(starting, "run", lambda *_, **__: starting.Result(skipped={"web": log}))
+    assert main(INIT[:-1]) == Exit.OK
+    assert "`setuptools<81`" in capsys.readouterr().out
+
+
 def test_a_refused_service_fails_and_is_not_deployable(capsys):
     assert main([*INIT, "--profile", "tools", "--json"]) == Exit.INVALID
     document = json.loads(capsys.readouterr().out)

@@ -27,13 +27,13 @@ def load(tmp_path):
 
 @pytest.fixture
 def convert(load):
-    def converted(case, prefix=""):
+    def converted(case, prefix="", **more):
         document = {key: case[key] for key in ("services", "volumes", "secrets", "networks") if key in case}
         project = load({"compose.yaml": json.dumps(document), **case.get("files", {})})
         seen = {
             key: Seen(**each | {"ports": {int(port): kind for port, kind in each.get("ports", {}).items()}})
             for key, each in case.get("seen", {}).items()
         }
-        return converting.convert(project, project.folder, "shop", IMAGES.get, prefix, seen=seen)
+        return converting.convert(project, project.folder, "shop", IMAGES.get, prefix, seen=seen, **more)
 
     return converted

@@ -38,6 +38,11 @@ def test_behind_a_proxy_no_client_can_forge_a_header(drafts):
     assert not any(each.is_refused for each in found.values())
 
 
+def test_bamboo_gets_no_setting_of_the_edge(convert):
+    (web,) = convert({"services": {"web": WEB}, "files": FILES}, bamboo=True)
+    assert (web.settings["edge"], "FORWARDED_ALLOW_IPS" in web.settings["config"]) == ({}, False)
+
+
 def test_a_service_that_no_browser_reaches_trusts_no_header(drafts):
     web = drafts(web={"build": "back", "expose": [8000]})["web"]
     assert (web.settings["config"], web.changes) == ({}, [])
@@ -73,3 +78,4 @@ def test_a_folder_that_the_proxy_serves_gets_a_recipe(convert):
 def test_migrations_that_nothing_runs_are_named(own, others, is_named, drafts):
     web = drafts(web=WEB | own, **others)["web"]
     assert ('add `release: "python3 manage.py migrate --no-input"`' in str(web.notes)) == is_named
+    assert [each.lines[0][:8] for each in web.additions] == ["release:"] * is_named
