@@ -31,6 +31,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.json(verdict.as_json())
         return ExitStatus.OK if verdict.ok else ExitStatus.VERIFY
     report.table(["role", "checks", "passed", "failed"], rows(verdict.checks))
+    for warning in verdict.warnings:
+        report.warning(warning)
     verdict.raise_if_failed()
     report.line(f"{verdict.env}: {verdict.passed} checks passed in {verdict.seconds:.1f} s")
     return ExitStatus.OK

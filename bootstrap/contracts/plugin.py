@@ -12,6 +12,7 @@ import json
 import os
 import re
 import threading
+import warnings
 from collections import Counter
 from collections.abc import Generator, Mapping
 from dataclasses import asdict, replace
@@ -20,6 +21,7 @@ from typing import Any
 
 import pytest
 
+from bootstrap.contracts._failed_units import OwnersWarning
 from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.side_by_side import SideBySide
 from bootstrap.contracts.verdict import Check
@@ -107,7 +109,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 class Results:
-    """Writes the number of checks per role, then a line per check with the fields of `Check`, or per delay."""
+    """Writes the number of checks per role, then a line per check (the fields of `Check`), delay or warning."""
 
     def __init__(self, events: int) -> None:
         self._events = events
@@ -138,6 +140,11 @@ class Results:
         if report.when == "teardown":
             self._write({**dict(report.user_properties), "why": self._why})
             self._why = ""
+
+    def pytest_warning_recorded(self, warning_message: warnings.WarningMessage) -> None:
+        """Write the warnings that are meant for operators."""
+        if isinstance(warning_message.message, OwnersWarning):
+            self._write({"warning": str(warning_message.message)})
 
     def _write(self, line: Mapping[str, Any]) -> None:
         with self._writing:

@@ -10,7 +10,7 @@ import pytest
 from testinfra.host import Host
 
 from bootstrap.base import paths
-from bootstrap.contracts import _outsider
+from bootstrap.contracts import _failed_units, _outsider
 from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.settling import settles
@@ -42,8 +42,6 @@ SERVICE_USERS = {
 SERVICE_USERS |= {"prometheus", "utopia-exporter", "elasticsearch-exporter", "utopia-console", "docker-registry"}
 # Ports of the edge that applications may use for TCP services.
 SERVICES_FROM = 10000
-# Units that no state writes. All others belong to the host's provider or owner.
-_NEEDED = re.compile(r"(salt|utopia|mesos)-|(ssh|chrony|docker|containerd|newrelic-infra|systemd-journald)\.")
 _OFFSET = re.compile(r"^System time\s*: ([0-9.]+) seconds", re.MULTILINE)
 _LLMNR = 5355  # of systemd-resolved, which belongs to the host
 
@@ -56,9 +54,8 @@ def test_units(facts: Facts) -> None:
 
 def test_no_failed_units(facts: Facts) -> None:
     """No unit that the platform needs has failed"""
-    ours = {line.removeprefix("./").rpartition(".")[0] for line in facts.lines("our-units")}
-    units = [line.split()[0] for line in facts.lines("unit-failed")]
-    failed = [unit for unit in units if _NEEDED.match(unit) or re.sub(r"(?<=@).*|\.\w+$", "", unit) in ours]
+    _failed_units.warn_of_others(facts)
+    failed = _failed_units.ours(facts)
     assert not failed, f"failed: {', '.join(failed)}"
 
 

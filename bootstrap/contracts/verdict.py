@@ -26,13 +26,17 @@ class Check:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Every executed check. `broken`: why the checks as a whole prove nothing. `argument`: for --env."""
+    """Every executed check. `broken`: why the checks as a whole prove nothing. `argument`: for --env.
+
+    `warnings`: what the checks found wrong outside the platform. It does not change the verdict.
+    """
 
     env: str
     checks: tuple[Check, ...]
     broken: tuple[str, ...]
     seconds: float
     argument: str
+    warnings: tuple[str, ...] = ()
 
     @property
     def passed(self) -> int:
@@ -81,6 +85,7 @@ class Verdict:
             "failed": len(self.failed),
             "seconds": round(self.seconds, 3),
             "broken": list(self.broken),
+            "warnings": list(self.warnings),
             "checks": [
                 {"role": c.role, "node": c.node, "what": c.what, "ok": not c.why, "why": c.why} for c in self.checks
             ],

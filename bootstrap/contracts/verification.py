@@ -82,7 +82,8 @@ def verify(
     broken = results.doubts(status, expected_nodes(cluster, roles, nodes) - set(dead))
     if broken:
         broken += [hide(line) for line in output if line.strip()][-15:]
-    return Verdict(cluster.env, checks, tuple(broken), time.monotonic() - begun, env_option(cluster))
+    warnings = tuple(map(hide, results.warnings))
+    return Verdict(cluster.env, checks, tuple(broken), time.monotonic() - begun, env_option(cluster), warnings)
 
 
 @dataclass
@@ -91,6 +92,7 @@ class _Results:
 
     awaited: Counter[str] = field(default_factory=Counter)  # checks per role
     checks: list[Check] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
 
     def read(self, events: IO[str], progress: Progress) -> None:
         """Read until pytest ends. Report each failed check at once, and each role when all its checks have run."""
@@ -102,6 +104,9 @@ class _Results:
                 event = json.loads(line)
                 if "delay" in event:
                     progress("", event["delay"])
+                    continue
+                if "warning" in event:
+                    self.warnings.append(event["warning"])
                     continue
                 check = Check(**event)
                 self.checks.append(check)
@@ -156,6 +161,7 @@ def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests
     command += ["-c", os.devnull, f"--rootdir={tests}", "--import-mode=importlib", "-p", "no:cacheprovider"]
     command += ["-p", "no:unraisableexception"]  # it collects garbage five times, for warnings that are not shown
     command += [f"--confcutdir={tests}"]  # else it reads all folders above, and runs the conftest.py of other projects
+    command += ["-W", "always::bootstrap.contracts._failed_units.OwnersWarning"]  # whatever PYTHONWARNINGS says
     command += ["-p", "bootstrap.contracts.plugin", f"--utopia-env={cluster.path}"]
     command += [f"--utopia-role={role}" for role in roles]
     return command + [f"--utopia-node={node}" for node in nodes]

@@ -10,7 +10,7 @@ from functools import partial
 from typing import Any
 
 from bootstrap.base.events import amount
-from bootstrap.health import exits, marathon
+from bootstrap.health import alerts, exits, marathon
 from bootstrap.health.model import View
 from bootstrap.health.net import UnansweredError, gather, get
 from bootstrap.health.tls import ca_of
@@ -22,7 +22,7 @@ from utopia.names import some
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """`kind`: drain, lock, rotation, unhealthy, or backup (there is none). `node` is "" if it concerns no node."""
+    """`kind`: drain, lock, rotation, unhealthy, unit, or backup (there is none). `node` is "" if it concerns none."""
 
     kind: str
     node: str
@@ -97,4 +97,19 @@ def _unhealthy(view: View) -> list[Notice]:
     return [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""))] if down else []
 
 
-SOURCES = (drains, rotation, lock, _unhealthy)
+def _failed_units(view: View) -> list[Notice]:
+    """Return units that have just failed, also those of a host's owner. After some minutes, an alert has them."""
+    recent = 'utopia_unit_failed unless on (node, unit) ALERTS{alertname="UnitFailed", alertstate="firing"}'
+    joined = f'label_join({recent}, "which", " ", "node", "unit")'
+    try:
+        found = sorted(alerts.query(view, joined, label="which", seconds=view.seconds / 2))
+    except UnansweredError:
+        return []  # the check of the role reports it
+    if not found:
+        return []
+    node, _, unit = found[0].partition(" ")
+    names = [f"{each.partition(' ')[2]} on {each.partition(' ')[0]}" for each in found]
+    return [Notice("unit", "", f"failed: {some(names)}", view.journal(node, shlex.quote(unit)))]
+
+
+SOURCES = (drains, rotation, lock, _unhealthy, _failed_units)

@@ -7,7 +7,7 @@ from typing import Any
 
 from bootstrap.base.errors import StateFailedError
 from bootstrap.base.events import Kind, amount
-from bootstrap.phases import Context
+from bootstrap.phases import Context, _causes
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology.plan import Phase
 
@@ -60,12 +60,13 @@ def require_success(phase: Phase, returns: Mapping[str, NodeReturn]) -> dict[str
     failed = {node: result.failed for node, result in returns.items() if result.failed}
     if not failed:
         return dict(returns)
+    cause, next_step = _causes.of_states(failed)
     raise StateFailedError(
         f"states of '{phase.name}' failed on {', '.join(sorted(failed))}",
         where=f"phase {phase.name}",
-        lines=[f"{node}: {state}" for node, states in failed.items() for state in states],
-        cause="the first failed state of each node is listed first; later ones may only follow from it",
-        next_step=f"bootstrap ssh {min(failed)} -- journalctl -e; then run the same command again",
+        lines=[f"{node}: {_causes.masked(str(state))}" for node, states in failed.items() for state in states],
+        cause=cause,
+        next_step=next_step,
     )
 
 

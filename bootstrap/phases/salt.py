@@ -17,7 +17,18 @@ from bootstrap.artifacts import admin_packages
 from bootstrap.base.errors import OperatorError, SaltError, all_or_raise
 from bootstrap.base.events import READY, amount, brief
 from bootstrap.base.process import Result
-from bootstrap.phases import Context, PhaseResult, focus, key_record, peers, salt_wanted, switch, upgrade, wireguard
+from bootstrap.phases import (
+    Context,
+    PhaseResult,
+    _causes,
+    focus,
+    key_record,
+    peers,
+    salt_wanted,
+    switch,
+    upgrade,
+    wireguard,
+)
 from bootstrap.phases.salt_wanted import Wanted
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import first_cache, units
@@ -277,7 +288,7 @@ class _Bootstrap:
             where=f"{len(missing)} of {len(self.nodes)} nodes",
             lines=[f"{first} {problem}; the end of its journal:", *self._journal(first, "salt-minion")],
             cause="the minion cannot reach the master's ports 4505 and 4506, or does not start",
-            next_step=f"bootstrap ssh {first} -- journalctl -u salt-minion; then run the same command again",
+            next_step=f"bootstrap ssh {first} -- journalctl -u salt-minion; correct what it reports, or open the ports",
         )
 
     def _journal(self, node: str, *names: str) -> Sequence[str]:
@@ -288,7 +299,7 @@ class _Bootstrap:
             )
         except OperatorError as error:
             return [error.what, *error.lines]
-        return result.tail(_JOURNAL_LINES)
+        return _causes.without_secrets(self.context.cluster.env, result.tail(_JOURNAL_LINES))
 
 
 def _right(found: Any, wanted: Wanted, node: str) -> bool:

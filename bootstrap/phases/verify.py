@@ -6,7 +6,7 @@ import time
 
 from bootstrap.contracts import verification
 from bootstrap.health import canary, log_index
-from bootstrap.phases import Context, PhaseResult, focus
+from bootstrap.phases import Context, PhaseResult, _causes, focus
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.plan import Phase
 
@@ -17,8 +17,10 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     verdict = verification.verify(
         context.cluster, context.progress_of(phase.name), roles=roles, nodes=nodes, dead=list(context.dead)
     )
-    verdict.raise_if_failed()
-    return PhaseResult(notes=(f"{verdict.passed} checks passed", *_canary(context.cluster)))
+    if error := verdict.error():
+        _causes.explain_checks(context, verdict, error)
+        raise error
+    return PhaseResult(notes=(f"{verdict.passed} checks passed", *_canary(context.cluster)), warnings=verdict.warnings)
 
 
 def _canary(cluster: Cluster) -> tuple[str, ...]:

@@ -2,10 +2,22 @@
 
 import json
 import re
+import time
+from pathlib import Path
 
 LINES = 1000  # of the journal
 _QUOTED, _WIDTH = 3, 400
-_NOISE = re.compile(r"\s|$|Traceback |goroutine \d|\*\*\* |PC: @")  # frames are indented
+OURS = Path("/etc/systemd/system")
+_MARK = "# managed by Salt"
+_NEEDS = ("Requires", "Requisite", "BindsTo", "Wants")
+_KEYS = ("Id", "ActiveState", "NRestarts", "ExecMainStartTimestampMonotonic", "After", *_NEEDS)
+_MOST_UNITS = 3  # that are quoted beside the one that was asked for
+_STEADY_SECONDS = 60  # a service that runs longer has left its loop of crashes
+# Frames are indented. HAProxy ends with a summary, which would hide the alert before it.
+_NOISE = re.compile(
+    r"\s|$|Traceback |goroutine \d|\*\*\* |PC: @"
+    r"|\[ALERT\].*(Fatal errors found|Error\(s\) found in|Some protocols failed)"
+)
 # From the most to the least specific.
 _CAUSES = [
     re.compile(pattern)
@@ -20,14 +32,79 @@ _CAUSES = [
 
 
 def quote(unit):
-    """Return the lines that explain why `unit` fails, with a heading and without this node's secrets."""
+    """Return the lines that explain why `unit` fails, with a heading and without this node's secrets.
+
+    Broken units that it needs come first, because its own failure may only follow from theirs.
+    """
+    return "\n".join([*(_quote(name, f", which {unit} needs") for name in _broken_needs(unit)), _quote(unit)])
+
+
+def of_broken(units):
+    """Return a quote for each broken unit among `units` and among those that our states write.
+
+    CLI Example: salt '*' log_cause.of_broken '[docker]'
+    """
+    listed = _systemctl("list-units", "--all", "--plain", "--no-legend", "--type=service").splitlines()
+    ours = [name for line in listed if _is_ours(name := line.split()[0])]
+    broken = dict.fromkeys(_short(unit["Id"]) for unit in _show([*units, *ours]) if _is_broken(unit))
+    needs = [need for name in broken for need in _broken_needs(name)]
+    return [_quote(name) for name in list(dict.fromkeys([*needs, *broken]))[: _MOST_UNITS + 1]]
+
+
+def _broken_needs(unit):
+    """Return the broken services and mounts that `unit` needs, also indirectly. The most basic one comes first."""
+    found, waiting = [], _show([unit])
+    seen = {each["Id"] for each in waiting}
+    while waiting:
+        names = sorted({name for each in waiting for name in _needs(each)} - seen)
+        seen.update(names)
+        waiting = _show(names)
+        found += [_short(each["Id"]) for each in waiting if _is_broken(each)]
+    return found[::-1][:_MOST_UNITS]
+
+
+def _needs(unit):
+    # The order alone proves a need only among our units: many start after cloud-init, and work without it.
+    names = [*" ".join(unit.get(key, "") for key in _NEEDS).split(), *filter(_is_ours, unit.get("After", "").split())]
+    return [name for name in names if name.endswith((".service", ".mount"))]
+
+
+def _is_broken(unit):
+    """Return whether it has failed or keeps crashing. With `Restart=always`, systemd never calls it failed."""
+    restarts = int(unit.get("NRestarts") or 0)
+    if unit["ActiveState"] == "active":
+        age = time.monotonic() - int(unit.get("ExecMainStartTimestampMonotonic") or 0) / 1e6
+        return restarts > 1 and age < _STEADY_SECONDS
+    return unit["ActiveState"] == "failed" or (unit["ActiveState"] != "inactive" and restarts > 0)
+
+
+def _is_ours(name):
+    file = OURS / re.sub(r"(?<=@).*(?=\.)", "", name)  # an instance has the file of its template
+    return file.is_file() and _MARK in file.read_text(errors="replace")
+
+
+def _short(name):
+    return name.removesuffix(".service")
+
+
+def _show(names):
+    text = _systemctl("show", f"--property={','.join(_KEYS)}", "--", *names) if names else ""
+    units = (dict(line.split("=", 1) for line in block.splitlines()) for block in text.strip().split("\n\n"))
+    return [unit for unit in units if "Id" in unit]
+
+
+def _systemctl(*words):
+    return __salt__["cmd.run_stdout"](["systemctl", *words], python_shell=False, output_loglevel="quiet")
+
+
+def _quote(unit, remark=""):
     fields = "--output-fields=MESSAGE,_PID,_SYSTEMD_INVOCATION_ID,INVOCATION_ID"
     command = ["journalctl", "--no-pager", "--all", "--output=json", fields, f"--lines={LINES}", "--unit", unit]
     journal = __salt__["cmd.run_stdout"](command, python_shell=False, output_loglevel="quiet")
     lines = causes([json.loads(line) for line in journal.splitlines() if line.startswith("{")])
     if not lines:
         return f"`journalctl -u {unit}` shows no error"
-    return "\n".join([f"from `journalctl -u {unit}`:", *(masked(line)[:_WIDTH] for line in lines)])
+    return "\n".join([f"from `journalctl -u {unit}`{remark}:", *(masked(line)[:_WIDTH] for line in lines)])
 
 
 def causes(entries):

@@ -150,7 +150,7 @@ def reloaded(name, files):
     if __opts__["test"]:
         return _result(name, None, reason)
     if not __salt__["service.reload"](name):
-        return _result(name, False, f"systemd could not reload {name}: see `journalctl -u {name}`")
+        return _result(name, False, f"systemd could not reload {name}\n{__salt__['log_cause.quote'](name)}")
     return _result(name, True, reason, {"reload": reason})
 
 

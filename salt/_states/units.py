@@ -17,7 +17,8 @@ def running(name):
         return _result(name, None, "would be started")
     done = _start(name)
     if done["retcode"]:
-        return _result(name, False, f"systemd could not start {name}: {done['stderr'] or done['stdout']}")
+        why = done["stderr"] or done["stdout"]
+        return _result(name, False, f"systemd could not start {name}: {why}\n{__salt__['log_cause.quote'](name)}")
     return _result(name, True, "started", {name: "started"})
 
 
@@ -57,7 +58,10 @@ def stopped(name):
 
 def mod_watch(name, sfun, **_):
     """Restart the unit `name` after a change of what its state watches."""
-    return __states__["service.mod_watch"](name, sfun=sfun)
+    done = __states__["service.mod_watch"](name, sfun=sfun)
+    if done["result"] is False:
+        done["comment"] = f"{done['comment']}\n{__salt__['log_cause.quote'](name)}"
+    return done
 
 
 def reread(name, units):

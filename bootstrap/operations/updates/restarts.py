@@ -8,7 +8,7 @@ from functools import partial
 from bootstrap.base.errors import SaltError, StateFailedError, all_or_raise
 from bootstrap.operations.updates import packages
 from bootstrap.operations.updates.packages import Found
-from bootstrap.phases import Context, role
+from bootstrap.phases import Context, _causes, role
 from bootstrap.phases.live import services, waiting
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Phase
@@ -39,11 +39,15 @@ def _begin(context: Context, node: str, plain: Sequence[str], ours: Sequence[str
     lines = ["set -e", *(f"echo 'it uses files that an update replaced' >{_MARKERS}/{name}" for name in ours)]
     lines += [f"systemctl restart {' '.join(plain)}"] if plain else []
     done = context.hosts.run(node, "\n".join(lines), sudo=True, stdin="", timeout=_SECONDS)
-    done.require(
-        StateFailedError,
-        f"services of {node} did not restart after the update",
-        next_step=f"bootstrap ssh {node} -- systemctl --failed; then run the same command again",
-    )
+    try:
+        done.require(
+            StateFailedError,
+            f"services of {node} did not restart after the update",
+            next_step=f"bootstrap ssh {node} -- systemctl --failed; correct that, and the same command continues",
+        )
+    except StateFailedError as error:
+        _causes.add_broken_units(context, [node], error, plain)
+        raise
 
 
 def _await_minions(context: Context, phase: Phase, nodes: Sequence[str]) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bootstrap.base.errors import SaltError
-from bootstrap.phases import Context
+from bootstrap.base.errors import NotReadyError, SaltError
+from bootstrap.phases import Context, _causes
 from bootstrap.phases.live import waiting
 from bootstrap.topology import role_table
 from bootstrap.topology.model import Cluster, Node
@@ -59,13 +59,17 @@ def await_ready(context: Context, phase: str, nodes: Sequence[Node]) -> None:
                 return [f"{name}: its minion is silent" for name in answers.silent]
         return [f"{name}: {probe}: {why.splitlines()[-1]}" for (name, probe), why in probes.items()]
 
-    waiting.until_nothing(
-        missing,
-        partial(context.progress, phase),
-        seconds=READY_SECONDS,
-        what=f"the services of {', '.join(node.name for node in nodes)} were not ready",
-        next_step=f"bootstrap ssh {nodes[0].name} -- journalctl -b -p warning; then run the same command again",
-    )
+    try:
+        waiting.until_nothing(
+            missing,
+            partial(context.progress, phase),
+            seconds=READY_SECONDS,
+            what=f"the services of {', '.join(node.name for node in nodes)} were not ready",
+            next_step=f"bootstrap ssh {nodes[0].name} -- journalctl -b -p warning; then run the same command again",
+        )
+    except NotReadyError as error:
+        _causes.add_broken_units(context, [name for name, _ in probes], error)
+        raise
 
 
 def _stop(unit: str) -> str:

@@ -31,7 +31,7 @@ def verdict(fails, text):
 )
 def test_only_units_of_the_platform_count(unit, fails):
     found = facts({"our-units": "./haproxy.service\n./job@.service", "unit-failed": f"{unit} loaded failed failed X"})
-    with verdict(fails, unit):
+    with verdict(fails, unit) if fails else pytest.warns(UserWarning, match=f"not part of the platform: {unit}"):
         base.test_no_failed_units(found)
 
 

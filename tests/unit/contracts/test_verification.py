@@ -31,6 +31,13 @@ def test_agent(node):
     wrong = ["it is one"] if node.name.startswith("agent") else []
     assert not wrong, "; ".join(wrong)
 '''
+OWNERS_UNIT = """
+from bootstrap.contracts import node_facts, test_base as real
+
+def test_units(node):
+    text = "%%%% our-units\\n./haproxy.service\\n%%%% unit-failed\\nmine.service loaded failed failed Mine"
+    real.test_no_failed_units(node_facts.Facts(node.name, text, 0, 0))
+"""
 WHOLE = '''
 def test_whole(cluster):
     """All of them agree"""
@@ -143,6 +150,17 @@ def test_settings_for_other_tests_leave_out_no_check(small, contracts, monkeypat
     monkeypatch.setenv("PYTEST_PLUGINS", "of_another_project")
     verdict, _ = run(small, contracts(base=GOOD + BAD_ON_AGENTS))
     assert [str(check) for check in verdict.failed] == ["agent-1: Is no agent (base): it is one"]
+
+
+def test_a_failed_unit_of_the_owner_is_a_warning(small, contracts, monkeypatch, capsys):
+    monkeypatch.setenv("PYTHONWARNINGS", "error::UserWarning")
+    verdict, _ = run(small, contracts(base=OWNERS_UNIT), nodes=["agent-1"])
+    look = "bootstrap ssh agent-1 -- journalctl -n 50 -u mine.service"
+    expected = f"agent-1: failed, but not part of the platform: mine.service; see `{look}`"
+    assert (verdict.ok, verdict.as_json()["warnings"]) == (True, [expected])
+    monkeypatch.setattr(command, "_verdict", lambda *_: verdict)
+    assert command.run(argparse.Namespace(), Report()) == ExitStatus.OK
+    assert f"warning: {expected}" in capsys.readouterr().err
 
 
 def test_one_fails(small: Cluster, contracts: Any) -> None:

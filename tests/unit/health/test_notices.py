@@ -74,3 +74,11 @@ def test_applications_without_a_healthy_instance_are_named_but_no_problem(view, 
     assert "unhealthy no healthy instance of shop/cart.mail, shop/sick" in overview.Overview(found, 80, 24).lines(
         [], []
     )
+
+
+def test_a_failed_unit_is_shown_before_its_alert_fires(view, monkeypatch):
+    assert notices._failed_units(view) == [], "without Prometheus"
+    monkeypatch.setattr(notices.alerts, "query", lambda *_, **__: {r"agent-1 mnt-my\x2ddisk.mount": 1, "edge-1 b": 1})
+    (notice,) = notices._failed_units(view)
+    assert notice.text == r"failed: mnt-my\x2ddisk.mount on agent-1, b on edge-1"
+    assert notice.next_step.startswith("bootstrap ssh --env local agent-1 -- journalctl -n 50 -u 'mnt-my")

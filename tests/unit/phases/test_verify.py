@@ -14,7 +14,7 @@ from bootstrap.phases import verify
 
 
 def notes(monkeypatch: pytest.MonkeyPatch, with_logs: bool) -> tuple[str, ...]:
-    verdict = SimpleNamespace(passed=313, ok=True, raise_if_failed=lambda: None)
+    verdict = SimpleNamespace(passed=313, ok=True, error=lambda: None, warnings=())
     cluster = SimpleNamespace(env="lab", with_role=lambda role: ["node"] if with_logs and role == "logs" else [])
     monkeypatch.setattr(verification, "verify", lambda _cluster, _tell, **_which: verdict)
     context: Any = SimpleNamespace(cluster=cluster, left_out=(), dead={}, progress_of=lambda _phase: None)

@@ -49,6 +49,6 @@ def test_a_running_process_is_not_explained_by_an_old_failure(load):
 
 def test_a_quote_has_no_current_and_no_older_secret(load):
     journal = "\n".join(map(json.dumps, [*start(1, [f"ERROR zk://a:{'0f' * 32}@host, key k3y"]), {"MESSAGE": [255]}]))
-    salt = {"cmd.run_stdout": lambda *_, **__: journal}
+    salt = {"cmd.run_stdout": lambda command, **_: journal if command[0] == "journalctl" else ""}
     text = load("_modules/log_cause", salt=salt, pillar={"secrets": {"given-key": "k3y"}}).quote("web")
     assert text.splitlines()[:2] == ["from `journalctl -u web`:", "ERROR zk://a:***@host, key ***"]

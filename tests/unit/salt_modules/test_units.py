@@ -85,7 +85,8 @@ def test_a_unit_is_started_in_one_call_if_it_does_not_run(load, runs, test, stat
         did.append(" ".join(command))
         return {"retcode": status, "stdout": "", "stderr": "Job for nginx.service failed" if status else ""}
 
-    units = load("_states/units", salt={"units.runs": lambda _: runs, "cmd.run_all": run}, test=test)
+    salt = {"units.runs": lambda _: runs, "cmd.run_all": run, "log_cause.quote": str}
+    units = load("_states/units", salt=salt, test=test)
     answer = units.running("nginx")
     assert (answer["result"], answer["changes"]) == (result, changes)
     assert did[1:] == ([] if runs or test else ["systemctl enable --quiet --now nginx"])
@@ -113,11 +114,12 @@ def test_systemd_reads_all_units_again_only_if_it_knows_something_old(load, fold
     assert did[1:] == calls
 
 
-def test_a_unit_is_restarted_when_what_it_watches_has_changed(load):
-    did = []
-    states = {"service.mod_watch": lambda name, sfun: did.append((name, sfun))}
-    load("_states/units", states=states).mod_watch("nginx", sfun="running", sreq="file")
-    assert did == [("nginx", "running")]
+@pytest.mark.parametrize(("result", "comment"), [(True, "done"), (False, "done\nthe cause")])
+def test_a_unit_is_restarted_when_what_it_watches_has_changed(load, result, comment):
+    states = {"service.mod_watch": lambda name, sfun: {"did": (name, sfun), "result": result, "comment": "done"}}
+    units = load("_states/units", states=states, salt={"log_cause.quote": lambda _: "the cause"})
+    done = units.mod_watch("nginx", sfun="running", sreq="file")
+    assert done == {"did": ("nginx", "running"), "result": result, "comment": comment}
 
 
 @pytest.mark.parametrize(("stale", "result", "did"), [([], True, []), (["x.service"], True, ["reload"])])
