@@ -28,6 +28,7 @@ _FRESH_SECONDS = 1.0  # an answer of this age still proves the lock
 _SHOWN = 200  # characters of a field of the holder
 
 # The file `holder` has the last word. A new file `lock` frees the lock without a signal to the old script.
+# The time of the file `.beat` shows the exporter that an operation runs. It cannot read the folder.
 _HOLD = """\
 set -eu; exec 2>&1; umask 077; mkdir -p {folder}; cd {folder}
 IFS= read -r -t {lease} me; read -r -t {lease} turn
@@ -37,8 +38,10 @@ if [ "$turn" = again ] && [ -s holder ]; then mine; rm -f lock; fi
 exec 9>>lock
 flock -w 1 9 || {{ echo "other $(holder)"; exit; }}
 printf '%s\\n' "$me" >holder.$$; mv holder.$$ holder
+touch {folder}.beat 2>/dev/null || true
 while echo "held $(head -n 1 {state} 2>/dev/null)" && read -r -t {lease} size; do
   mine
+  touch {folder}.beat 2>/dev/null || true
   [ "$size" -gt 0 ] || continue
   (umask 022; mkdir -p "$(dirname {state})" "$(dirname {hint})")
   rm -f {state}.*

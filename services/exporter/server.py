@@ -16,6 +16,7 @@ from services.exporter import client
 from services.exporter.metrics import CONTENT_TYPE, Metrics
 from services.exporter.settings import Endpoint, Settings
 from services.exporter.sources import (
+    _operation,
     certificates,
     containers,
     elasticsearch,
@@ -93,6 +94,8 @@ def _of_host(settings: Settings) -> dict[str, Source]:
             host.markers(metrics, settings.markers)
 
         found["markers"] = markers
+    if settings.operation:
+        found["operation"] = lambda metrics: _operation.collect(metrics, settings.operation)
     return found
 
 

@@ -40,6 +40,7 @@ class Settings:
     units: bool = False  # whether systemd is asked for failed units
     statistics: tuple[str, ...] = ()  # files of other programs in the text format, *.prom
     proof: str = ""  # address:port of node-proof
+    operation: str = ""  # file that the holder of the environment's lock touches
 
 
 def load(path: str | Path) -> Settings:

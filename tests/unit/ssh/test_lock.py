@@ -1,14 +1,20 @@
 """The lock, with its real script."""
 
+import asyncio
+import os
 import subprocess
+import time
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from stand_ins.folder_nodes import LocalScript
 
+from bootstrap.base import paths
 from bootstrap.base.errors import BusyError, SaltError, UnreachableError
 from bootstrap.ssh.lock import Holder, Lock, Places
+from services.exporter.metrics import Metrics
+from services.exporter.sources import _operation
 
 
 class Admin:
@@ -108,3 +114,20 @@ def test_a_failed_write_quotes_the_node(admin, tmp_path):
 def test_any_holder_can_be_printed(line):
     text = str(Holder.parse(line))
     assert text.isprintable() and len(text) < 400
+
+
+def test_each_beat_shows_the_exporter_that_an_operation_runs(admin):
+    def running():
+        metrics = Metrics()
+        asyncio.run(_operation.collect(metrics, beat))
+        return float(metrics.text().split()[-1])
+
+    beat = f"{admin.places.folder}.beat"
+    assert running() == 0
+    lock = admin.lock("a")
+    assert running() == 1
+    os.utime(beat, (0, time.time() - 61))
+    assert running() == 0
+    lock.revision()
+    assert running() == 1
+    assert f"'{Places('', '').folder}.beat'" in (paths.SALT / "utopia-exporter/files/config.json").read_text()
