@@ -70,6 +70,8 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
     failure = _read(settings, "attempt").get("before" if is_running else "failure")
     since = newest["taken"] if newest else _first_start(settings, now)
     is_old = every is not None and now - since > max(2 * every, _LEAST_OLD_SECONDS)
+    if 0 <= now - _first_start(settings, now) < _LEAST_OLD_SECONDS:  # a restored admin node has missed no backup
+        is_old = False
     states = {
         "held": is_held,
         "failed": failure,

@@ -72,3 +72,9 @@ def test_another_destination_or_a_damaged_record_counts_as_no_backup(settings: S
     assert status.current(replace(settings, destination="/other"), 2)["state"] == "none"
     (store.records(settings) / "newest.json").write_text('{"na')
     assert status.is_due(settings, HOUR)
+
+
+def test_a_restored_admin_node_gets_an_hour_for_its_first_backup(settings: Settings) -> None:
+    taken(settings, -100 * HOUR)
+    assert [status.current(settings, now)["old"] for now in (60, HOUR)] == [False, True]
+    assert status.is_due(settings, status.PAUSE_SECONDS)
