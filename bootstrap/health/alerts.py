@@ -14,6 +14,7 @@ from bootstrap.health.net import Answer, UnansweredError, gather, get
 ROLE = "alerts"
 SECRET = "prometheus-operator"  # noqa: S105 - its name
 _SERVICES = ("prometheus", "alertmanager")  # names of ports and of units
+_OPERATION = "utopia_operation_running == 1"
 
 
 def check(view: View) -> list[Health]:
@@ -52,13 +53,23 @@ def query(view: View, expression: str, *, label: str = "node", seconds: float) -
 
 def _firing(view: View) -> list[Health]:
     found = _get(view, "prometheus", "/api/v1/alerts", view.seconds).json()["data"]["alerts"]
-    return [_row(alert) for alert in found if alert["state"] == "firing"]
+    firing = [alert for alert in found if alert["state"] == "firing"]
+    operating = any(map(_is_routine, firing)) and bool(query(view, _OPERATION, seconds=view.seconds))
+    return [_row(alert, outdated=operating and _is_routine(alert)) for alert in firing]
 
 
-def _row(alert: Mapping[str, Any]) -> Health:
+def _is_routine(alert: Mapping[str, Any]) -> bool:
+    return "routine" in alert["annotations"]
+
+
+def _row(alert: Mapping[str, Any], *, outdated: bool) -> Health:
+    """Return the finding. An alert outlasts its repair by up to a minute, while the other checks see the present."""
     labels, texts = alert["labels"], alert["annotations"]
-    detail = f"{labels['alertname']} ({labels['severity']}): {texts['summary']}; {texts['runbook']}"
-    return Health(ROLE, labels.get("node", ""), "firing", detail, severity=labels["severity"])
+    advice = "an operation runs or has just ended, so this may be over" if outdated else texts["runbook"]
+    detail = f"{labels['alertname']} ({labels['severity']}): {texts['summary']}; {advice}"
+    return Health(
+        ROLE, labels.get("node", ""), "firing", detail, severity="warning" if outdated else labels["severity"]
+    )
 
 
 def _ready(view: View, name: str) -> str:

@@ -6,7 +6,7 @@ Each node's exporter publishes its own metrics (`/metrics`) and those of other p
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -15,6 +15,7 @@ from bootstrap.topology.model import Cluster, Node
 EXPORTER_ROLE = "monitoring"
 SERVER_ROLE = "alerts"
 _LOGS_ROLE = "logs"  # if there are logs, the canary's lines are searched
+_COUNTED = ("zookeeper", "mesos-master", "marathon")  # alerts count their members, if each has an exporter
 _LOCAL_PORTS = {"node": 9100, "elasticsearch": 9114}  # ports of Debian's exporters on loopback
 SCRAPE_SECRET = "monitoring-scrape"  # noqa: S105 - its name
 
@@ -97,8 +98,13 @@ def of_server(cluster: Cluster, node: Node, exporters: Mapping[str, Mapping[str,
             for job, (path, nodes) in jobs.items()
         },
         "wanted": {role: len(having) for role in cluster.roles if (having := cluster.with_role(role))},
+        "watched": [role for role in _COUNTED if (having := cluster.with_role(role)) and _all_in(having, own)],
         "logging": [each.name for each in cluster.with_role(_LOGS_ROLE)],
     }
+
+
+def _all_in(nodes: Iterable[Node], names: Container[str]) -> bool:
+    return all(node.name in names for node in nodes)
 
 
 def _available(source: _Source, node: Node, secrets: set[str]) -> bool:

@@ -122,7 +122,7 @@ def test_flushed_rules(agent, marathon):
     verified = bootstrap("verify", "--env", SPEC, "--node", NODE, "--role", "base")
     assert verified.status
     assert "packet rules are missing" in verified.out + verified.err
-    wait_for("the alert fires", lambda: "NodeProofFails" in agent.status(["firing"]), within=90, every=3)
+    wait_for("the alert fires", lambda: "NodeProofFails" in agent.status(["firing"]), within=180, every=3)
     running = marathon.running(APP)
     with SteadyClient(agent.edge, 80, HOST) as client:
         # Without the rules, Docker's proxy carries the requests. Its restart cuts those that are under way.

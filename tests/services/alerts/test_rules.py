@@ -8,14 +8,15 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-import jinja2
 import pytest
-import yaml
+from labs import alert_rules
+from labs.lab import changed_copy
 
-from bootstrap.base import engine, paths
+from bootstrap import cli as bootstrap_cli
 from bootstrap.topology import config, plan
+from utopia import cli as utopia_cli
 
-RULES = paths.SALT / "prometheus/files/rules.yml.jinja"
+OPERATION = "utopia_operation_running"
 Series = dict[str, str]
 NODE = 'node="n"'
 FAILING = 'utopia_job_failing{{app="/x",scheduled_job="j",node="{}"}}'
@@ -282,62 +283,194 @@ MORE: list[tuple[str, Series, Series]] = [
         {"marathon_deployments_active_gauge": "_x55 1x65"},
         {"marathon_deployments_active_gauge": "_x78 1x42"},
     ),
+    (
+        "ZooKeeperNoLeader",  # the leader's exporter is down
+        {f'zookeeper_server_state{{node="{n}",state="leader"}}': "1x120" for n in "ab"},
+        {f'zookeeper_server_state{{node="{n}",state="follower"}}': "1x120" for n in "ab"},
+    ),
+    (
+        "TasksLost",  # a host has rebooted with its tasks
+        *(
+            {"mesos_master_tasks_lost": "0x120", "mesos_master_tasks_gone": "0x84 9x30", OPERATION: values}
+            for values in ("0x120", "0x82 1x2 0x30")
+        ),
+    ),
+    *(
+        (
+            "ApplicationRestarts",  # a drain or a reboot moves many instances
+            *(
+                {'utopia_app_started_total{app="/x"}': "0x84 9x30", gauge: values}
+                for values in ("0x120", "0x82 1 0x30")
+            ),
+        )
+        for gauge in ("utopia_drains_instances_gauge", OPERATION)
+    ),
+    ("RestartDue", *({"utopia_restart_due_seconds": growing(60), OPERATION: f"{n}x120"} for n in (0, 1))),
+    ("BackupHeld", *({"utopia_backup_held": "1x120", OPERATION: f"{n}x120"} for n in (0, 1))),
+    (
+        "BackupOld",  # a long restore, and then the first backup
+        {"utopia_backup_old": "1x120", "utopia_backup_held": "0x120"},
+        {"utopia_backup_old": "1x120", "utopia_backup_held": "1x60 0x60"},
+    ),
+    ("BackupFailed", {"utopia_backup_failed": "0x50 1x60"}, {"utopia_backup_failed": "0x70 1x60"}),  # one interruption
+    (
+        "RouterStale",  # it has never read the scheduler
+        *(
+            {"utopia_router_view_age_seconds": " ".join([age] * 120), "utopia_router_start_time_seconds": "0x120"}
+            for age in ("NaN", "20")
+        ),
+    ),
+    (
+        "RouterNotApplied",  # deployments overlap
+        {"utopia_router_applied": "0x120", "utopia_router_reloads_total": "9x120"},
+        {"utopia_router_applied": "0x120", "utopia_router_reloads_total": growing(9)},
+    ),
+    (
+        "ReloadsFail",  # one attempt has collided with a reload by a run
+        {"utopia_router_failed_reloads_total": "0x85 1+1x30"},
+        {"utopia_router_failed_reloads_total": "0x88 1x30"},
+    ),
+    *(
+        (
+            "EdgeErrors",  # an application starts at a quiet edge: a short burst, or single requests
+            *(
+                {
+                    'haproxy_frontend_http_responses_total{code="5xx"}': values,
+                    "haproxy_frontend_http_requests_total": values,
+                }
+                for values in ("0x85 9+9x30", harmless)
+            ),
+        )
+        for harmless in ("0x86 99x30", "0x88 99x30", growing(1))
+    ),
+    (
+        "ElasticsearchSplit",  # the majority must not get the advice to stop
+        {"elasticsearch_cluster_health_number_of_nodes": "1x120"},
+        {"elasticsearch_cluster_health_number_of_nodes": "2x120"},
+    ),
+    (
+        "NoCanary",  # silent for over a day, or from its start
+        {'utopia_part_up{part="log-shipper",node="agent-2"}': "1x120", 'utopia_part_up{part="log-index"}': "1x120"},
+        {
+            'utopia_part_up{part="log-shipper",node="agent-2"}': "1x120",
+            'utopia_part_up{part="log-index"}': "1x120",
+            'utopia_log_canary_found_seconds{source="agent-2"}': growing(60),
+        },
+    ),
+    (
+        "LogsWait",  # first one metric and then the other, during a long operation
+        {
+            "utopia_log_lines_waiting": "20000x75 0x40",
+            "utopia_log_buffer_full_share": "0x75 0.6x40",
+            OPERATION: "1x120",
+        },
+        {
+            "utopia_log_lines_waiting": "0x70 20000x9 0x40",
+            "utopia_log_buffer_full_share": "0x75 0.6x40",
+            OPERATION: "1x120",
+        },
+    ),
     ("LogsWait", {"utopia_log_buffer_full_share": "0.6x120"}, {"utopia_log_buffer_full_share": "0.4x120"}),
 ]
 
 
 @pytest.fixture(scope="module")
-def promtool() -> str:
-    engine.install({"promtool": "prometheus"}, lambda _node, _text: None, why="alert rules are tested with promtool")
-    return "promtool"
-
-
-@pytest.fixture(scope="module")
-def rules() -> str:
-    """Return the rules that the admin node of `local` gets with a backup, without the shorter times of labs."""
-    defaults = yaml.safe_load((paths.SALT / "prometheus/defaults.yaml").read_text())
-    made = plan.make(config.load("local"))
-    pillar = next(own for own in made.node_pillar.values() if "alerts" in own)
+def rules() -> list[dict[str, Any]]:
+    """Return the rules that the admin node of `local` gets with a backup."""
+    pillar = alert_rules.pillar_of(plan.make(config.load("local")))
     pillar["alerts"]["wanted"]["backup"] = 1
-    environment = jinja2.Environment(autoescape=False)
-    environment.filters["json"] = json.dumps
-    environment.filters["regex_replace"] = lambda text, pattern, new: re.sub(pattern, new, text)  # one of Salt's
-    return environment.from_string(RULES.read_text()).render(prometheus=defaults, pillar=pillar)
+    return alert_rules.rendered(pillar)
 
 
-def alerts(rules: str) -> list[dict[str, Any]]:
-    return [rule for group in yaml.safe_load(rules)["groups"] for rule in group["rules"]]
+def promtool_test(name: str, series: Series, *, fires: bool, minute: int = 90) -> dict[str, Any]:
+    firing = f'count(count by (alertname) (ALERTS{{alertname="{name}",alertstate="firing"}}))'
+    samples = [{"labels": "{}", "value": 1}] if fires else []
+    return {
+        "name": f"{name}, {series}",
+        "interval": "1m",
+        "input_series": [{"series": key, "values": text} for key, text in series.items()],
+        "promql_expr_test": [{"expr": firing, "eval_time": f"{minute}m", "exp_samples": samples}],
+    }
 
 
-def promtool_tests(name: str, failure: Series, well: Series) -> list[dict[str, Any]]:
-    """Return promtool's tests of an alert: it fires for the failure, and not for the healthy cluster."""
-    fires = f'count(count by (alertname) (ALERTS{{alertname="{name}",alertstate="firing"}}))'
-    return [
-        {
-            "name": f"{name}, {'failure' if samples else 'well'}",
-            "interval": "1m",
-            "input_series": [{"series": key, "values": text} for key, text in series.items()],
-            "promql_expr_test": [{"expr": fires, "eval_time": "90m", "exp_samples": samples}],
-        }
-        for series, samples in ((failure, [{"labels": "{}", "value": 1}]), (well, []))
-    ]
+def expect(folder: Path, tests: list[tuple[dict[str, Any], list[dict[str, Any]]]]) -> None:
+    """Run the tests of each rule. It gets a file: promtool evaluates all rules of a file in each of its tests."""
+    for rule, own in tests:
+        name = rule["alert"]
+        (folder / f"{name}.rules").write_text(json.dumps({"groups": [{"name": name, "rules": [rule]}]}))
+        document = {"rule_files": [f"{name}.rules"], "evaluation_interval": "1m", "tests": own}
+        (folder / f"{name}.yml").write_text(json.dumps(document))
+    command = [alert_rules.promtool(), "test", "rules", *sorted(path.name for path in folder.glob("*.yml"))]
+    done = subprocess.run(command, cwd=folder, check=False, text=True, capture_output=True, timeout=600)
+    assert done.returncode == 0, done.stdout + done.stderr
 
 
-def test_every_rule_has_a_case_and_a_runbook(rules: str) -> None:
-    assert [rule["alert"] for rule in alerts(rules)] == list(CASES)
-    for rule in alerts(rules):
+def test_every_rule_has_a_case_and_a_runbook(rules: list[dict[str, Any]]) -> None:
+    assert [rule["alert"] for rule in rules] == list(CASES)
+    for rule in rules:
         assert rule["annotations"]["runbook"].strip(), rule["alert"]
         assert rule["labels"]["severity"] in ("critical", "warning")
 
 
-def test_every_rule_fires_on_its_failure_and_only_then(promtool: str, rules: str, tmp_path: Path) -> None:
-    for rule in alerts(rules):  # one file each: promtool evaluates all rules of a file in each of its tests
-        name = rule["alert"]
-        (tmp_path / f"{name}.rules").write_text(yaml.safe_dump({"groups": [{"name": name, "rules": [rule]}]}))
+def test_every_rule_fires_on_its_failure_and_only_then(rules: list[dict[str, Any]], tmp_path: Path) -> None:
+    def of(name: str) -> list[dict[str, Any]]:
         cases = [CASES[name], *((failure, well) for other, failure, well in MORE if other == name)]
-        tests = [test for case in cases for test in promtool_tests(name, *case)]
-        document = {"rule_files": [f"{name}.rules"], "evaluation_interval": "1m", "tests": tests}
-        (tmp_path / f"{name}.yml").write_text(yaml.safe_dump(document))
-    command = [promtool, "test", "rules", *sorted(path.name for path in tmp_path.glob("*.yml"))]
-    done = subprocess.run(command, cwd=tmp_path, check=False, text=True, capture_output=True, timeout=600)
-    assert done.returncode == 0, done.stdout + done.stderr
+        return [promtool_test(name, series, fires=series is case[0]) for case in cases for series in case]
+
+    expect(tmp_path, [(rule, of(rule["alert"])) for rule in rules])
+
+
+def test_an_operation_delays_alerts_for_half_an_hour_and_ends_none(rules: list[dict[str, Any]], tmp_path: Path) -> None:
+    def of(name: str) -> list[dict[str, Any]]:
+        return [
+            promtool_test(name, {**CASES[name][0], OPERATION: values}, fires=fires, minute=minute)
+            for values, minute, fires in (("1x60", 28, False), ("1x60", 50, True), ("0x20 1x9", 28, True))
+        ]
+
+    routine = [rule for rule in rules if "routine" in rule["annotations"]]
+    assert {"NodeDown", "PartDown", "AgentGone", "MarathonAway"} <= {rule["alert"] for rule in routine}
+    expect(tmp_path, [(rule, of(rule["alert"])) for rule in routine])
+
+
+def test_the_first_snapshot_is_awaited_as_long_as_a_later_one(rules: list[dict[str, Any]]) -> None:
+    rule = [
+        {**rule, "expr": rule["expr"].replace("time()", "(time() + 1e9)")}
+        for rule in rules
+        if rule["alert"] == "SnapshotOld"
+    ]
+    none = {"elasticsearch_snapshot_taken_seconds": "0x1000"}
+    found = [alert_rules.started(rule, none, step=240, every=1200, until=hours * 3600) for hours in (47, 49)]
+    assert found == [set(), {"SnapshotOld"}]
+
+
+def test_a_role_without_exporters_raises_no_alert(tmp_path: Path) -> None:
+    def change(topology: dict[str, Any]) -> None:
+        topology["everywhere"].remove("monitoring")
+        topology["nodes"]["admin-1"]["roles"].append("monitoring")
+
+    rules = alert_rules.rendered(alert_rules.pillar_of(plan.make(config.load(changed_copy(tmp_path, "local", change)))))
+    assert alert_rules.started(rules, {}, step=60, every=600, until=7200) == set()
+
+
+def test_each_command_in_the_advice_exists_with_these_options(rules: list[dict[str, Any]]) -> None:
+    command = r"\b(?:bootstrap|utopia) [a-z]+(?: (?:add|list|backups|FILE|TEAM/NAME|-a|--(?:env|only) \w+|--\w+))*"
+    advice = "; ".join(re.sub(r"{{.*?}}", "TEAM/NAME", rule["annotations"]["runbook"]) for rule in rules)
+    commands = set(re.findall(command, advice))
+    assert len(commands) > 8
+    for program, name, *words in map(str.split, commands):
+        parser = bootstrap_cli.parsers(name)[1][name] if program == "bootstrap" else utopia_cli.parser_of(name)
+        parser.parse_args(words)
+
+
+@pytest.mark.parametrize("app", ["/shop/cart", "/shop/cart.worker"])
+def test_the_advice_names_the_application_as_utopia_does(rules: list[dict[str, Any]], tmp_path: Path, app: str) -> None:
+    [rule] = (rule for rule in rules if rule["alert"] == "ApplicationRestarts")
+    texts = {
+        "summary": f"{app} was restarted 10 times in ten minutes",
+        "runbook": rule["annotations"]["runbook"].replace("{{ $labels.app }}", app),
+    }
+    texts["runbook"] = re.sub(r"-a {{.*?}}", "-a shop/cart", texts["runbook"])
+    alert = {"exp_labels": {"app": app, "severity": "warning"}, "exp_annotations": texts}
+    test = promtool_test(rule["alert"], {f'utopia_app_crashes_total{{app="{app}"}}': growing(1)}, fires=True)
+    test["alert_rule_test"] = [{"eval_time": "90m", "alertname": rule["alert"], "exp_alerts": [alert]}]
+    expect(tmp_path, [(rule, [test])])

@@ -67,6 +67,15 @@ def test_the_verdict_agrees_with_the_alerts_above_it(view, services, severity, v
     assert found.as_json()["found"][1]["severity"] == severity
 
 
+@pytest.mark.parametrize(("routine", "operating"), [(True, True), (True, False), (False, True)])
+def test_an_alert_that_an_operation_may_have_ended_is_only_a_warning(view, services, routine, operating):
+    alert = {**ALERT, "annotations": ALERT["annotations"] | ({"routine": "yes"} if routine else {})}
+    services |= {"/-/ready": {}, "/api/v1/alerts": {"data": {"alerts": [alert]}}}
+    services["/api/v1/query"] = {"data": {"result": [{"metric": {}, "value": [0, "1"]}] * operating}}
+    _, row = alerts.check(view)
+    assert ("may be over" in row.detail) is (not row.wrong) is (routine and operating)
+
+
 def test_unknown_alerts_are_not_taken_for_none(view, services):
     services["/-/ready"] = {}
     assert [(entry.state, entry.detail) for entry in alerts.check(view)] == [

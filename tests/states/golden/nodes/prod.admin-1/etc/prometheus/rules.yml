@@ -8,30 +8,41 @@ groups:
     annotations:
       summary: "{{ $labels.node }} sends no metrics"
       runbook: "bootstrap status --env prod; then bootstrap ssh --env prod {{ $labels.node }} -- journalctl -u utopia-exporter, or start the machine again"
+      routine: an operation can cause this
     expr: >-
-      up{job="utopia"} == 0
+      (up{job="utopia"} == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (up{job="utopia"} == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeDown",alertstate="firing"}
+      or count_over_time((0 * (up{job="utopia"} == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: PartDown
     for: 2m
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.part }} of {{ $labels.node }} does not answer"
-      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- systemctl --failed; journalctl -u utopia-exporter has the reason"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-exporter has the reason; bootstrap cluster --env prod starts stopped services"
+      routine: an operation can cause this
     expr: >-
-      utopia_part_up == 0 or
-      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)
+      (utopia_part_up == 0 or
+      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_part_up == 0 or
+      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="PartDown",alertstate="firing"}
+      or count_over_time((0 * (utopia_part_up == 0 or
+      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: NodeProofFails
     for: 1m
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.node }} fails the step {{ $labels.step }} of its proof"
       runbook: "bootstrap status --env prod has the reason; bootstrap cluster --env prod repairs it, or says how"
+      routine: an operation can cause this
     expr: >-
-      utopia_proof_step_failed == 1
+      (utopia_proof_step_failed == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_proof_step_failed == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeProofFails",alertstate="firing"}
+      or count_over_time((0 * (utopia_proof_step_failed == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: DiskFilling
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: "a disk of {{ $labels.node }} has {{ printf \"%.3g\" $value }} of its space free"
+      summary: "a disk of {{ $labels.node }} has {{ humanizePercentage $value }} of its space free"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- du -xh --max-depth=3 /var/lib | sort -h; images: docker system df, and journalctl -u docker-images lists removed ones; ZooKeeper: autopurge.purgeInterval must not be 0; Elasticsearch: journalctl -u elasticsearch-retention lists deleted indices"
     expr: >-
       min by (node, device) (node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs"} / node_filesystem_size_bytes{fstype!~"tmpfs|ramfs|squashfs"}) < 0.15
@@ -39,7 +50,7 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.node }} has {{ printf \"%.3g\" $value }} of its memory free"
+      summary: "{{ $labels.node }} has {{ humanizePercentage $value }} of its memory free"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- ps aux --sort=-rss; reserve memory for the host in `resources` of the agents"
     expr: >-
       node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes < 0.05
@@ -74,7 +85,7 @@ groups:
       summary: "{{ $labels.service }} of {{ $labels.node }} still runs with old files"
       runbook: "bootstrap cluster --env prod continues the interrupted restarts"
     expr: >-
-      utopia_restart_due_seconds > 0
+      utopia_restart_due_seconds > 0 unless on () last_over_time(utopia_operation_running[5m]) == 1
   - alert: CertificateEnds
     for: 10m
     labels: {severity: warning}
@@ -88,7 +99,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the certificate {{ $labels.name }} ({{ $labels.source }} {{ $labels.team }}) expires in {{ humanizeDuration $value }}"
-      runbook: "a team: utopia certificate add; operators: replace the secret given-certificate-NAME, then bootstrap cluster --env prod"
+      runbook: "a team: utopia certificate add FILE; operators: replace the secret given-certificate-NAME, then bootstrap cluster --env prod"
     expr: >-
       min by (source, team, name) (utopia_router_certificate_ends_seconds{source!="acme"}) - time() < 21 * 86400 > 0
   - alert: EdgeCertificateExpired
@@ -96,7 +107,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the certificate {{ $labels.name }} ({{ $labels.source }} {{ $labels.team }}) has expired, and browsers reject its host names"
-      runbook: "a team: utopia certificate add; operators: replace the secret given-certificate-NAME, then bootstrap cluster --env prod"
+      runbook: "a team: utopia certificate add FILE; operators: replace the secret given-certificate-NAME, then bootstrap cluster --env prod"
     expr: >-
       min by (source, team, name) (utopia_router_certificate_ends_seconds) <= time()
   - alert: AcmeFails
@@ -104,7 +115,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the edges get no certificate for {{ $labels.name }} by ACME"
-      runbook: "utopia why, or GET /api/problems of the router, has the cause; the old certificate stays until its end"
+      runbook: "utopia why -a TEAM/NAME, or GET /api/problems of the router, has the cause; the old certificate stays until its end"
     expr: >-
       max by (name) (utopia_router_acme_failures) > 0
   - alert: CertificateInvalid
@@ -113,31 +124,40 @@ groups:
     annotations:
       summary: "the certificate at port {{ $labels.port }} of {{ $labels.node }} has expired, or is from another CA"
       runbook: "bootstrap cluster --env prod issues a new one"
+      routine: an operation can cause this
     expr: >-
-      utopia_certificate_valid == 0
+      (utopia_certificate_valid == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_certificate_valid == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="CertificateInvalid",alertstate="firing"}
+      or count_over_time((0 * (utopia_certificate_valid == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
 - name: coordination
   rules:
   - alert: ZooKeeperNoLeader
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "ZooKeeper has {{ printf \"%.3g\" $value }} leaders"
+      summary: "ZooKeeper has {{ printf \"%.0f\" $value }} leaders"
       runbook: "bootstrap status --env prod; more than one: ids or member lists differ. Compare `conf` of the members, and restart none of them"
+      routine: an operation can cause this
     expr: >-
-      (sum(zookeeper_server_state{state=~"leader|standalone"}) or vector(0)) != 1
+      (sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ZooKeeperNoLeader",alertstate="firing"}
+      or count_over_time((0 * (sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ZooKeeperMemberMissing
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "only {{ printf \"%.3g\" $value }} members of ZooKeeper are running"
+      summary: "only {{ printf \"%.0f\" $value }} members of ZooKeeper are running"
       runbook: "bootstrap status --env prod names the missing one; after another failure there may be no quorum"
+      routine: an operation can cause this
     expr: >-
-      (sum(zookeeper_server_state == 1) or vector(0)) < 3
+      ((sum(zookeeper_server_state == 1) or vector(0)) < 3) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((sum(zookeeper_server_state == 1) or vector(0)) < 3) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ZooKeeperMemberMissing",alertstate="firing"}
+      or count_over_time((0 * ((sum(zookeeper_server_state == 1) or vector(0)) < 3) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ZooKeeperDataLarge
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "ZooKeeper on {{ $labels.node }} holds {{ printf \"%.3g\" $value }} bytes"
+      summary: "ZooKeeper on {{ $labels.node }} holds {{ humanize $value }}B"
       runbook: "a znode can have 1 MB: lower zk_max_versions, or split large groups"
     expr: >-
       zookeeper_approximate_data_size > 200e6
@@ -147,47 +167,60 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} Mesos masters lead"
-      runbook: "bootstrap status --env prod; journalctl -u mesos-master on the masters: no quorum of ZooKeeper or of the replicated log"
+      summary: "{{ printf \"%.0f\" $value }} Mesos masters lead"
+      runbook: "bootstrap status --env prod names the masters that fail; often there is no quorum of ZooKeeper or of the replicated log"
+      routine: an operation can cause this
     expr: >-
-      (sum(mesos_master_elected) or vector(0)) != 1
+      ((sum(mesos_master_elected) or vector(0)) != 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((sum(mesos_master_elected) or vector(0)) != 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MesosNoLeader",alertstate="firing"}
+      or count_over_time((0 * ((sum(mesos_master_elected) or vector(0)) != 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: MesosRegistryNotWhole
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: "the registry of the Mesos masters has {{ printf \"%.3g\" $value }} members"
+      summary: "a Mesos master has the quorum for {{ printf \"%.0f\" $value }} masters, and the topology has another number"
       runbook: "never start more masters than the topology file has: bootstrap validate --env prod, then bootstrap cluster --env prod"
+      routine: an operation can cause this
     expr: >-
-      max(mesos_registrar_log_ensemble_size) != 3
+      (max(mesos_registrar_log_ensemble_size) != 3) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(mesos_registrar_log_ensemble_size) != 3) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MesosRegistryNotWhole",alertstate="firing"}
+      or count_over_time((0 * (max(mesos_registrar_log_ensemble_size) != 3) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: AgentGone
     for: 2m
     labels: {severity: critical}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} of 24 Mesos agents are active"
-      runbook: "bootstrap status --env prod names the others; then journalctl -u mesos-agent there. After a change of resources or attributes, an agent must be drained first. Also compare `hostname -I` with /etc/hosts"
+      summary: "{{ printf \"%.0f\" $value }} of 24 Mesos agents are active"
+      runbook: "bootstrap status --env prod names the others, and the command for their logs. After a change of resources or attributes, an agent must be drained first. Also compare `hostname -I` with /etc/hosts"
+      routine: an operation can cause this
     expr: >-
-      max(mesos_master_slaves_active) < 24
+      (max(mesos_master_slaves_active) < 24) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(mesos_master_slaves_active) < 24) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AgentGone",alertstate="firing"}
+      or count_over_time((0 * (max(mesos_master_slaves_active) < 24) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: AgentsUnreachable
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "unreachable Mesos agents: {{ printf \"%.3g\" $value }}"
+      summary: "unreachable Mesos agents: {{ printf \"%.0f\" $value }}"
       runbook: "a network partition: do not restart masters, tasks keep running and return with their agents; bootstrap status --env prod"
+      routine: an operation can cause this
     expr: >-
-      max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 24
+      (max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 24) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 24) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AgentsUnreachable",alertstate="firing"}
+      or count_over_time((0 * (max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 24) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: TasksLost
     for: 0s
     labels: {severity: warning}
     annotations:
-      summary: "tasks lost in ten minutes: {{ printf \"%.3g\" $value }}"
-      runbook: "bootstrap status --env prod; if agents returned too late, raise agent_ping_timeout"
+      summary: "tasks lost in ten minutes: {{ printf \"%.0f\" $value }}"
+      runbook: "bootstrap status --env prod; if agents returned too late, raise the flag agent_ping_timeout of mesos-master"
     expr: >-
       sum(increase(mesos_master_tasks_lost[10m])) + sum(increase(mesos_master_tasks_gone[10m])) > 5
+      unless on () max_over_time(utopia_operation_running[10m]) == 1
   - alert: OrphanContainers
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "containers on {{ $labels.node }} that belong to no task: {{ printf \"%.3g\" $value }}"
+      summary: "containers on {{ $labels.node }} that belong to no task: {{ printf \"%.0f\" $value }}"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- docker ps; drain a node before you upgrade Docker"
     expr: >-
       utopia_orphan_containers > 0
@@ -198,31 +231,40 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "no Marathon answers"
-      runbook: "bootstrap status --env prod; journalctl -u utopia-scheduler (or marathon): docs/reference/scheduler.md explains its exit status"
+      runbook: "bootstrap status --env prod has the command for its log; docs/reference/scheduler.md explains its exit status"
+      routine: an operation can cause this
     expr: >-
-      (max(up{job="marathon"}) or vector(0)) == 0
+      ((max(up{job="marathon"}) or vector(0)) == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(up{job="marathon"}) or vector(0)) == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MarathonAway",alertstate="firing"}
+      or count_over_time((0 * ((max(up{job="marathon"}) or vector(0)) == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: FrameworkGone
     for: 5m
     labels: {severity: critical}
     annotations:
       summary: "no framework is registered at Mesos"
       runbook: "repair ZooKeeper and Marathon first. Only if Marathon runs and its id is lost or removed, restore /marathon from a backup, never delete it"
+      routine: an operation can cause this
     expr: >-
-      max(mesos_master_frameworks_active) < 1
+      (max(mesos_master_frameworks_active) < 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(mesos_master_frameworks_active) < 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="FrameworkGone",alertstate="firing"}
+      or count_over_time((0 * (max(mesos_master_frameworks_active) < 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: StoreLost
     for: 1m
     labels: {severity: critical}
     annotations:
       summary: "ZooKeeper has lost the data of the scheduler"
       runbook: "applications keep running, but none is started or changed: bootstrap status --env prod has the way out"
+      routine: an operation can cause this
     expr: >-
-      max(utopia_store_lost_gauge) == 1
+      (max(utopia_store_lost_gauge) == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(utopia_store_lost_gauge) == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="StoreLost",alertstate="firing"}
+      or count_over_time((0 * (max(utopia_store_lost_gauge) == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: DeploymentStuck
     for: 1m
     labels: {severity: warning}
     annotations:
       summary: "a deployment has run for over half an hour"
-      runbook: "GET /v2/deployments and /v2/queue show the reason; DELETE /v2/deployments/<id> rolls back"
+      runbook: "utopia status --all names the application, and utopia why -a TEAM/NAME the reason. Without utopia: GET /v2/deployments and /v2/queue of the scheduler"
     expr: >-
       max(utopia_deployments_oldest_seconds_gauge) > 1800
       or (max(marathon_deployments_active_gauge > 0 and marathon_deployments_active_gauge offset 30m > 0)
@@ -231,26 +273,27 @@ groups:
     for: 0s
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.app }} was restarted {{ printf \"%.3g\" $value }} times in ten minutes"
-      runbook: "GET /v2/apps/<id>?embed=lastTaskFailure has the reason; its log is in Elasticsearch"
+      summary: "{{ $labels.app }} was restarted {{ printf \"%.0f\" $value }} times in ten minutes"
+      runbook: "utopia why -a {{ reReplaceAll \"^/|[.:].*\" \"\" $labels.app }} has the reason. Without utopia: GET /v2/apps{{ $labels.app }}?embed=app.lastTaskFailure of the scheduler"
     expr: >-
       round(sum by (app) (increase(utopia_app_crashes_total{app!~".*-preview--.*"}[10m]))) > 5
       or (round(sum by (app) (increase(utopia_app_started_total{app!~".*:runs|.*-preview--.*"}[10m]))) > 5
-      unless on () (changes(marathon_deployments_counter[15m]) > 0 or max_over_time(marathon_deployments_active_gauge[15m]) > 0))
+      unless on () (changes(marathon_deployments_counter[15m]) > 0 or max_over_time(marathon_deployments_active_gauge[15m]) > 0
+      or max_over_time(utopia_drains_instances_gauge[15m]) > 0 or max_over_time(utopia_operation_running[15m]) == 1))
   - alert: ApplicationMemory
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.app }} uses {{ printf \"%.3g\" $value }} of its memory"
-      runbook: "raise mem of the application before the kernel kills it"
+      summary: "{{ $labels.app }} uses {{ humanizePercentage $value }} of its memory"
+      runbook: "raise `memory` in its utopia.yaml, or `mem` in its JSON, before the kernel kills it"
     expr: >-
       max by (app) (utopia_app_memory_share{app!~".*-preview--.*"}) > 0.95
   - alert: ApplicationThrottled
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.app }} is throttled for {{ printf \"%.3g\" $value }} of its time"
-      runbook: "raise cpus of the application, or its instances"
+      summary: "{{ $labels.app }} is throttled for {{ humanizePercentage $value }} of its time"
+      runbook: "raise `cpu` in its utopia.yaml, `cpus` in its JSON, or its instances"
     expr: >-
       sum by (app) (rate(utopia_app_cpu_throttled_periods_total{app!~".*:runs|.*-preview--.*"}[5m])) / sum by (app) (rate(utopia_app_cpu_periods_total[5m])) > 0.5
   - alert: JobFailed
@@ -258,7 +301,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the job {{ $labels.scheduled_job }} of {{ $labels.app }} failed, or missed its time"
-      runbook: "utopia job list shows the reason, and utopia job logs the output; the next successful run ends this alert"
+      runbook: "utopia job list -a {{ reReplaceAll \"^/|[.:].*\" \"\" $labels.app }} shows the reason; the next successful run ends this alert"
     expr: >-
       (max by (app, scheduled_job) (utopia_job_failing)
       or (max by (app, scheduled_job) (last_over_time(utopia_job_failing[10m])) unless on () utopia_runs_active_gauge)) == 1
@@ -268,26 +311,35 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "the router of {{ $labels.node }} last read Marathon {{ printf \"%.3g\" $value }} s ago"
+      summary: "the router of {{ $labels.node }} has not read Marathon for {{ humanizeDuration $value }}"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last configuration"
+      routine: an operation can cause this
     expr: >-
-      utopia_router_view_age_seconds > 150
+      (utopia_router_view_age_seconds > 150
+      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_router_view_age_seconds > 150
+      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="RouterStale",alertstate="firing"}
+      or count_over_time((0 * (utopia_router_view_age_seconds > 150
+      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: RouterNotApplied
     for: 2m
     labels: {severity: critical}
     annotations:
       summary: "HAProxy of {{ $labels.node }} does not have the current routes"
-      runbook: "GET /healthz of the router returns the last error, and /api/problems the rules that HAProxy rejects"
+      runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-router has the last error"
+      routine: an operation can cause this
     expr: >-
-      utopia_router_applied == 0
+      (utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="RouterNotApplied",alertstate="firing"}
+      or count_over_time((0 * (utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ReloadsFail
     for: 0s
     labels: {severity: warning}
     annotations:
-      summary: "failed reloads of HAProxy on {{ $labels.node }}: {{ printf \"%.3g\" $value }}"
+      summary: "the router of {{ $labels.node }} fails again and again to load a configuration into HAProxy"
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last valid configuration"
     expr: >-
-      increase(utopia_router_failed_reloads_total[10m]) > 0
+      changes(utopia_router_failed_reloads_total[5m]) >= 3 and increase(utopia_router_failed_reloads_total[2m]) > 0
   - alert: EdgeCutsConnections
     for: 5m
     labels: {severity: warning}
@@ -298,14 +350,17 @@ groups:
       utopia_router_old_processes_bytes > 0.8 * utopia_router_old_processes_limit_bytes or utopia_router_old_processes > 120
       or increase(utopia_router_cut_connections_total[1h]) > 0
   - alert: EdgeErrors
-    for: 2m
+    for: 0s
     labels: {severity: critical}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} of the requests at {{ $labels.node }} end in 5xx"
-      runbook: "GET /haproxy_stats on the edge names the backend; bootstrap status --env prod"
+      summary: "{{ humanizePercentage $value }} of the requests at {{ $labels.node }} end in 5xx"
+      runbook: "utopia status --all shows the applications, and utopia why -a TEAM/NAME the reason; bootstrap status --env prod"
     expr: >-
-      sum by (node) (rate(haproxy_frontend_http_responses_total{code="5xx"}[5m]) or -rate(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[5m]))
-      / sum by (node) (rate(haproxy_frontend_http_requests_total[5m])) > 0.05
+      sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[5m]) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[5m]))
+      / sum by (node) (increase(haproxy_frontend_http_requests_total[5m])) > 0.05
+      and sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[5m]) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[5m])) >= 10
+      and sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[2m]) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[2m])) >= 1
+      and sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[2m] offset 3m) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[2m] offset 3m)) >= 1
 - name: logs
   rules:
   - alert: ElasticsearchRed
@@ -314,29 +369,38 @@ groups:
     annotations:
       summary: "Elasticsearch has lost primary shards"
       runbook: "bootstrap status --env prod; start the member that has them, then GET /_cluster/allocation/explain"
+      routine: an operation can cause this
     expr: >-
-      max(elasticsearch_cluster_health_status{color="red"}) == 1
+      (max(elasticsearch_cluster_health_status{color="red"}) == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(elasticsearch_cluster_health_status{color="red"}) == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchRed",alertstate="firing"}
+      or count_over_time((0 * (max(elasticsearch_cluster_health_status{color="red"}) == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ElasticsearchYellow
     for: 15m
     labels: {severity: warning}
     annotations:
       summary: "Elasticsearch misses copies of shards"
       runbook: "GET /_cluster/allocation/explain; a member is missing, or disks are above the watermark"
+      routine: an operation can cause this
     expr: >-
-      max(elasticsearch_cluster_health_status{color="yellow"}) == 1
+      (max(elasticsearch_cluster_health_status{color="yellow"}) == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (max(elasticsearch_cluster_health_status{color="yellow"}) == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchYellow",alertstate="firing"}
+      or count_over_time((0 * (max(elasticsearch_cluster_health_status{color="yellow"}) == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ElasticsearchSplit
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "a member of Elasticsearch on {{ $labels.node }} sees {{ printf \"%.3g\" $value }} members"
-      runbook: "it may have formed a cluster of its own: stop it, and start no other member; then bootstrap status --env prod"
+      summary: "a member of Elasticsearch on {{ $labels.node }} sees only {{ printf \"%.0f\" $value }} members, which is no majority"
+      runbook: "bootstrap status --env prod. If the other members run, it has formed a cluster of its own: stop it"
+      routine: an operation can cause this
     expr: >-
-      elasticsearch_cluster_health_number_of_nodes < 3
+      (elasticsearch_cluster_health_number_of_nodes < 1.5) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (elasticsearch_cluster_health_number_of_nodes < 1.5) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchSplit",alertstate="firing"}
+      or count_over_time((0 * (elasticsearch_cluster_health_number_of_nodes < 1.5) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ElasticsearchDiskFull
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "the disk of Elasticsearch on {{ $labels.node }} has {{ printf \"%.3g\" $value }} of its space free"
+      summary: "the disk of Elasticsearch on {{ $labels.node }} has {{ humanizePercentage $value }} of its space free"
       runbook: "above 95 % its indices become read-only until there is space: delete old indices (retention), or add a disk"
     expr: >-
       elasticsearch_filesystem_data_available_bytes / elasticsearch_filesystem_data_size_bytes < 0.10
@@ -344,7 +408,7 @@ groups:
     for: 0s
     labels: {severity: warning}
     annotations:
-      summary: "Elasticsearch on {{ $labels.node }} rejected {{ printf \"%.3g\" $value }} writes"
+      summary: "Elasticsearch on {{ $labels.node }} rejected {{ printf \"%.0f\" $value }} writes"
       runbook: "the shippers wait and repeat them. If this continues, add members or log fewer lines"
     expr: >-
       increase(elasticsearch_thread_pool_rejected_count{type="write"}[10m]) > 0
@@ -352,7 +416,7 @@ groups:
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "indices that are read-only because a disk is full: {{ printf \"%.3g\" $value }}"
+      summary: "indices that are read-only because a disk is full: {{ printf \"%.0f\" $value }}"
       runbook: "bootstrap status --env prod names the disk; free space (docs/operate/monitoring.md, \"The disk is full now\"), then they are opened automatically"
     expr: >-
       max(elasticsearch_indices_readonly) > 0
@@ -360,7 +424,7 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "Elasticsearch on {{ $labels.node }} uses {{ printf \"%.3g\" $value }} of its heap all the time"
+      summary: "Elasticsearch on {{ $labels.node }} uses {{ humanizePercentage $value }} of its heap all the time"
       runbook: "fewer shards (retention), or more memory: setting elasticsearch.heap, or a larger machine"
     expr: >-
       elasticsearch_jvm_memory_used_bytes{area="heap"} / elasticsearch_jvm_memory_max_bytes{area="heap"} > 0.9
@@ -368,7 +432,7 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "Elasticsearch on {{ $labels.node }} spends {{ printf \"%.3g\" $value }} of its time collecting garbage"
+      summary: "Elasticsearch on {{ $labels.node }} spends {{ humanizePercentage $value }} of its time collecting garbage"
       runbook: "its heap is too small for its shards: raise the setting elasticsearch.heap, or keep fewer shards (retention)"
     expr: >-
       sum by (node) (rate(elasticsearch_jvm_gc_collection_seconds_sum[5m])) > 0.3
@@ -388,11 +452,12 @@ groups:
       runbook: "bootstrap backup --env prod --list; then bootstrap backup --env prod, and check why the nightly one does not run"
     expr: >-
       time() - max(elasticsearch_snapshot_taken_seconds) > 48 * 3600
+      unless (max(elasticsearch_snapshot_taken_seconds) == 0 unless max(elasticsearch_snapshot_taken_seconds offset 172800s) == 0)
   - alert: LogsLost
     for: 0s
     labels: {severity: critical}
     annotations:
-      summary: "{{ printf \"%.3g\" $value }} log lines of {{ $labels.node }} were lost"
+      summary: "{{ printf \"%.0f\" $value }} log lines of {{ $labels.node }} were lost"
       runbook: "the buffer was full, or the log index rejected lines: see the shipper and Elasticsearch in bootstrap status --env prod"
     expr: >-
       sum by (node) (increase(utopia_log_lines_lost_total[10m])) + sum by (node) (increase(utopia_log_lines_refused_total[10m])) > 0
@@ -402,8 +467,11 @@ groups:
     annotations:
       summary: "many log lines wait on {{ $labels.node }} ({{ printf \"%.3g\" $value }} of them, or that share of the buffer)"
       runbook: "Elasticsearch is slow or does not answer: bootstrap status --env prod; the buffer on disk is limited"
+      routine: an operation can cause this
     expr: >-
-      utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5
+      (utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="LogsWait",alertstate="firing"}
+      or count_over_time((0 * (utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: LogsFull
     for: 1m
     labels: {severity: critical}
@@ -416,14 +484,23 @@ groups:
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: "the newest test line of {{ $labels.source }} is {{ printf \"%.3g\" $value }} s old"
+      summary: "the log index has no test line of {{ $labels.source }} from the last {{ humanizeDuration $value }}"
       runbook: "lines from there do not reach the log index: bootstrap ssh --env prod {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
+      routine: an operation can cause this
     expr: >-
-      time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-01|agent-02|agent-03|agent-04|agent-05|agent-06|agent-07|agent-08|agent-09|agent-10|agent-11|agent-12|agent-13|agent-14|agent-15|agent-16|agent-17|agent-18|agent-19|agent-20|agent-21|agent-22|agent-23|agent-24|edge-1|edge-2"}) > 600
+      (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-01|agent-02|agent-03|agent-04|agent-05|agent-06|agent-07|agent-08|agent-09|agent-10|agent-11|agent-12|agent-13|agent-14|agent-15|agent-16|agent-17|agent-18|agent-19|agent-20|agent-21|agent-22|agent-23|agent-24|edge-1|edge-2"}) > 600
+      or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
+      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-01|agent-02|agent-03|agent-04|agent-05|agent-06|agent-07|agent-08|agent-09|agent-10|agent-11|agent-12|agent-13|agent-14|agent-15|agent-16|agent-17|agent-18|agent-19|agent-20|agent-21|agent-22|agent-23|agent-24|edge-1|edge-2"}) > 600
+      or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
+      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NoCanary",alertstate="firing"}
+      or count_over_time((0 * (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-01|agent-02|agent-03|agent-04|agent-05|agent-06|agent-07|agent-08|agent-09|agent-10|agent-11|agent-12|agent-13|agent-14|agent-15|agent-16|agent-17|agent-18|agent-19|agent-20|agent-21|agent-22|agent-23|agent-24|edge-1|edge-2"}) > 600
+      or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
+      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
 - name: backup
   rules:
   - alert: BackupNotConfigured
-    for: 1h
+    for: 25h
     labels: {severity: warning}
     annotations:
       summary: "this production environment has no backup"
