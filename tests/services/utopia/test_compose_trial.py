@@ -77,12 +77,13 @@ def test_what_fails_is_reported_and_still_written(init):
 
 @pytest.mark.nightly
 @pytest.mark.parametrize(
-    ("line", "private"),
+    ("line", "port", "private"),
     [
-        ("mkdir /w; echo > /w/index.html; httpd -f -p 7777 -h /w", None),
-        ("nc -ll -p 7777 -e echo SSH-2.0", True),
+        ("mkdir /w; echo > /w/index.html; httpd -f -p 8080 -h /w", 8080, None),
+        ("mkdir /w; echo > /w/index.html; httpd -f -p 7777 -h /w", 7777, True),
+        ("nc -ll -p 8080 -e echo SSH-2.0", 8080, True),
     ],
 )
-def test_an_unknown_image_is_public_only_with_a_page(init, line, private):
-    files, _ = init({"thing": shell(line, ports=["7777:7777"])})
+def test_an_unknown_image_is_public_only_with_a_page_on_a_web_port(init, line, port, private):
+    files, _ = init({"thing": shell(line, ports=[f"{port}:{port}"])})
     assert files["utopia"].get("private") == private
