@@ -21,6 +21,12 @@ PHASES = (
 )
 
 
+@pytest.fixture(autouse=True)
+def without_logins(tmp_path, monkeypatch):
+    """The hints name the environment if this user has several logins."""
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
+
+
 def ending(capsys: pytest.CaptureFixture[str], outcome: Outcome, env: str = "local") -> tuple[list[str], str]:
     cluster.show(plan.make(config.load(env)), outcome, Report())
     out, err = capsys.readouterr()
