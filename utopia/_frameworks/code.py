@@ -92,6 +92,14 @@ class Code:
             return self.project.json("package.json")
         return Document("package.json", {})
 
+    @property
+    def _members(self) -> Iterator[Document]:
+        """Yield each package.json of a workspace."""
+        is_workspace = self.package.find("workspaces") or self.project.having("pnpm-workspace.yaml")
+        for name in self.project.below("package.json", 2)[1:] if is_workspace else ():
+            with suppress(UnclearError):
+                yield self.project.json(name)
+
     @cached_property
     def manager(self) -> python_managers.Manager | None:
         """Return what installs Python's packages, if it is a known one."""
@@ -103,7 +111,7 @@ class Code:
     def packages(self) -> frozenset[str]:
         """Return the names of the dependencies."""
         if self.language == "Node":
-            return frozenset([*self.package.get(dict, "dependencies"), *self.package.get(dict, "devDependencies")])
+            return frozenset(name for each in (self.package, *self._members) for name in dependencies(each))
         if self.language == "Go":
             return frozenset(
                 re.findall(r"(?m)^(?:require)?[ \t]+(\S+?)(?:/v\d+)? v\S+", _plain(self.project.text("go.mod")))
@@ -169,6 +177,11 @@ class Code:
         """Return a usual value of a variable: its default in the code, or else its sample."""
         found = (each.default for each in self.reads if each.name == name and each.default)
         return next(found, "") or self.image.variables.get(name, "") or self.samples.get(name, "")
+
+
+def dependencies(package: Document) -> list[str]:
+    """Return the names in one package.json."""
+    return [*package.get(dict, "dependencies"), *package.get(dict, "devDependencies")]
 
 
 def _assigned(text: str) -> dict[str, str]:

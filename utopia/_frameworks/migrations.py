@@ -7,7 +7,7 @@ import re
 import shlex
 
 from utopia._frameworks import edits, entry_point, tables
-from utopia._frameworks.code import Code
+from utopia._frameworks.code import Code, dependencies
 from utopia._frameworks.proposal import Proposal
 from utopia.dockerfiles.project import search
 
@@ -53,7 +53,8 @@ def of_node(code: Code) -> str:
     for name in _SCRIPTS:
         if isinstance(text := scripts.get(name), str) and not _UNSAFE.search(text):
             return f"npm run {name}"
-    known = (command for name, sign, command in _OF_NODE if code.uses(name) and code.project.below(sign, 4))
+    own = dependencies(code.package)  # the tool of a workspace's member would not find its files from here
+    known = (command for name, sign, command in _OF_NODE if name in own and code.project.below(sign, 4))
     return next((f"npx --no -- {command}" for command in known), "")
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from utopia._frameworks.code import Code
 from utopia._frameworks.proposal import Proposal
 
@@ -14,7 +16,10 @@ def add(code: Code, proposal: Proposal) -> None:
     if "server.js" in code.start:
         proposal.config("HOSTNAME", "0.0.0.0", "the standalone server listens there")  # noqa: S104
     if code.uses("next-auth"):
-        proposal.secret("AUTH_SECRET" if any(each.name == "AUTH_SECRET" for each in code.reads) else "NEXTAUTH_SECRET")
+        is_new = re.search(r"^\D?5|beta", code.package.get(str, "dependencies", "next-auth"))
+        proposal.secret(
+            "AUTH_SECRET" if is_new or any(each.name == "AUTH_SECRET" for each in code.reads) else "NEXTAUTH_SECRET"
+        )
         if is_strict:
             proposal.config("AUTH_TRUST_HOST", "true", "logins return to the requested host name")
     if code.uses("better-auth"):

@@ -48,6 +48,8 @@ def of(file: str, text: str) -> Iterator[Read]:
         is_item = found["bracket"] == "["
         if is_item and (found["call"].endswith("config") or re.match(r"\]\s*=(?!=)", rest)):
             continue
+        if found["call"] in ("environ", "request.environ") and not re.search(r"(?m)^from os import", text):
+            continue  # of a WSGI request
         raises = is_item or bool(re.fullmatch(r"env(\.\w+)?|config", found["call"]) and re.match(r"\s*\)", rest))
         is_bare = not (re.match(r"\s*,(?!\s*cast)", rest) or _FALLBACK.match(rest))
         yield read(

@@ -391,3 +391,19 @@ Go with numbered files of SQL:
     sql/9_a.up.sql: CREATE TABLE a (b int);
   settings: {databases: {DB_URL: postgres}, config: {PGSSLMODE: disable}}
   afterwards: [cat sql/9_a.up.sql sql/10_b.up.sql | utopia database connect DB_URL]
+a workspace whose member has the server:
+  files:
+    package.json: '{"workspaces": ["api"], "scripts": {"start": "npm start -w api"}}'
+    api/package.json: '{"dependencies": {"express": "5", "pg": "8", "sequelize-cli": "6"}}'
+    api/migrations/1.js: ""
+    api/index.js: "new Sequelize(process.env.DATABASE_URL).sync()"
+  settings: {databases: {DATABASE_URL: postgres}}
+  edge: [compress]
+Next with Auth.js 5:
+  files: {package.json: '{"scripts": {"build": "next build"}, "dependencies": {"next": "16", "next-auth": "^5.0.0-beta.4"}}'}
+  settings: {secrets: [AUTH_SECRET], config: {AUTH_TRUST_HOST: "true"}}
+  edge: [strict_headers]
+the variables of a WSGI request:
+  files: {app.py: "import flask\napp = flask.Flask(a)\npath = environ['PATH_INFO']"}
+  settings: {}
+  edge: [strict_headers, compress]
