@@ -42,9 +42,9 @@ _UPLOADS = re.compile(r"(.*[-_.])?(upload(s|ed)?|media|attachments?|avatars?|pho
 _LOG = re.compile(r".*[._]log([-.][-.\d]+)?(\.gz)?")
 _TEMPORARY = re.compile(r"\.?(tmp|temp)|.*[-_](tmp|temp|cache)")
 # Files that a program derives from others, or that do not matter for long.
-_DERIVED = re.compile(r"logs?|run|pids|(.*_)?sessions?|staticfiles|static_?root|collected_?static|\.config|\.local")
+_DERIVED = re.compile(r"logs?|run|pids|(.*_)?sessions?|staticfiles|static_?root|collected_?static")
 _MADE = re.compile(r".+\.(css|[cm]?js|map|py|php|class|so|woff2?|ttf|mo|conf)")
-_ASSETS = frozenset({"static", "assets", "public", "dist", "build"})
+_ASSETS = frozenset({"static", "assets", "public", "dist", "build", ".config", ".local"})
 _OF_SYSTEM = re.compile(r"/|/(etc|home|mnt|opt|root|srv|tmp|usr|var)|/var/(lib|tmp)|/usr/(local|share|src)")
 _SHARD = re.compile(r"[-\d]+|(?!db)[\da-f]{2}|[-\da-f]{8,}")
 _SHOWN = 3
@@ -115,7 +115,7 @@ def kind(file: File) -> Kind | None:
 
 
 def is_asset(path: str) -> bool:
-    """Return whether a file is where a start puts what it generates for browsers."""
+    """Return whether a file is where a start puts what it generates: for browsers, or for its tools."""
     parents = path.lower().split("/")[:-1]
     return not _ASSETS.isdisjoint(parents) or any(map(_DERIVED.fullmatch, parents))
 

@@ -23,6 +23,7 @@ def found(*paths, kept=(), image=APP):
         ("uploads", "/app/media/a.png /app/static/uploads/x.js /tmp/uploads/a /srv/user_uploads/server.log"),
         ("uploads", "/app/uploads /var/www/html/wp-content/uploads/2026/12/a.jpg"),
         ("files", "/app/todos.json /app/storage/ab/cd/abcdef /srv/git/x.git/HEAD /app/secret.key"),
+        ("files", "/root/.local/share/notes/a.json /home/app/.config/notes/users.yaml"),
         (None, "/app/__pycache__/a.cpython-313.pyc /app/a.pyc /app/server.pid /app/debug.log /app/error.log.2.gz"),
         (None, "/tmp/tmpab12 /tmp/profile/Default/x/first.db /var/tmp/x /app/tmp/pids/server /run/a.db /var/log/a"),
         (None, "/root/.cache/pip/x.db /app/.next/cache/images/a.webp /app/node_modules/.prisma/a /root/.npm/_logs/a"),
