@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import subprocess
+import time
 from collections.abc import Callable, Iterator
 from copy import deepcopy
 from typing import Any
@@ -10,6 +11,7 @@ from typing import Any
 import pytest
 from clients.marathon_api import web_app
 from labs.lab import NAME, SPEC, Run, bootstrap, container, healthy, on_node, say, wait_for
+from labs.next_day import expect_no_alert
 from loads.steady_load import GROUP, Load
 
 from bootstrap.base import paths
@@ -83,7 +85,7 @@ def database(load: Load, agent: str) -> Iterator[Callable[[], list[str]]]:
 
 
 def test_a_drain_moves_the_instances_and_lasts_until_resume(load: Load) -> None:
-    before = load.hosts()
+    before, began = load.hosts(), time.time()
     try:
         node("drain", before[-1])
         after, listed = load.hosts(), drained(load)
@@ -92,6 +94,7 @@ def test_a_drain_moves_the_instances_and_lasts_until_resume(load: Load) -> None:
     assert (len(after), before[-1] in after, listed) == (len(before), False, before[-1:])
     assert (resumed.document["changes"], drained(load)) == (1, [])
     load.client.expect_no_failure()
+    expect_no_alert(began)
 
 
 @pytest.mark.release

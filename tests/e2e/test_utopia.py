@@ -14,6 +14,7 @@ from clients.marathon_api import IMAGE, SERVER
 from clients.terminal import Terminal
 from harness.waiting import eventually
 from labs.lab import say
+from labs.next_day import expect_no_alert
 from loads.steady_client import SteadyClient
 
 from bootstrap.topology.model import Cluster
@@ -101,6 +102,7 @@ def test_releases_rollbacks_and_failures_lose_no_request(terminal: Callable[[str
         shown = shell.run("utopia deploy", seconds=180)
         return f"{shown.text}[status {shown.status}]"
 
+    began = time.time()
     assert deploy().endswith("[status 0]")
     with SteadyClient(*EDGE, "steady.localhost") as client:
         assert deploy(config={"VERSION": "two"}).endswith("[status 0]")
@@ -118,3 +120,4 @@ def test_releases_rollbacks_and_failures_lose_no_request(terminal: Callable[[str
         shows("steady.localhost", "one ")
     say(client.summary())
     client.expect_no_failure()
+    expect_no_alert(began)

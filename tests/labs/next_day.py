@@ -14,6 +14,8 @@ from labs.lab import SPEC, bootstrap, healthy, say, wait_for
 
 # The machines of a lab have the disk and the memory of the computer that runs the tests.
 _OF_THIS_COMPUTER = {"DiskFilling", "MemoryLow", "ElasticsearchDiskFull"}
+# The applications of tests have little CPU on purpose, and their load does not go on for a day.
+_UNDER_LOAD = 'utopia_app_cpu_periods_total{app="/e2e'
 _PASSING_SECONDS = 90  # the last sample may show a state that passes, such as a reload
 
 
@@ -33,7 +35,10 @@ def expect_no_alert(since: float, env: str = SPEC) -> None:
     def started(after: float) -> set[str]:
         fresh = f"min(timestamp(up)) > {after}"
         wait_for("Prometheus has queried each target", lambda: ask("query", query=fresh)["result"], within=120, every=1)
-        return alert_series.alerts_within_a_day(rules, alert_series.export(ask, rules, since, time.time() + 1))
+        recording = alert_series.export(ask, rules, since, time.time() + 1)
+        return alert_series.alerts_within_a_day(
+            rules, {name: values for name, values in recording.items() if not name.startswith(_UNDER_LOAD)}
+        )
 
     found = started(ended)
     while found and time.time() < ended + _PASSING_SECONDS:
