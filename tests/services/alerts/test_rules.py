@@ -249,6 +249,11 @@ MORE: list[tuple[str, Series, Series]] = [
         {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "0x120"},  # NodeDown reports it
     ),
     (
+        "PartDown",  # a busy host deploys
+        {'utopia_part_up{part="containers"}': "1x75 0x40"},
+        {'utopia_part_up{part="containers"}': "1x83 0x40"},
+    ),
+    (
         "ApplicationRestarts",  # during deployments, only crashes count
         {'utopia_app_crashes_total{app="/x"}': growing(1), "marathon_deployments_counter": growing(1)},
         {'utopia_app_started_total{app="/x"}': growing(3), "marathon_deployments_counter": growing(1)},
@@ -305,6 +310,11 @@ MORE: list[tuple[str, Series, Series]] = [
         )
         for gauge in ("utopia_drains_instances_gauge", OPERATION)
     ),
+    (
+        "UnitFailed",
+        {"utopia_unit_failed": "_x79 1x30"},
+        {"utopia_unit_failed": "_x84 1x30"},
+    ),  # until a timer's next run
     ("RestartDue", *({"utopia_restart_due_seconds": growing(60), OPERATION: f"{n}x120"} for n in (0, 1))),
     ("BackupHeld", *({"utopia_backup_held": "1x120", OPERATION: f"{n}x120"} for n in (0, 1))),
     (
@@ -326,7 +336,7 @@ MORE: list[tuple[str, Series, Series]] = [
         {"utopia_router_applied": "0x120", "utopia_router_reloads_total": growing(9)},
     ),
     (
-        "ReloadsFail",  # one attempt has collided with a reload by a run
+        "ReloadsFail",  # one attempt fails, and the next one works
         {"utopia_router_failed_reloads_total": "0x85 1+1x30"},
         {"utopia_router_failed_reloads_total": "0x88 1x30"},
     ),

@@ -21,11 +21,11 @@ groups:
       runbook: "bootstrap ssh --env prod {{ $labels.node }} -- journalctl -n 50 -u utopia-exporter has the reason; bootstrap cluster --env prod starts stopped services"
       routine: an operation can cause this
     expr: >-
-      (utopia_part_up == 0 or
+      (utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
       (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_part_up == 0 or
+      or (utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
       (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="PartDown",alertstate="firing"}
-      or count_over_time((0 * (utopia_part_up == 0 or
+      or count_over_time((0 * (utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
       (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: NodeProofFails
     for: 1m
@@ -71,7 +71,7 @@ groups:
     expr: >-
       utopia_own_name_right == 0
   - alert: UnitFailed
-    for: 5m
+    for: 10m
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.unit }} failed on {{ $labels.node }}"
