@@ -28,10 +28,12 @@ _UNIX_TIME = 1e9
 
 
 def export(ask: Ask, rules: list[dict[str, Any]], since: float, until: float) -> Recording:
-    """Return the series that the rules read, between two Unix times."""
+    """Return the series that the rules read, between two Unix times. `ask` queries Prometheus."""
     words = set(re.findall(r"\w+", " ".join(rule["expr"] for rule in rules)))
     names = (words & set(ask("label/__name__/values"))) - {"ALERTS", _CLOCK}
-    steps = math.ceil((until - since) / STEP)
+    # In a setup, Prometheus starts late. Before that, no rule is evaluated.
+    [any_target] = ask("query_range", query="count(up)", start=since, end=until + STEP, step=STEP)["result"]
+    steps = max(0, int((until - any_target["values"][0][0]) // STEP))
     start = int(until) - steps * STEP
     # A sample is older than the step that gets it. The clock must not look wrong by that much.
     clock = f'label_replace({_CLOCK} - timestamp({_CLOCK}) + time(), "__name__", "{_CLOCK}", "", "")'
