@@ -37,7 +37,7 @@ async def write(settings: Settings) -> bool:
     )
     text = Renderer(settings, secret(settings.stats_credentials_file)).config(first)
     loader = Loader(settings, worker)
-    await loader.check(text)
+    await loader.check(text, map_texts(first.maps))
     loader.install(text, map_texts(first.maps), durable=True)
     return True
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
 from services.common.canary_counts import Counts
-from services.router.haproxy import commands, counts, layout, old_processes, repair, runtime
+from services.router.haproxy import _files, commands, counts, layout, old_processes, repair, runtime
 from services.router.haproxy.finished import Finished
 from services.router.haproxy.left_out import LeftOut
 from services.router.haproxy.model import Layout, Section, Server, Wanted
@@ -71,6 +71,7 @@ class Controller:
         self.changing = True  # HAProxy does not have all that is wanted yet
         self._unsure = False  # HAProxy may have taken steps that the layout does not know
         self.certificates = Served(settings, self._worker)
+        self._watch = _files.Watch(settings)
         self._pid = 0
         self._looked = 0.0
         self._polled = 0.0
@@ -232,6 +233,7 @@ class Controller:
         if not self._started:
             self._unsure = False
             return
+        await self._look_at_files()
         worker = await runtime.info(self._worker)
         if worker.stopping:
             await self._worker.reopen()
@@ -246,6 +248,13 @@ class Controller:
         else:
             self._started, self._due = False, True
         self._unsure = False
+
+    async def _look_at_files(self) -> None:
+        routes, tls = await asyncio.to_thread(self._watch.look)
+        if routes:
+            self._dirty = self._dirty or time.monotonic()
+        if tls:
+            self.certificates.distrust_files()
 
     async def _take(self, todo: layout.Change, wanted: Wanted) -> None:
         lines = [(step, line) for step in todo.steps for line in commands.of(step, self._settings.maps_dir)]

@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 
-from services.router.haproxy import runtime
+from services.router.haproxy import _files, runtime
 from services.router.haproxy.model import Layout, Listener
 from services.router.settings import Settings
 from utopia import atomic
@@ -123,11 +123,20 @@ class Loader:
         self._settings = settings
         self._worker = worker
 
-    async def check(self, config: str) -> None:
-        """Validate the text beside the file that it will become. Raises ReloadError."""
-        target = Path(self._settings.haproxy_config)
-        with tempfile.NamedTemporaryFile("w", prefix=".candidate-", suffix=".cfg", dir=target.parent) as file:
-            file.write(LIST.sub(CHECKED_LIST, config))
+    async def check(self, config: str, maps: Mapping[str, str] | None = None) -> None:
+        """Validate the text beside the file that it will become. Raises ReloadError.
+
+        `maps`: those that will be installed with it. The present ones may be damaged.
+        """
+        target, text = Path(self._settings.haproxy_config), LIST.sub(CHECKED_LIST, config)
+        with (
+            tempfile.NamedTemporaryFile("w", prefix=".candidate-", suffix=".cfg", dir=target.parent) as file,
+            tempfile.TemporaryDirectory(prefix=".candidate-", dir=target.parent) as folder,
+        ):
+            for name, content in (maps or {}).items():
+                Path(folder, name).write_text(content, encoding="utf-8")
+                text = text.replace(f"{self._settings.maps_dir}/{name}", f"{folder}/{name}")
+            file.write(text)
             file.flush()
             complaint = await validate(self._settings.haproxy_binary, file.name)
         if complaint:
@@ -135,13 +144,14 @@ class Loader:
 
     def install(self, config: str | bytes, maps: Mapping[str, str | bytes], *, durable: bool) -> None:
         """Write configuration and maps. Raises OSError."""
+        write = atomic.write if durable else _files.put  # an equal file may not be on the disk yet
         for name, text in maps.items():
-            atomic.write(Path(self._settings.maps_dir) / name, text, mode=0o644, durable=durable)
-        atomic.write(Path(self._settings.haproxy_config), config, mode=0o640, durable=durable)
+            write(Path(self._settings.maps_dir) / name, text, mode=0o644, durable=durable)
+        write(Path(self._settings.haproxy_config), config, mode=0o640, durable=durable)
 
     async def load(self, config: str, maps: Mapping[str, str], fingerprint: str) -> runtime.Info:
         """Load a configuration and return the new worker. Raises ReloadError, RuntimeSocketError, OSError."""
-        await self.check(config)
+        await self.check(config, maps)
         before = await runtime.info(self._worker)
         failures = self._failures(await runtime.once(self._settings.master_socket, "show proc"))
         kept = self._read()

@@ -11,7 +11,7 @@ from services.router.haproxy.runtime import Runtime, ServerState
 
 
 class OtherLayoutError(Exception):
-    """HAProxy lacks a server of the layout, for example because the saved layout is damaged. Only a reload helps."""
+    """HAProxy does not fit the layout, for example because a saved file was damaged. Only a reload helps."""
 
 
 async def differences(worker: Runtime, layout: Layout, maps_dir: str) -> list[str]:
@@ -23,7 +23,7 @@ async def differences(worker: Runtime, layout: Layout, maps_dir: str) -> list[st
             state = _state(have, section, slot)
             lines += _server(section, slot, state)
     for name, entries in layout.maps.items().items():
-        found = await runtime.map_entries(worker, f"{maps_dir}/{name}.map")
+        found = await _entries(worker, f"{maps_dir}/{name}.map")
         for key, value in entries.items():
             if found.get(key) != value:
                 lines += commands.of(Put(name, key, value, key in found), maps_dir)
@@ -41,7 +41,7 @@ async def adopt(worker: Runtime, layout: Layout, wanted: Wanted, maps_dir: str) 
     have = await runtime.servers(worker)
     maps = {}
     for name in Maps().items():
-        maps[name] = await runtime.map_entries(worker, f"{maps_dir}/{name}.map")
+        maps[name] = await _entries(worker, f"{maps_dir}/{name}.map")
     layout.maps = Maps(**maps)
     _adopt_claims(layout, wanted)
     for section in layout.sections.values():
@@ -56,6 +56,17 @@ async def adopt(worker: Runtime, layout: Layout, wanted: Wanted, maps_dir: str) 
             if slot.server is None or (slot.server.address, slot.server.port) != address:
                 slot.server = tasks.get(address) or Server(f"{state.address}:{state.port}", *address)
             slot.state = "ready" if state.takes_traffic else "draining"
+
+
+async def _entries(worker: Runtime, path: str) -> dict[str, str]:
+    """Return a map of HAProxy. It loads almost any file as a map, but no command can remove such keys."""
+    found = await runtime.map_entries(worker, path)
+    try:
+        for key in found:
+            runtime.command("del", "map", path, key)
+    except ValueError:
+        raise OtherLayoutError(f"HAProxy has loaded a damaged {path}") from None
+    return found
 
 
 def _adopt_claims(layout: Layout, wanted: Wanted) -> None:

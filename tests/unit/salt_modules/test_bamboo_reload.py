@@ -64,6 +64,14 @@ def test_a_valid_one_is_loaded_once(step: Callable[[], int], tmp_path: Path) -> 
     assert calls(tmp_path) == ["check", "reload"] * 2
 
 
+def test_it_is_loaded_again_after_haproxy_fell_back(step: Callable[[], int], tmp_path: Path) -> None:
+    stage(tmp_path, "one")
+    step()
+    for name in ("edge.cfg", "started.cfg"):
+        (tmp_path / "etc/haproxy" / name).write_text("the first configuration")
+    assert (step(), live(tmp_path)) == (0, "one")
+
+
 def test_a_broken_one_leaves_the_last_good_one_alone(step: Callable[[], int], tmp_path: Path) -> None:
     stage(tmp_path, "one")
     step()
