@@ -74,7 +74,7 @@ def _served(context: Context) -> Given | None:
     """Return what the admin node gives to the nodes that were set up, or None if it has no pillar."""
     if state_copy.admin_of(context.cluster) not in context.hosts.nodes:
         return None
-    reader = shlex.join([f"{BIN}/python", "-I", "-c", _READER, PILLAR, PEERS])
+    reader = shlex.join(["python3", "-I", "-c", _READER, PILLAR, PEERS])  # Salt's own may be damaged
     text = state_copy.on_admin(context, f"[ ! -x {BIN}/python ] || {reader}")
     if not text.strip():
         return None

@@ -43,6 +43,8 @@ def copy_record(context: Context) -> Record | None:
     found = context.hosts.run(admin, _READ, sudo=True, stdin="")
     found.require(SaltError, _UNUSABLE, where=f"{admin}:{FILE}")
     text = found.out.strip()
+    if ours and text not in older.FORMATS and not (text.startswith("{") and text.endswith("}")):
+        return None  # no release wrote this, so the folder's copy counts
     if not text or (text in older.FORMATS and ours and ours.release not in older.FORMATS):
         return None  # a new or reinstalled admin node, or one that lost its record
     true = release_record.unrecorded(text) if text in older.FORMATS else release_record.parse(text, f"{admin}:{FILE}")

@@ -80,7 +80,8 @@ def _subjects(cluster: Cluster, machines: Sequence[Machine], answers: gathering.
         facts = answers.get(machine.node)
         if isinstance(facts, NodeFacts):
             node = by_name[machine.node]
-            trusts_us = bool(master) and facts.trusted_master == master
+            known = node.name in entries and entries[node.name].machine == record.identity(machine)
+            trusts_us = bool(master) and (facts.trusted_master == master or (known and facts.trusted_master == "lost"))
             found[node.name] = Subject(
                 cluster=cluster,
                 node=node,

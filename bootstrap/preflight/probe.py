@@ -260,8 +260,11 @@ def docker_version() -> str:
 
 
 def trusted_master() -> str:
+    """Return the master's key, or "lost" if a node that was set up has no whole one."""
     path = "/etc/salt/pki/minion/minion_master.pub"
-    return text(path).strip() if os.path.exists(path) else ""
+    key = text(path).strip() if os.path.exists(path) else ""
+    was_set_up = os.path.isdir(os.path.dirname(path)) and os.path.isdir("/etc/utopia")
+    return "lost" if was_set_up and not key.endswith("-----END PUBLIC KEY-----") else key
 
 
 def listen() -> list[socket.socket]:

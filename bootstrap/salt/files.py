@@ -55,8 +55,15 @@ TimeoutStopSec=20
 [Install]
 WantedBy=multi-user.target
 """
+# Salt trusts the notes that it writes for itself, and a power cut can damage them. None is of use after a boot.
+_FORGET = "ExecStartPre=-/bin/sh -c 'mkdir /run/utopia-salt-{0} 2>/dev/null && find {1} -type f -delete 2>/dev/null'\n"
 # Jobs are children of the minion. Stopping it must not interrupt a package installation.
-_EXTRA = {"minion": "KillMode=process\n", "master": "", "api": ""}
+_EXTRA = {
+    "minion": "KillMode=process\n"
+    + _FORGET.format("minion", "/var/cache/salt/minion/proc /etc/salt/minion.d/_schedule.conf"),
+    "master": _FORGET.format("master", "/var/cache/salt/master"),
+    "api": "",
+}
 # systemd restarts the minion. Its own second process would survive the first, and double the time to stop.
 _OPTIONS = {"minion": " --disable-keepalive", "master": "", "api": ""}
 

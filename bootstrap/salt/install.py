@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import tarfile
 import tempfile
 import threading
@@ -9,6 +10,7 @@ from pathlib import Path
 
 from bootstrap.artifacts import wheelhouse
 from bootstrap.artifacts.admin_store import AdminStore
+from bootstrap.base import paths
 from bootstrap.base.errors import SaltError
 from bootstrap.base.events import READY
 from bootstrap.base.process import Progress
@@ -18,6 +20,8 @@ from bootstrap.ssh.hosts import Hosts
 VENV = "/opt/saltstack/salt"
 NEEDED = 77  # exit status of CHECK
 _SECONDS = 900
+_SEAL = f"{VENV}/.seal"
+_SEALS = shlex.join(["python3", "-I", "-c", (paths.SALT / "_modules/seals.py").read_text(encoding="utf-8")])
 _INSTALL = f"""\
 set -eu
 umask 022
@@ -27,9 +31,12 @@ trap 'rm -rf "$folder"' EXIT
 trap 'exit 1' INT TERM HUP
 tar --extract --no-same-owner --directory="$folder" --file=-
 wheels=${{wheels:-$folder}}
+# With its stamp, the installer would keep a damaged Salt.
+{_SEALS} check {_SEAL} 2>/dev/null || truncate --no-create --size=0 {VENV}/.stamp
 # Without their marks, Salt's services are restarted. They must not run on with the modules of another version.
 [ "$(cat "$wheels/STAMP")" = "$(cat {VENV}/.stamp 2>/dev/null)" ] || rm -f {units.MARKS}/salt-*
 sh "$folder/{wheelhouse.INSTALLER.name}" "$wheels" {VENV}
+{_SEALS} make {_SEAL} {VENV}
 """
 
 
@@ -37,12 +44,12 @@ def check() -> str:
     """Return a line of shell that exits with NEEDED on a node without the pinned Salt.
 
     Salt counts as missing if it cannot start: its programs name another interpreter, or it was installed for the
-    Python that the node had before an upgrade of Debian.
+    Python that the node had before an upgrade of Debian. It also does if one of its files is damaged.
     """
     stamped = f'[ "$(cat {VENV}/.stamp 2>/dev/null || true)" = {wheelhouse.key()} ]'
     started = f"grep -qsxF '#!{VENV}/bin/python' {VENV}/bin/salt-call"
     current = f'[ -d {VENV}/lib/"$(basename "$(readlink -f {VENV}/bin/python)")" ]'
-    return f"{stamped} && {started} && {current} || exit {NEEDED}"
+    return f"{stamped} && {started} && {current} && {_SEALS} check {_SEAL} || exit {NEEDED}"
 
 
 class Installer:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from bootstrap.artifacts.store import Artifact
+from bootstrap.salt import _damage
 from bootstrap.salt.files import ACCEPTED, ARTIFACTS, PILLAR, STATES, Files
 from bootstrap.topology.backup import TOPOLOGY
 
@@ -21,7 +22,8 @@ echo "== modes"; xargs -r -d '\\n' -a "$list" stat -c '%a %n' 2>/dev/null || tru
 echo "== tree"; find {STATES} {PILLAR} {ACCEPTED} {TOPOLOGY} -type f 2>/dev/null || true
 echo "== artifacts"; find {ARTIFACTS} -type f -printf '%s %p\\n' -o -type l -printf '%l %p\\n' 2>/dev/null || true
 echo "== unknown"; for state in pre denied rejected; do ls -1 {ACCEPTED}_$state 2>/dev/null || true; done
-"""
+echo "== damaged"
+{_damage.FIND}"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,11 +60,12 @@ def parse(output: str) -> Found:
     sums = (line.split("  ", 1) for line in parts.get("sums", []))
     modes = (line.split(" ", 1) for line in parts.get("modes", []))
     artifacts = (line.split(" ", 1) for line in parts.get("artifacts", []))
+    damaged = parts.get("damaged", [])
     return Found(
-        {path: digest for digest, path in sums},
+        {path: digest for digest, path in sums if path not in damaged},
         {path: int(mode, 8) for mode, path in modes},
         frozenset(parts.get("tree", [])),
-        {path: what for what, path in artifacts},
+        {path: "damaged" if path in damaged else what for what, path in artifacts},
         tuple(parts.get("unknown", [])),
     )
 
@@ -84,7 +87,7 @@ def served(artifact: Artifact) -> str:
 
 
 def missing(artifacts: Iterable[Artifact], found: Found) -> list[Artifact]:
-    """Return the artifacts to send. Their names have checksums, so comparing sizes is enough."""
+    """Return the artifacts to send. A damaged one has no size."""
     return [artifact for artifact in artifacts if found.artifacts.get(served(artifact)) != str(artifact.size)]
 
 
@@ -97,7 +100,8 @@ def take_from_cache(artifacts: Iterable[Artifact]) -> str:
 
 def _from_store(artifact: Artifact) -> str:
     draft = f"{served(artifact)}.utopia-new"
-    return f"cp -- {artifact.path} {draft}\nmv -fT {draft} {served(artifact)}\necho {artifact.sha256}"
+    copy = f"cp -- {artifact.path} {draft}\nmv -fT {draft} {served(artifact)}"
+    return f"{copy}\n{_damage.checked(served(artifact))}\necho {artifact.sha256}"
 
 
 def _from_image(artifact: Artifact) -> str:
@@ -106,6 +110,7 @@ def _from_image(artifact: Artifact) -> str:
         f'if [ -f "$cached" ] && echo "{artifact.sha256}  $cached" | sha256sum --check --status; then\n'
         f'  cp -- "$cached" {served(artifact)}.utopia-new\n'
         f"  mv -fT {served(artifact)}.utopia-new {served(artifact)}\n"
+        f"  {_damage.checked(served(artifact))}\n"
         f"  echo {artifact.sha256}\nfi"
     )
 

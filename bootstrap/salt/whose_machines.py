@@ -9,6 +9,7 @@ import ssl
 from typing import TYPE_CHECKING
 
 from bootstrap.base import paths
+from bootstrap.salt import _damage
 from bootstrap.ssh import _tunnel
 from bootstrap.state import state_folder
 from bootstrap.state.certificates import ca_name, is_issued_by, issuer_name
@@ -46,7 +47,7 @@ def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
 def refuse_by_file(cluster: Cluster, hosts: Hosts) -> None:
     """Do the same check with the CA file on the admin node, before any service runs. Raise SaltError."""
     admin = cluster.with_role(ADMIN_ROLE)[0].name
-    read = hosts.run(admin, f"sha256sum {CA_FILE}", sudo=True, stdin="", timeout=20)
+    read = hosts.run(admin, f"sha256sum {CA_FILE} && {_damage.CA_IS_WHOLE}", sudo=True, stdin="", timeout=20)
     ours = paths.state_path(cluster.env) / "ca" / "ca.crt"
     if read.ok:
         wanted = ours.read_bytes() if ours.is_file() else b""

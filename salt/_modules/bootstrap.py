@@ -6,17 +6,23 @@ cache. So a node that is right needs no SSH connection.
 
 import hashlib
 import stat
+import sys
 from pathlib import Path
+
+_VENV = "/opt/saltstack/salt"
 
 
 def fingerprint():
     """Return hashes of the loaded configuration, of the files that it lists, and of the custom modules.
 
+    If Salt's own files are damaged, the reason replaces the hash of the files.
+
     CLI Example: salt '*' bootstrap.fingerprint
     """
+    damage = __salt__["seals.broken"](f"{_VENV}/.seal") if sys.prefix == _VENV else ""
     return {
         "loaded": __opts__.get("utopia_bootstrap_hash", ""),
-        "files": files_hash(__opts__.get("utopia_bootstrap_files", [])),
+        "files": damage or files_hash(__opts__.get("utopia_bootstrap_files", [])),
         "modules": modules_hash(__opts__["extension_modules"]),
     }
 

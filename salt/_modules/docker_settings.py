@@ -1,10 +1,12 @@
 """Share Docker's daemon.json with the host's owner. A key is ours if we have ever set it; all others stay."""
 
 import json
+import re
 from pathlib import Path
 
 FILE = Path("/etc/docker/daemon.json")
 CLAIMED = Path("/var/lib/utopia/docker-keys")
+_KEY = re.compile(r"[a-z][a-z0-9-]+")  # other lines are damage
 
 
 def merged():
@@ -49,7 +51,8 @@ def _ours():
 
 def _claimed():
     if CLAIMED.exists():
-        return {*CLAIMED.read_text(encoding="utf-8").splitlines(), *_ours()}
+        lines = CLAIMED.read_text(encoding="utf-8", errors="replace").splitlines()
+        return {*filter(_KEY.fullmatch, lines), *_ours()}
     found = _read()[0]
     # Releases up to 0.3.0 wrote the whole file, and kept no record.
     return {*(found if "MESOS_TASK_ID" in str(found.get("log-opts")) else ()), *_ours()}

@@ -32,5 +32,7 @@ def _units(high):
             arguments = {key: value for word in words if isinstance(word, dict) for key, value in word.items()}
             if "reread" in words:
                 yield from arguments["units"]
-            elif "name" in arguments and any(function in words for function in ("running", "marked", "reloaded")):
+            elif "name" in arguments and any(
+                function in words for function in ("running", "retried", "marked", "reloaded")
+            ):
                 yield arguments["name"]

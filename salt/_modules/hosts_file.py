@@ -32,11 +32,13 @@ def others():
 
 def _restore(name, domain):
     """Put our names back into the hosts file as a run would, and give the machine its `name` again."""
-    lines = OURS.read_text(encoding="utf-8").splitlines()
-    rows = [line.split() for line in lines if line.strip() and line not in _FIXED]
-    ours = {each: address for address, *names in rows for each in names}
     if socket.gethostname() != name:
         socket.sethostname(name)
+    lines = _lines(OURS)
+    if FIRST not in lines or LAST not in lines:
+        sys.exit(f"{OURS} is missing or damaged, so {FILE} stays as it is; `bootstrap cluster` writes both")
+    rows = [line.split() for line in lines if line.strip() and line not in _FIXED]
+    ours = {each: address for address, *names in rows for each in names}
     for file, wanted in ((FILE, [*lines, *_others(ours, domain)]), (NAME, [name])):
         if _lines(file) != wanted:
             # In place, because in a container the file is a mount.

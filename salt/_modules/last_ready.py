@@ -38,7 +38,7 @@ def watched(name):
 
 def exists(name):
     """Return whether there is a copy for service `name`."""
-    return (FOLDER / f"{name}.files").exists()
+    return bool(_load(f"{name}.files"))
 
 
 def outdated(name):
@@ -167,5 +167,5 @@ def _save(file, values):
 def _load(file):
     try:
         return json.loads((FOLDER / file).read_bytes())
-    except FileNotFoundError:
+    except (FileNotFoundError, ValueError):  # a damaged copy is made again when the service is ready
         return {}

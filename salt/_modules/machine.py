@@ -9,6 +9,7 @@ PROC = Path("/proc")
 ETC = Path("/etc")
 CGROUP_V2 = Path("/sys/fs/cgroup/cgroup.controllers")
 GIGABYTE = 2**30
+_RESOURCES = re.compile(r"[ -~]*\w:[ -~]*[\d\]}];?")
 _COMPACT_MIB = 4096  # the machine that the sizes in the pillar `compact` are for
 
 
@@ -31,10 +32,11 @@ def task_resources(ports, persisted):
     """Return Mesos' resource string for an agent without resources in the topology.
 
     It is calculated once and kept in the file `persisted`, because free memory and disk vary, and an agent does not
-    start with less than it had before.
+    start with less than it had before. A damaged file counts as missing.
     """
-    if Path(persisted).exists():
-        return Path(persisted).read_text(encoding="ascii").strip()
+    kept = Path(persisted).read_text(encoding="ascii", errors="replace").strip() if Path(persisted).exists() else ""
+    if _RESOURCES.fullmatch(kept):
+        return kept
     cpus = max(1, os.cpu_count() - 1) if os.cpu_count() > 2 else os.cpu_count()
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     memory -= max(GIGABYTE, memory // 10)

@@ -7,6 +7,7 @@ _AHEAD = "utopia_units"  # key in the context of a run
 _KEYS = (
     "ActiveState",
     "LoadState",
+    "FragmentPath",
     "UnitFileState",
     "NeedDaemonReload",
     "ExecMainStartTimestampMonotonic",
@@ -54,6 +55,13 @@ def _show(names):
         return {name: known[name] for name in names}
     command = ["systemctl", "show", "--property", ",".join(("Id", *_KEYS)), *names]
     blocks = __salt__["cmd.run_stdout"](command, python_shell=False).strip().split("\n\n")
-    return {
-        name: dict(line.split("=", 1) for line in block.splitlines()) for name, block in zip(names, blocks, strict=True)
-    }
+    return {name: _read(block) for name, block in zip(names, blocks, strict=True)}
+
+
+def _read(block):
+    """systemd does not notice that our file now hides the package's unit, which it started while ours was missing."""
+    unit = dict(line.split("=", 1) for line in block.splitlines())
+    loaded = Path(unit.get("FragmentPath", ""))
+    if loaded.name and loaded.parent != LINKS and (LINKS / loaded.name).is_file():
+        unit["NeedDaemonReload"] = "yes"
+    return unit

@@ -2,6 +2,7 @@
 
 import json
 import time
+import zlib
 from pathlib import Path
 
 FORMED = "/elasticsearch/formed"
@@ -28,7 +29,7 @@ def forming(name):
             return _result(name, None, f"not known yet: {error}")
         return _result(name, False, f"whether there has been a cluster is kept in ZooKeeper: {error}")
     text = f"FORMING=-Ecluster.initial_master_nodes={','.join(members)}\n" if members else ""
-    found = path.read_text(encoding="utf-8") if path.exists() else ""
+    found = path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
     if found == text:
         return _result(name, True, "may form a cluster" if text else "there has been a cluster")
     if __opts__["test"]:
@@ -53,6 +54,21 @@ def formed(name):
         return _result(name, False, f"could not be kept in ZooKeeper: {error}")
     path.unlink()
     return _result(name, True, "remembered", {"forming": "never again"})
+
+
+def keystore(name, has_keys):
+    """Set a damaged keystore aside, so that Elasticsearch creates a new one. Fail if it had the operator's keys."""
+    path = Path(name)
+    content = path.read_bytes() if path.exists() else None
+    if content is None or (len(content) > 8 and zlib.crc32(content[:-8]) == int.from_bytes(content[-8:])):  # Lucene
+        return _result(name, True, "is not damaged")
+    if has_keys:
+        way = "Remove it, run the same command again, and store the bucket's keys again (docs/operate/monitoring.md)"
+        return _result(name, False, f"{name} is damaged, and had the keys for snapshots. {way}")
+    if __opts__["test"]:
+        return _result(name, None, "is damaged, and would be set aside")
+    path.replace(f"{name}.damaged")
+    return _result(name, True, "was damaged", {"set aside": f"{name}.damaged"})
 
 
 def held(name, seconds, anyway=False):

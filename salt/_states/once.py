@@ -7,10 +7,14 @@ CPU in every run.
 from pathlib import Path
 
 
-def run(name, mark):
-    """Run the shell command `name` unless the file `mark` exists. Create the file after a success."""
+def run(name, mark, makes=()):
+    """Run the shell command `name` unless the file `mark` exists. Create the file after a success.
+
+    `makes`: the files and folders that the command writes. The mark is their seal then, and damage repeats the command.
+    """
     path = Path(mark)
-    if path.exists():
+    damage = __salt__["seals.broken"](mark) if makes and path.exists() else ""
+    if path.exists() and not damage:
         return {"name": name, "result": True, "comment": f"{mark} says that it was run", "changes": {}}
     if __opts__["test"]:
         return {"name": name, "result": None, "comment": "would be run", "changes": {}}
@@ -18,6 +22,14 @@ def run(name, mark):
     if done["retcode"]:
         output = (done["stderr"] or done["stdout"]).strip()
         return {"name": name, "result": False, "comment": f"ended with {done['retcode']}: {output}", "changes": {}}
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.touch()
-    return {"name": name, "result": True, "comment": "run", "changes": {"run": name}}
+    if makes:
+        __salt__["seals.make"](mark, makes)
+    else:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.touch()
+    return {
+        "name": name,
+        "result": True,
+        "comment": f"run again: {damage}" if damage else "run",
+        "changes": {"run": name},
+    }

@@ -2,6 +2,7 @@
 
 import filecmp
 import itertools
+import os
 import shutil
 from pathlib import Path
 
@@ -30,7 +31,7 @@ def _due(store, entry):
     """Yield the files to copy. Once we write into a folder, it has our secrets. So only the first run copies it."""
     files = [*map(Path, entry.get("replaced", ())), *(UNITS / f"{unit}.service" for unit in entry.get("units", ()))]
     seen = store / ".seen"
-    before = seen.read_text(encoding="utf-8").splitlines() if seen.exists() else []
+    before = seen.read_text(encoding="utf-8", errors="replace").splitlines() if seen.exists() else []
     new = [path for path in (*entry.get("merged", ()), entry.get("folder")) if path and path not in before]
     for path in map(Path, new):
         inside = [path, *path.rglob("*")]
@@ -58,7 +59,18 @@ def _copy(file, first):
         copy = Path(f"{first}.{number}") if number else first
         if not copy.exists():
             copy.parent.mkdir(parents=True, exist_ok=True)
-            Path(shutil.copy2(file, f"{copy}.partial")).replace(copy)
+            draft = Path(shutil.copy2(file, f"{copy}.partial"))
+            _sync(draft)  # the next state replaces the owner's file
+            draft.replace(copy)
+            _sync(copy.parent)
             return
         if filecmp.cmp(file, copy, shallow=False):
             return
+
+
+def _sync(path):
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)

@@ -4,15 +4,15 @@ from pathlib import Path
 
 
 def file(name, contents, hint, user="root"):
-    """Write `contents` to the file `name` if it does not exist. Fail if it has other contents.
+    """Write `contents` to the file `name` if it is missing or damaged. Fail if it has another value.
 
     `hint`: what the operator must know and do then.
     """
     ret = {"name": name, "result": True, "comment": "as pinned", "changes": {}}
     path = Path(name)
     contents = str(contents)
-    if path.exists():
-        found = path.read_text(encoding="utf-8").strip()
+    found = path.read_text(encoding="ascii", errors="replace").strip() if path.exists() else ""
+    if found == contents or found.isalnum():
         if found != contents:
             ret.update(result=False, comment=f"{name} holds {found}, the topology says {contents}: {hint}")
         return ret

@@ -4,6 +4,7 @@ from pathlib import Path
 
 OURS = Path("/etc/systemd/system")
 PACKAGED = Path("/lib/systemd/system")
+JOB_SECONDS = 120  # a longer job continues without the run
 
 
 def running(name):
@@ -42,6 +43,20 @@ def _enable(*words):
 
 def _systemctl(*words, **options):
     return __salt__["cmd.run_all"](["systemctl", *words], python_shell=False, **options)
+
+
+def retried(name):
+    """Start the job `name` again if it has failed, perhaps from a file that this run has repaired.
+
+    A new failure is left to phase `verify`, so that it blocks no other repair.
+    """
+    if __salt__["units.show"](name)["ActiveState"] != "failed":
+        return _result(name, True, "has not failed")
+    if __opts__["test"]:
+        return _result(name, None, "has failed, and would be started again")
+    if _systemctl("start", name, timeout=JOB_SECONDS, ignore_retcode=True)["retcode"]:
+        return _result(name, True, "was started again, and has not succeeded")
+    return _result(name, True, "had failed", {name: "started again"})
 
 
 def stopped(name):

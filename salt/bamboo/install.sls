@@ -11,10 +11,10 @@ fetch bamboo:
 unpack bamboo:
   once.run:
     - name: >-
-        set -e; rm -rf {{ folder }}.new; mkdir {{ folder }}.new;
-        tar -xzf /var/cache/utopia/artifacts/{{ archive.file }} -C {{ folder }}.new --no-same-owner bamboo;
-        mv -T {{ folder }}.new {{ folder }}
+        set -e; mkdir -p {{ folder }};
+        tar -xzf /var/cache/utopia/artifacts/{{ archive.file }} -C {{ folder }} --no-same-owner bamboo
     - mark: {{ folder }}/.whole
+    - makes: [{{ folder }}]
     - require:
       - file: fetch bamboo
 

@@ -26,6 +26,12 @@ start {{ unit }} at boot:
     - makedirs: True
     - require:
       - file: write {{ unit }}
+
+repeat a failed run of {{ unit }}:
+  units.retried:
+    - name: {{ unit }}
+    - require:
+      - file: write {{ unit }}
 {%- endfor %}
 
 let cloud-init keep the identity of the machine:

@@ -26,3 +26,9 @@ delete old indices regularly:
       - file: install the program that deletes old indices
       - file: give elasticsearch's retention its password
       - file: configure elasticsearch's retention
+
+repeat a failed run of elasticsearch-retention:
+  units.retried:
+    - name: elasticsearch-retention.service
+    - require:
+      - units: elasticsearch-retention.timer

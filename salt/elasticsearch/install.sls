@@ -25,16 +25,15 @@ fetch elasticsearch:
     - source_hash: {{ artifact.sha256 }}
     - makedirs: True
 
-# `unzip` keeps the permissions, unlike Python's zipfile. Both builds of a release contain a folder with the same name.
+# Both builds of a release contain a folder with the same name.
+{%- set home = '/opt/' ~ build ~ '/elasticsearch-' ~ artifact.version %}
 unpack elasticsearch:
-  archive.extracted:
-    - name: /opt/{{ build }}
-    - source: /var/cache/utopia/artifacts/{{ artifact.file }}
-    - use_cmd_unzip: True
-    - enforce_toplevel: False
-    - user: root
-    - group: root
-    - if_missing: /opt/{{ build }}/elasticsearch-{{ artifact.version }}
+  once.run:
+    - name: >-
+        set -e; umask 022; mkdir -p /opt/{{ build }}; cd /opt/{{ build }};
+        {{ 'unzip -qo' if artifact.file.endswith('.zip') else 'tar --no-same-owner -xf' }} /var/cache/utopia/artifacts/{{ artifact.file }}
+    - mark: {{ home }}/.whole
+    - makes: [{{ home }}]
     - require:
       - file: fetch elasticsearch
       - pkg: install the tools that unpack elasticsearch

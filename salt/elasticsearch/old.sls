@@ -7,7 +7,7 @@ remove old releases of elasticsearch:
     - current: /opt/{{ build }}/elasticsearch-{{ pillar.artifacts.files[build].version }}
     - kept: 2
     - onchanges:
-      - archive: unpack elasticsearch
+      - once: unpack elasticsearch
 
 remove old archives of elasticsearch:
   releases.pruned:
@@ -15,4 +15,4 @@ remove old archives of elasticsearch:
     - current: /var/cache/utopia/artifacts/{{ pillar.artifacts.files[build].file }}
     - kept: 1
     - onchanges:
-      - archive: unpack elasticsearch
+      - once: unpack elasticsearch

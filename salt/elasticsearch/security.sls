@@ -37,3 +37,10 @@ give elasticsearch its {{ name }}:
     - show_changes: False
     - context: {{ {'elasticsearch': elasticsearch} | json }}
 {%- endfor %}
+
+check the keystore of elasticsearch:
+  elasticsearch.keystore:
+    - name: /etc/elasticsearch/elasticsearch.keystore
+    - has_keys: {{ elasticsearch.snapshots.type == 's3' }}
+    - require_in:
+      - units: start elasticsearch

@@ -28,7 +28,7 @@ start elasticsearch:
     - name: elasticsearch
     - require:
       - account: give the elasticsearch user its ids
-      - archive: unpack elasticsearch
+      - once: unpack elasticsearch
       - file: write the elasticsearch unit
       - file: configure elasticsearch
       - file: list the members of elasticsearch

@@ -41,3 +41,9 @@ start the log canary:
       - file: install the report of the log canary
     - watch:
       - file: write the timer of the log canary
+
+repeat a failed run of log-canary:
+  units.retried:
+    - name: log-canary.service
+    - require:
+      - units: log-canary.timer

@@ -21,10 +21,10 @@ fetch marathon:
 unpack marathon:
   once.run:
     - name: >-
-        set -e; rm -rf {{ folder }}.new; mkdir {{ folder }}.new;
-        tar -xzf /var/cache/utopia/artifacts/{{ archive.file }} -C {{ folder }}.new --strip-components=1 --no-same-owner;
-        mv -T {{ folder }}.new {{ folder }}
+        set -e; mkdir -p {{ folder }};
+        tar -xzf /var/cache/utopia/artifacts/{{ archive.file }} -C {{ folder }} --strip-components=1 --no-same-owner
     - mark: {{ folder }}/.whole
+    - makes: [{{ folder }}]
     - require:
       - file: fetch marathon
 

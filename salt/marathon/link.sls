@@ -18,6 +18,7 @@ compile the link to mesos:
         umask 022; {{ marathon.java }} -XX:TieredStopAtLevel=1 -m jdk.compiler/com.sun.tools.javac.Main -proc:none
         -cp "$(printf %s: /opt/marathon/lib/*.jar){{ classes }}" -d {{ classes }} {{ sources.values() | join(' ') }}
     - mark: {{ classes }}/.whole
+    - makes: [{{ classes }}]
     - require:
       - file: activate the release of marathon
     - require_in:

@@ -22,7 +22,6 @@ record the measured resources of the mesos agent:
   file.managed:
     - name: {{ measured }}
     - contents: {{ salt['machine.task_resources'](mesos_agent.ports, measured) | json }}
-    - replace: False
 {%- endif %}
 
 write the rights of logins at the mesos agent:

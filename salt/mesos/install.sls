@@ -38,5 +38,6 @@ install the fetched mesos package:
   once.run:
     - name: dpkg --install /var/cache/utopia/artifacts/{{ artifact.file }}
     - mark: /var/lib/utopia/mesos-{{ artifact.sha256[:16] }}
+    - makes: [/usr/lib/utopia-mesos, /usr/sbin/mesos-master, /usr/sbin/mesos-agent]
     - require:
       - pkg: install mesos

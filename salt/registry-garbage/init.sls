@@ -23,3 +23,9 @@ delete unused layers regularly:
     - name: registry-garbage.timer
     - watch:
       - file: write registry-garbage.timer
+
+repeat a failed run of registry-garbage:
+  units.retried:
+    - name: registry-garbage.service
+    - require:
+      - units: registry-garbage.timer

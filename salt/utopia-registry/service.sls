@@ -9,6 +9,10 @@ write {{ unit }}:
     - context: {{ {'registry': utopia_registry} | json }}
 {%- endfor %}
 
+let systemd know the unit of docker-registry:
+  units.reread:
+    - units: [docker-registry.service]
+
 mark utopia-registry for a restart when it runs with old files:
   restart.marked:
     - name: utopia-registry

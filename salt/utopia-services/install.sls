@@ -20,14 +20,17 @@ create the folder of the services:
     - makedirs: True
     - mode: '0755'
 
+# With its stamp, the installer would keep a damaged environment.
 create the python environment of the services:
   once.run:
     - name: >-
         set -e; folder=$(mktemp -d); trap 'rm -rf "$folder"' EXIT;
         tar -xf /var/cache/utopia/artifacts/{{ wheels.file }} -C "$folder";
+        truncate --no-create --size=0 {{ utopia_services.folder }}/python/.stamp;
         sh "$folder/install.sh" "$folder" {{ utopia_services.folder }}/python aiohttp.web;
         {{ utopia_services.folder }}/python/bin/python -m compileall -q {{ utopia_services.folder }}/python/lib
     - mark: {{ made }}
+    - makes: [{{ utopia_services.folder }}/python]
     - require:
       - pkg: install python for the services
       - file: fetch the wheels of the services

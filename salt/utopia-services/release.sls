@@ -11,13 +11,13 @@ fetch the services:
     - source_hash: {{ services.sha256 }}
     - makedirs: True
 
-unpack the services:
+unpack the services:  # in place, because during a repair they run in this folder
   once.run:
     - name: >-
-        set -e; rm -rf {{ release }}.new; mkdir {{ release }}.new;
-        tar -xf /var/cache/utopia/artifacts/{{ services.file }} -C {{ release }}.new;
-        mv -T {{ release }}.new {{ release }}
+        set -e; mkdir -p {{ release }}; rm -f {{ release }}/.compiled-*;
+        tar -xf /var/cache/utopia/artifacts/{{ services.file }} -C {{ release }}
     - mark: {{ release }}/.whole
+    - makes: [{{ release }}]
     - require:
       - file: fetch the services
       - once: create the python environment of the services

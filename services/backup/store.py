@@ -51,7 +51,7 @@ def note_change(settings: Settings) -> None:
 def revision(settings: Settings) -> str:
     """Return a text that differs after each `note_change`."""
     with contextlib.suppress(FileNotFoundError):
-        return (records(settings) / _REVISION).read_text()
+        return (records(settings) / _REVISION).read_text(errors="replace")
     return ""
 
 

@@ -138,7 +138,7 @@ def _new_name(settings: Settings, catalogue: Catalogue, now: float) -> str:
     with store.lock(settings, "names.lock"):
         given = []
         with contextlib.suppress(FileNotFoundError):
-            given = recent.read_text().split()
+            given = recent.read_text(errors="replace").split()
         while (name := name_at(now)) in used or name in given:
             now += 1
         atomic.write(recent, "\n".join([*given[-99:], name]))

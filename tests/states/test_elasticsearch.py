@@ -44,7 +44,7 @@ def test_another_version_marks_the_member_for_its_turn(render, minions):
     (mark,) = [c for c in answer["chunks"] if c["fun"] == "marked" and c["name"] == "elasticsearch"]
     assert unit in mark["files"]
     (unpacked,) = [c for c in answer["chunks"] if c["__id__"] == "unpack elasticsearch"]
-    assert unpacked["source"].endswith("elasticsearch-8.19.99.zip")
+    assert unpacked["name"].endswith("elasticsearch-8.19.99.zip")
 
 
 def test_a_member_has_as_long_to_start_as_its_setting_says(render, minions):
@@ -59,7 +59,7 @@ def test_each_build_has_a_folder_of_its_own(rendered):
     """Both builds of a release unpack to the same name, and an environment may change from one to the other."""
     for node, build in {"prod/control-1": "elasticsearch-small", "originals/control-1": "elasticsearch-full"}.items():
         (unpacked,) = [c for c in rendered[node]["chunks"] if c["__id__"] == "unpack elasticsearch"]
-        assert unpacked["name"] == f"/opt/{build}"
-        assert unpacked["if_missing"] == f"/opt/{build}/elasticsearch-8.19.21"
+        assert f"cd /opt/{build};" in unpacked["name"]
+        assert unpacked["makes"] == [f"/opt/{build}/elasticsearch-8.19.21"]
         unit = rendered[node]["files"]["/etc/systemd/system/elasticsearch.service"]
         assert f"ExecStart=/opt/{build}/elasticsearch-8.19.21/bin/elasticsearch" in unit

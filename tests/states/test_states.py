@@ -238,7 +238,6 @@ def test_an_agent_without_resources_in_the_topology_offers_what_was_measured_onc
     answer = render(paths.SALT, {"a": {"pillar": pillar}})["a"]
     assert answer["errors"] == []
     kept = [chunk for chunk in answer["chunks"] if chunk["name"] == "/var/lib/utopia/mesos-agent-resources"]
-    assert kept[0]["replace"] is False
     assert f'MESOS_RESOURCES="{kept[0]["contents"]}"' in answer["files"]["/etc/mesos/agent.env"]
 
 

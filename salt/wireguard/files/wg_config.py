@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import subprocess
 from dataclasses import dataclass
 from functools import cached_property
@@ -74,9 +75,9 @@ def key_file(generation: int | str) -> Path:
 
 
 def public_key(generation: int | str) -> str:
-    """Return a public key. Create the private one if it is missing."""
+    """Return a public key. Create the private one if it is missing or damaged."""
     file = key_file(generation)
-    if not file.exists() or not file.stat().st_size:
+    if not file.exists() or not re.fullmatch(rb"[A-Za-z0-9+/]{43}=\s*", file.read_bytes()):
         write(file, run("wg", "genkey"))
     return run("wg", "pubkey", stdin=file.read_text()).strip()
 

@@ -29,6 +29,7 @@ SPARED = {
     *("file.absent", "units.stopped", "releases.pruned", "znode.shared"),  # remove what others left
     *("originals.kept", "engine.shared", "engine.connected"),  # keep an owner's files, repair a network
     *("restart.marked", "restart.joined", "restart.pending", "restart.performed", "restart.done", "restart.reloaded"),
+    "units.retried",  # repeats a job that has failed
     "units.reread",  # `systemctl enable` does it
     "packet_filter.noted_if_new",  # the playbook does not try its rules first
 }

@@ -67,7 +67,7 @@ def test_a_wrong_state_folder_is_corrected_before_its_plan_runs(context, admin):
     assert again.cluster.openings
 
 
-@pytest.mark.parametrize("admin", ["", "0.2.0"])
+@pytest.mark.parametrize("admin", ["", "0.2.0", "\ufffd\0", '{"release": "0.'])
 def test_an_admin_node_without_a_record_gets_ours(context, admin):
     run = context(admin, Record(first="0.1.0"))
     upgrade.compare(run)

@@ -229,6 +229,13 @@ def test_data_on_a_node_of_ours_is_ours_when_its_role_was_set_up_by_us():
     assert inspect(Hosts(changes)).findings == ()
 
 
+def test_a_node_that_lost_the_key_of_our_master_is_ours_only_if_we_have_checked_this_machine():
+    changes = with_data({node: {"trusted_master": "lost"} for node in ours()}, "/var/lib/zookeeper")
+    assert {one.rule for one in inspect(Hosts(changes)).findings} == {"foreign-data", "foreign-salt"}
+    phase.run(Context(Hosts()), Phase)
+    assert inspect(Hosts(changes)).findings == ()
+
+
 def test_data_of_a_role_that_comes_later_is_external():
     before = tuple(replace(n, roles=("zookeeper",)) if n.name == "control-1" else n for n in CLUSTER.nodes)
     phase.run(Context(Hosts(), replace(CLUSTER, nodes=before)), Phase)

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from harness import salt_module
 
 from bootstrap.artifacts import wheelhouse
 from bootstrap.base.process import Result
@@ -36,8 +37,14 @@ def test_salt_is_needed_unless_the_pinned_one_can_start(
         (venv / "bin/python").symlink_to(sys.executable)
         (venv / ".stamp").write_text(stamp.replace("KEY", wheelhouse.key()) + "\n")
         (venv / "bin/salt-call").write_text(f"#!{interpreter.format(venv=venv)}\nimport sys\n")
-    script = salt_install.check().replace(salt_install.VENV, str(venv))
+    seals = salt_module.load("_modules/seals")
+    seals.CHECKED = tmp_path / "run"
+    seals.make(f"{venv}/.seal", [str(venv)])
+    script = salt_install.check().replace(salt_install.VENV, str(venv)).replace("/run/", f"{tmp_path}/run/")
     assert subprocess.run(["sh", "-euc", script], check=False).returncode == status
+    if not status:
+        (venv / "bin/salt-call").write_text(f"#!{venv}/bin/python\n\0")
+        assert subprocess.run(["sh", "-euc", script], check=False).returncode == salt_install.NEEDED
 
 
 class Node:
@@ -47,14 +54,15 @@ class Node:
         self.folder = folder
 
     def run(self, node: str, script: str, **options: Any) -> Result:
-        moved = script.replace("/var/tmp", str(self.folder))
+        moved = script.replace("/var/tmp", str(self.folder)).replace(salt_install.VENV, f"{self.folder.parent}/venv")
+        moved = moved.replace("/run/", f"{self.folder.parent}/run/")
         done = subprocess.run(["sh", "-c", moved], stdin=options["stdin"], capture_output=True, text=True, check=False)
         return Result(node, done.returncode, done.stdout, done.stderr)
 
 
 def test_a_node_gets_the_packages_and_the_installer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     wheels, installer, node = tmp_path / "wheels", tmp_path / "install.sh", tmp_path / "node"
-    for folder in (wheels, node):
+    for folder in (wheels, node, tmp_path / "venv"):
         folder.mkdir()
     (wheels / "salt.whl").write_text("salt")
     installer.write_text(f'ls "$1" >{tmp_path}/seen; echo "$2" >>{tmp_path}/seen\n')
@@ -62,5 +70,6 @@ def test_a_node_gets_the_packages_and_the_installer(tmp_path: Path, monkeypatch:
     monkeypatch.setattr(wheelhouse, "INSTALLER", installer)
     hosts: Any = Node(node)
     salt_install.Installer(hosts, lambda _node, _text: None).install("agent-1")
-    assert (tmp_path / "seen").read_text().split() == ["install.sh", "salt.whl", salt_install.VENV]
+    assert (tmp_path / "seen").read_text().split() == ["install.sh", "salt.whl", f"{tmp_path}/venv"]
+    assert (tmp_path / "venv/.seal").exists()
     assert list(node.iterdir()) == []

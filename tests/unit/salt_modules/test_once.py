@@ -22,3 +22,20 @@ def test_run_once(load, tmp_path):
 def test_a_dry_run_runs_nothing(load, tmp_path):
     state = load("_states/once", test=True)
     assert state.run("the command", str(tmp_path / "mark"))["result"] is None
+
+
+def test_damage_to_what_it_made_repeats_the_command(load, tmp_path):
+    def run_all(_command, python_shell):
+        program.write_text("whole")
+        return {"retcode": 0}
+
+    seals, program = load("_modules/seals"), tmp_path / "program"
+    seals.CHECKED = tmp_path / "run"
+    state = load("_states/once", salt={"cmd.run_all": run_all, "seals.make": seals.make, "seals.broken": seals.broken})
+    arguments = "unpack", str(tmp_path / "mark"), [str(program)]
+    (tmp_path / "mark").touch()  # as an older release left it
+    assert state.run(*arguments)["changes"]
+    assert not state.run(*arguments)["changes"]
+    program.write_text("")
+    assert state.run(*arguments)["comment"] == f"run again: {program} is damaged"
+    assert not state.run(*arguments)["changes"]

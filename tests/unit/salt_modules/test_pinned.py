@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 
 def test_written_once_and_kept(load, tmp_path):
     owners = []
@@ -20,3 +22,10 @@ def test_a_dry_run_writes_nothing(load, tmp_path):
     state = load("_states/pinned", test=True)
     assert state.file(str(tmp_path / "myid"), 3, hint="h")["result"] is None
     assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.parametrize("damage", [b"", b"\0\0", b"\xff\n"])
+def test_a_damaged_file_is_written_again(load, tmp_path, damage):
+    (tmp_path / "myid").write_bytes(damage)
+    assert load("_states/pinned", salt={"file.chown": lambda *_: None}).file(str(tmp_path / "myid"), 3, "h")["result"]
+    assert (tmp_path / "myid").read_text() == "3\n"

@@ -146,3 +146,26 @@ def test_only_an_installed_service_is_stopped(load, tmp_path, installed, test, r
         (tmp_path / "utopia-backup.service").touch()
     assert state.stopped("utopia-backup")["result"] is result
     assert commands == [["systemctl", "disable", "--quiet", "--now", "utopia-backup"]] * calls
+
+
+def test_our_unit_must_be_read_if_systemd_runs_that_of_the_package(load, tmp_path):
+    shown = "FragmentPath=/lib/systemd/system/haproxy.service\nNeedDaemonReload=no"
+    units = load("_modules/units", salt={"cmd.run_stdout": lambda *_, **__: shown})
+    units.LINKS = tmp_path
+    assert units.stale(["haproxy"]) == []
+    (tmp_path / "haproxy.service").touch()
+    assert units.stale(["haproxy"]) == ["haproxy"]
+
+
+@pytest.mark.parametrize(
+    ("state", "status", "changed"), [("inactive", 0, False), ("failed", 0, True), ("failed", 1, False)]
+)
+def test_a_failed_job_is_started_again_and_blocks_nothing(load, state, status, changed):
+    did = []
+    salt = {
+        "units.show": lambda _: {"ActiveState": state},
+        "cmd.run_all": lambda command, **_: did.append(command[1:]) or {"retcode": status},
+    }
+    answer = load("_states/units", salt=salt).retried("x.service")
+    assert (answer["result"], bool(answer["changes"])) == (True, changed)
+    assert did == [["start", "x.service"]] * (state == "failed")
