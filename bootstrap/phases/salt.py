@@ -36,7 +36,7 @@ from bootstrap.salt import install as salt_install
 from bootstrap.salt import master as salt_master
 from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
-from bootstrap.ssh import file_tree, packet_filter
+from bootstrap.ssh import _reopening, _tunnel, file_tree, packet_filter
 from bootstrap.ssh._tunnel.errors import behind
 from bootstrap.state import pinned_values, state_folder
 from bootstrap.topology import engines
@@ -145,13 +145,18 @@ class _Bootstrap:
         )
         removal = "".join(f"rm -f -- '{path}'\n" for path in differing.remove)
         certificate = _RELOAD_NGINX if wanted.tls.keys() & differing.files.keys() else ""
-        port = packet_filter.opening(self.context.cluster.port(ADMIN_ROLE, "salt-api"))
-        result = self._put(wanted.admin, differing.files, removal + certificate + port + script)
+        result = self._put(wanted.admin, differing.files, removal + certificate + self._opening() + script)
         self.changes[wanted.admin] += len(differing.files) + len(differing.remove)
         self._note_restarts(wanted.admin, result, differing.files)
         self._artifacts(wanted.admin, found)
         if self.repository is not None:
             self.changes[wanted.admin] += self.repository.put(self.context.hosts, wanted.admin, self.progress)
+
+    def _opening(self) -> str:
+        cluster = self.context.cluster
+        admin, port = cluster.with_role(ADMIN_ROLE)[0], cluster.port(ADMIN_ROLE, "salt-api")
+        own = "" if _tunnel.carries(str(admin.address)) else packet_filter.own_address(admin)
+        return packet_filter.opening(port) + _reopening.script(port, own, (str(node.address) for node in cluster.nodes))
 
     def _note_restarts(self, node: str, result: Result, files: Files) -> None:
         started = units.started_of(result.out)

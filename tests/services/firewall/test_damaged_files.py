@@ -10,6 +10,8 @@ import pytest
 from harness.golden_files import GOLDEN, of_node
 from labs.node_network import HOSTS, INSIDE, PUBLISHED
 
+from bootstrap.ssh import _reopening
+
 SSH, MOVED_SSH, AGENT, SALT = 22, 2222, 5051, 4506
 HOST = HOSTS["agent"]
 KEPT, ADMITTED = (f"/var/lib/utopia/firewall/{name}.nft" for name in ("kept", "admitted"))
@@ -68,6 +70,19 @@ def test_each_group_of_files(network, intact, how):
             network.control("agent", "confirm")
         network.control("agent", "check")
         assert network.reaches("operator", HOST, AGENT)
+
+
+@pytest.mark.parametrize("lost", [(ADMITTED,), (KEPT, ADMITTED, WRITTEN)])
+def test_a_run_gets_through_to_salt(network, intact, lost):
+    boot(network, intact | dict.fromkeys(lost, b"\xff\0"))
+    assert not network.reaches("operator", HOST, AGENT)
+    script = _reopening.script(AGENT, HOSTS["operator"], [HOST])
+    network.run("agent", "set -eu\n" + 2 * script.replace(ADMITTED, str(network.file("agent", ADMITTED))))
+    assert network.reaches("operator", HOST, AGENT)
+    network.file("agent", WRITTEN).write_bytes(intact[WRITTEN])  # as phase `base` does
+    network.control("agent", "load")
+    assert network.reaches("operator", HOST, AGENT)
+    assert AGENT not in open_to_strangers(network)
 
 
 def test_a_file_that_ends_anywhere(network, intact):
