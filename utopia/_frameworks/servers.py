@@ -31,6 +31,8 @@ _SWITCH = rf"{_OF_SQL}(?:TYPE|DIALECT|CLIENT|ENGINE|DRIVER|BACKEND|VENDOR)"
 OF_LIBPQ = {"PGHOST": "host", "PGPORT": "port", "PGUSER": "user", "PGPASSWORD": "password", "PGDATABASE": "name"}
 _LOOKUP = r"""["']?\s*[:=]\s*(?:\w+\()?(?:process\.env\.|os\.(?:getenv\(|environ\.get\(|environ\[)["'])(\w+)"""
 _VALUE = rf"""["'\]]*\s*[:=]\s*({edits.STRING}|\d+\b)"""
+# Otherwise the scheme names even psycopg2: from version 2.1 on, SQLAlchemy takes psycopg for postgresql://.
+_NEEDS_PLAIN_URL = r"""psycopg2\.connect\(|(?<!, )["']postgresql://["']"""
 _WINDOW = 6  # lines around the host of a connection
 
 
@@ -200,7 +202,7 @@ def _add(code: Code, proposal: Proposal, engine: str, urls: list[str], variables
 
 def _scheme(code: Code, engine: str, name: str) -> str:
     """Return the scheme by which SQLAlchemy finds the installed driver."""
-    if code.uses("tortoise-orm"):
+    if code.uses("tortoise-orm") or code.first(r"""\.replace\(\s*["']://["'],\s*["']ql://"""):  # it completes it
         return "postgres" if engine == "postgres" else ""
     if code.language != "Python" or not any(re.search("sqlalchemy|sqlmodel|alembic", each) for each in code.packages):
         return ""
@@ -214,7 +216,7 @@ def _scheme(code: Code, engine: str, name: str) -> str:
     first = ("asyncpg", "psycopg") if engine == "postgres" else ("aiomysql", "asyncmy")
     installed = {re.sub("-(binary|python|c)$", "", each) for each in code.packages}
     driver = next((each for each in (*(first if is_async else ()), *order) if each in installed), "")
-    if driver in ("", "mysqlclient") or (driver == "psycopg2" and code.first(r"""["']postgres(ql)?://["']""")):
+    if driver in ("", "mysqlclient") or (driver == "psycopg2" and code.first(_NEEDS_PLAIN_URL)):
         return ""
     return f"{'postgresql' if engine == 'postgres' else 'mysql'}+{driver.replace('-', '')}"
 

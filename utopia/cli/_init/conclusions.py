@@ -28,9 +28,12 @@ class Conclusions:
     notes: list[str] = field(default_factory=list)
 
 
-def of(attempt: Attempt, dockerfile: str, *, is_server: bool, lacks_tables: bool = False) -> Conclusions:
+def of(
+    attempt: Attempt, dockerfile: str, *, is_server: bool, speaks_http: bool = False, lacks_tables: bool = False
+) -> Conclusions:
     """Return the settings of the file. `is_server`: the code is that of a known web framework.
 
+    `speaks_http`: that framework has no other protocol.
     `lacks_tables`: the developer creates them after the first deployment, so that must not wait for a page.
     """
     given = dict(attempt.settings)
@@ -39,13 +42,16 @@ def of(attempt: Attempt, dockerfile: str, *, is_server: bool, lacks_tables: bool
     if main and lacks_tables and main.status >= 500:
         found.facts.append(("health", f"only the port is checked; when the tables exist, add `health: {main.path}`"))
         main = replace(main, path="")
+    if main and main.is_http is False and (_has_ended(main) or speaks_http):
+        main = replace(main, ports=(), state="failed")  # Gunicorn listens before it loads the code, which may fail
     stage = re.split(r"(?im)^\s*FROM\s", dockerfile)[-1]
     if main and ((main.port and main.ports) or not _is_hindered(main)):
         _observed_port(found, main, attempt)
     else:
         exposed = attempt.exposed or [int(each) for each in _words(stage, "EXPOSE", r"\b(\d{1,5})\b(?!/udp|\})")]
         reads_port = is_server or "PORT" in str(given.get("command", ""))
-        _guessed_port(found, next(iter((*(main.loopback if main else ()), *exposed)), None), is_web=reads_port)
+        seen = (*main.loopback, *filter(None, [main.port])) if main else ()
+        _guessed_port(found, next(iter((*seen, *exposed)), None), is_web=reads_port)
     volumes = list(main.volumes) if main else _words(stage, "VOLUME", r"(?<![\w}])(/[\w@./+-]*\w)")
     _data(found, attempt, [data] if isinstance(data, str) else list(data), volumes)
     if found.settings.get("private") and not volumes and not data:

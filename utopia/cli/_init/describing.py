@@ -49,7 +49,13 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         if files and not args.offline:
             screen.remark(f"In the trial, the server can reach what {', '.join(files)} names. --offline prevents that.")
         attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)
-    found = conclusions.of(attempt, build.text, is_server=bool(needs.found), lacks_tables=bool(needs.afterwards))
+    found = conclusions.of(
+        attempt,
+        build.text,
+        is_server=bool(needs.found),
+        speaks_http=bool({*needs.found} - {"Go"}),
+        lacks_tables=bool(needs.afterwards),
+    )
     settings, notes = _original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
     facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
     shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]

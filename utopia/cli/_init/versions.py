@@ -23,6 +23,7 @@ _OLDER_PACKAGE = (  # a list that pins only the framework gets newer versions of
     ),
     (r"module 'sqlalchemy' has no attribute '__all__'", "SQLAlchemy<2"),
     (r"`BaseSettings` has been moved", "pydantic<2"),
+    (r"No module named 'psycopg'", "psycopg[binary]"),  # SQLAlchemy 2.1 prefers it
     (r"No module named 'pkg_resources'", "setuptools<81"),
     (r"password cannot be longer than 72 bytes", "bcrypt<4.1"),
     (r"numpy\.dtype size changed", "numpy<2"),

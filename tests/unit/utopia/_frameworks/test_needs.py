@@ -199,3 +199,18 @@ def test_generated_code_is_read_quickly(piece, tmp_path):
     started = time.process_time()
     assert needs(tmp_path, {"files": {"requirements.txt": "psycopg2", "app.py": text}}).found == ("Flask",)
     assert time.process_time() - started < 3
+
+
+@pytest.mark.parametrize(
+    ("use", "scheme"),
+    [
+        ('url.replace("postgres://", "postgresql://", 1)', "postgresql+psycopg2"),
+        ('url.replace("://", "ql://", 1)', "postgres"),
+        ('url.startswith("postgresql://")', None),
+        ("psycopg2.connect(url)", None),
+    ],
+)
+def test_the_url_names_the_driver_unless_the_code_cannot_take_that(use, scheme, tmp_path):
+    files = {"requirements.txt": "sqlalchemy\npsycopg2-binary", "main.py": f"url = os.getenv('DATABASE_URL')\n{use}"}
+    entry = needs(tmp_path, {"files": files}).settings["databases"]["DATABASE_URL"]
+    assert entry == ({"engine": "postgres", "scheme": scheme} if scheme else "postgres")

@@ -352,3 +352,15 @@ def test_a_failed_build_is_explained_from_its_whole_log(monkeypatch, capsys):
     monkeypatch.setattr(images, "build", build)
     assert cli.main(["init", "-a", "shop/cart"]) == Exit.INVALID
     assert "ENV npm_config_legacy_peer_deps=true" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("is_flask", "port", "ends", "private"),
+    [(True, 7000, True, False), (True, 7000, False, False), (False, 8080, True, False), (False, 6379, True, True)],
+)
+def test_a_server_that_fails_to_load_is_no_other_protocol(is_flask, port, ends, private, init, monkeypatch):
+    if is_flask:
+        python("")
+    script(monkeypatch, replace(ENDED if ends else WEB, port=port, ports=(port,), is_http=False, path=""))
+    app, _ = init(status=Exit.PROBLEM if ends else Exit.OK)
+    assert (app.port, app.private, app.edge.strict_headers) == (port, private, is_flask)
