@@ -11,6 +11,7 @@ from utopia._frameworks.code import Code, Line
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Change
 from utopia.dockerfiles.project import search
+from utopia.dockerfiles.python_managers import VENV
 
 STRING = r"""(?:\bf)?(?:"[^"\n]*"|'[^'\n]*'|`[^`\n]*`)"""
 _FIRST_WITH_OR = 22  # Go's cmp.Or
@@ -61,9 +62,12 @@ def install(code: Code, proposal: Proposal, requirement: str, why: str) -> None:
     elif tool == "pip":
         proposal.note(f"add {requirement} to your dependencies, {why}")
     else:
-        proposal.change(
-            Change("", why, (f"{tool} {'install' if tool == 'pipenv' else 'add'} {shlex.quote(requirement)}",))
-        )
+        command = f"{tool} {'install' if tool == 'pipenv' else 'add'} {shlex.quote(requirement)}"
+        if not (code.manager and f"VIRTUAL_ENV={VENV} " in code.dockerfile):
+            proposal.change(Change("", why, (command,)))
+        elif (line := f"RUN {code.manager.add} {shlex.quote(requirement)}") not in code.dockerfile:
+            # In a generated Dockerfile, this needs no tool on the developer's machine, and the trial can include it.
+            proposal.change(Change("Dockerfile", f"{why} (`{command}` does that too)", (line,)))
 
 
 def _imported(code: Code, proposal: Proposal, file: str, module: str) -> None:

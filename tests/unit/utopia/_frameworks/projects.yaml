@@ -407,3 +407,8 @@ the variables of a WSGI request:
   files: {app.py: "import flask\napp = flask.Flask(a)\npath = environ['PATH_INFO']"}
   settings: {}
   edge: [strict_headers, compress]
+Django with a Pipfile:
+  files: {Pipfile: "[packages]\ndjango = '*'", manage.py: *manage, shop/wsgi.py: *manage, shop/settings.py: *settings}
+  settings: {secrets: [DJANGO_SECRET_KEY], data: /data, config: {DJANGO_PRODUCTION: "1"}, release: *migrate}
+  edge: [strict_headers, compress]
+  pasted: {Dockerfile: [RUN pip install --no-cache-dir whitenoise]}
