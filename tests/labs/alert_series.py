@@ -75,6 +75,8 @@ def _future(series: str, recording: Mapping[str, Values]) -> tuple[float, float]
         return 0, 0
     if name == _HEAP:  # garbage collection repeats
         return min(end), 0
+    if name in ("up", "utopia_part_up"):  # a busy computer misses single queries; `status` finds what has just stopped
+        return max(end), 0
     if name == _CLOCK:
         return end[-1], 1
     if name == _CANARY:

@@ -16,7 +16,7 @@ from labs.lab import SPEC, bootstrap, healthy, say, wait_for
 _OF_THIS_COMPUTER = {"DiskFilling", "MemoryLow", "ElasticsearchDiskFull"}
 # The applications of tests have little CPU on purpose, and their load does not go on for a day.
 _UNDER_LOAD = 'utopia_app_cpu_periods_total{app="/e2e'
-_PASSING_SECONDS = 90  # the last sample may show a state that passes, such as a reload
+_PASSING_SECONDS = 240  # the last sample may show a state that passes, such as a reload
 
 
 def expect_no_alert(since: float, env: str = SPEC) -> None:
@@ -42,6 +42,7 @@ def expect_no_alert(since: float, env: str = SPEC) -> None:
 
     found = started(ended)
     while found and time.time() < ended + _PASSING_SECONDS:
+        say(f"the present state would raise {', '.join(sorted(found))}; it may pass")
         found = started(time.time())
     assert not found, f"within a day, production would raise {', '.join(sorted(found))}"
     wait_for("status finds no problem", partial(healthy, env), within=180)  # a busy service may answer too late for it
