@@ -25,6 +25,7 @@ CHECKED_LIST = "default-certificate.list"  # the others are checked when they co
 CHATTER = ("[NOTICE]", "[WARNING]")
 CHECK_SECONDS = 60.0
 LOAD_SECONDS = 30.0
+_ATTEMPTS = 3  # a run reloads HAProxy for a new certificate, and that reload may have read the previous files
 
 
 class ReloadError(Exception):
@@ -157,8 +158,7 @@ class Loader:
         kept = self._read()
         await asyncio.to_thread(self.install, config, maps, durable=True)
         try:
-            answer = await runtime.once(self._settings.master_socket, "reload", timeout=LOAD_SECONDS)
-            return await self._loaded(before.pid, fingerprint, failures, answer)
+            return await self._reload(before.pid, fingerprint, failures)
         except (ReloadError, runtime.RuntimeSocketError):
             if kept is not None:
                 await asyncio.to_thread(self.install, *kept, durable=True)
@@ -166,7 +166,16 @@ class Loader:
         finally:
             await self._worker.reopen()
 
-    async def _loaded(self, old_pid: int, fingerprint: str, failures: int, answer: str) -> runtime.Info:
+    async def _reload(self, pid: int, fingerprint: str, failures: int) -> runtime.Info:
+        for _ in range(_ATTEMPTS):
+            answer = await runtime.once(self._settings.master_socket, "reload", timeout=LOAD_SECONDS)
+            found = await self._loaded(pid, failures, answer)
+            if found.fingerprint == fingerprint:
+                return found
+            pid = found.pid
+        raise ReloadError("HAProxy loaded another configuration than the one wanted")
+
+    async def _loaded(self, old_pid: int, failures: int, answer: str) -> runtime.Info:
         if "Success=0" in answer:  # from HAProxy 2.7 on
             raise ReloadError(answer[-2000:].strip())
         deadline = asyncio.get_running_loop().time() + LOAD_SECONDS
@@ -176,9 +185,7 @@ class Loader:
             try:
                 found = await runtime.info(self._worker)
                 if found.pid != old_pid and not found.stopping:
-                    if found.fingerprint == fingerprint:
-                        return found
-                    raise ReloadError("HAProxy loaded another configuration than the one wanted")
+                    return found
                 last = f"worker {found.pid} goes on"
                 processes = await runtime.once(self._settings.master_socket, "show proc", timeout=1)
                 if self._failures(processes) > failures:

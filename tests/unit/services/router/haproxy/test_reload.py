@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import os
 import socket
 
@@ -10,7 +11,7 @@ import pytest
 from harness.free_ports import free_port
 
 from services.router import settings
-from services.router.haproxy import layout, reload
+from services.router.haproxy import layout, reload, runtime
 from services.router.haproxy.model import Backend, Listener, Server, Shape, Wanted
 
 CONFIG = """# managed
@@ -91,3 +92,25 @@ def test_validation_is_what_the_program_says(tmp_path, script, complaint):
 def test_validation_without_the_program():
     with pytest.raises(reload.ReloadError):
         asyncio.run(reload.validate("/nowhere/haproxy", "x"))
+
+
+@pytest.mark.parametrize(("loaded", "fails"), [(["old", "new"], False), (["old"] * 3, True)])
+def test_a_reload_that_collides_with_that_of_a_run_is_repeated(tmp_path, monkeypatch, loaded, fails):
+    workers = [runtime.Info(1, "old", False, 0)]
+
+    async def once(_path, line, **_more):
+        if line == "reload":
+            workers.append(runtime.Info(len(workers) + 1, loaded.pop(0), False, 0))
+        return ""
+
+    async def info(_worker):
+        return workers[-1]
+
+    monkeypatch.setattr(runtime, "once", once)
+    monkeypatch.setattr(runtime, "info", info)
+    (file := tmp_path / "edge.cfg").write_text("old")
+    places = {"haproxy_config": str(file), "maps_dir": str(tmp_path), "haproxy_binary": "/bin/true"}
+    loader = reload.Loader(settings.parse({"marathon_endpoints": ["http://m"], **places}), runtime.Runtime("none"))
+    with pytest.raises(reload.ReloadError, match="another configuration") if fails else contextlib.nullcontext():
+        assert asyncio.run(loader.load("new", {}, "new")).pid == 3
+    assert (file.read_text(), loaded) == ("old" if fails else "new", [])
