@@ -70,7 +70,7 @@ def explains(project, *texts, status):
 def test_rejected_requests_a_missing_style_sheet_a_login_and_a_worker(project):
     shown = project.write(config={"ALLOWED": "example.com"}).utopia("deploy")
     assert f"GET http://{HOST}:10080: 400\n" in shown
-    assert f"GET https://{HOST}:10443: 400\n" in shown
+    assert f"GET https://{HOST}:10443: 400; its certificate is not trusted\n" in shown
     explains(project, "It rejects all requests", f"add {HOST} to the host names", status=Exit.PROBLEM)
     assert {request() for _ in range(30)} == {400}
     eventually(lambda: "with a 4xx status" in project.utopia("status"), 60, "status counts no 4xx")

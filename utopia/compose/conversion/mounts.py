@@ -51,8 +51,11 @@ def convert(draft: Draft) -> None:
         if any(volume.startswith(f"{each}/") for each in outer) and not detection.is_temporary(volume):
             draft.note(REFUSED, f"volumes {volume}", detection.loss(volume, outer))
     draft.settings["data"] = outer[0] if len(outer) == 1 else outer
-    for text in filter(None, (hidden.warning(each, layout(draft)) for each in outer if "build" in draft.service)):
-        draft.note(CHECK, "data", text)
+    for folder in outer if "build" in draft.service else ():
+        if text := hidden.warning(folder, layout(draft)):
+            rest = ", ".join(each for each in outer if each != folder)
+            step = f"write `data: [{rest}]`" if rest else "delete `data`"
+            draft.note(CHECK, "data", f"{text}. If it has no lasting files in {folder}, {step}")
 
 
 def folders(draft: Draft) -> list[str]:

@@ -122,6 +122,6 @@ def _document(load: _Load, browser: Browser) -> dict[str, Any]:
         checked = [each for each in load.files if each.answer or each.fault]
         good, open_ = sum(not each.fault for each in checked), len(load.files) - len(checked)
         text += f"; scripts and style sheets: {good} of {len(checked)} load" + (f", {open_} not checked" * (open_ > 0))
-    if browser.distrust and load.url.scheme == "https" and not (load.url.raw_host or "").endswith(".localhost"):
+    if browser.distrust and load.url.scheme == "https":
         text += "; its certificate is not trusted"
     return {"url": str(load.url), "status": load.answer.status if load.answer else None, "text": text}

@@ -76,7 +76,7 @@ transcripts:
           - {n: 1, at: 2.3, text: 1 of 1 new instance started on agent-1 (5868), lines: []}
           - {n: 2, at: 4.2, text: 1 of 1 healthy, lines: []}
           - {n: 3, at: 4.2, text: "GET http://cart.localhost:10080: 200", lines: []}
-          - {n: 4, at: 4.2, text: "GET https://cart.localhost:10443: 200", lines: []}
+          - {n: 4, at: 4.2, text: "GET https://cart.localhost:10443: 200; its certificate is not trusted", lines: []}
           - n: 5
             at: 4.2
             end: {status: 0, text: "Release 1 is live after 4 s: http://cart.localhost:10080", undo: ""}
@@ -88,7 +88,7 @@ transcripts:
         0:02   1 of 1 new instance started on agent-1 (5868)
         0:04   1 of 1 healthy
                GET http://cart.localhost:10080: 200
-               GET https://cart.localhost:10443: 200
+               GET https://cart.localhost:10443: 200; its certificate is not trusted
 
       Release 1 is live after 4 s: http://cart.localhost:10080
 

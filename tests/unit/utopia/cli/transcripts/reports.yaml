@@ -7,7 +7,7 @@ transcripts:
     command: status -e prod
     console:
       - GET /v1/me: {name: dev1, teams: [shop], operator: false}
-      - GET /v1/apps:
+      - GET /v1/apps?files=any:
           apps:
             - *cart
             - {<<: *cart, name: report, healthy: 1, instances: 2, release: 12, by: dev1, why: new totals, age: 4 min, deploying: true}

@@ -79,3 +79,8 @@ def test_migrations_that_nothing_runs_are_named(own, others, is_named, drafts):
     web = drafts(web=WEB | own, **others)["web"]
     assert ('add `release: "python3 manage.py migrate --no-input"`' in str(web.notes)) == is_named
     assert [each.lines[0][:8] for each in web.additions] == ["release:"] * is_named
+
+
+def test_a_volume_over_static_files_gets_the_line_without_it(drafts):
+    web = drafts(web=WEB | {"volumes": ["/app/static", "/app/media"]})["web"]
+    assert "no lasting files in /app/static, write `data: [/app/media]`" in str(web.notes)
