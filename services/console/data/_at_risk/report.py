@@ -98,9 +98,9 @@ async def in_list(console: Console, names: Sequence[str]) -> dict[str, str]:
                 found = await of_app(console, name)
         except (AwayError, TimeoutError):
             found = {"unknown": ["no answer in time"]}
-        texts = [each["text"] for each in found.get("folders", ())]
+        texts = [f"{each['text']} Next: utopia status -a {name}" for each in found.get("folders", ())]
         texts += [f"Not all files outside `data` were checked ({each})." for each in found.get("unknown", ())]
-        return f"{texts[0]} Next: utopia status -a {name}" if texts else ""
+        return next(iter(texts), "")
 
     lines = await asyncio.gather(*map(line, names[:MOST_LISTED]))
     return {name: text for name, text in zip(names, lines, strict=False) if text}
