@@ -7,6 +7,8 @@ import shutil
 from pathlib import Path
 
 UNITS = Path("/etc/systemd/system")
+ACCOUNTS = (Path("/etc/passwd"), Path("/etc/group"))
+SET_UP = Path("/etc/utopia/hosts")
 _OURS = b"managed by Salt"
 
 
@@ -19,12 +21,22 @@ def kept(name, shared):
     try:
         store.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
         store.mkdir(mode=0o700, exist_ok=True)  # they may have the owner's passwords
+        _note_accounts(store)
         for entry in shared:
             for file in _due(store, entry):
                 _copy(file, _place(store, file))
     except OSError as error:
         return {**ret, "result": False, "comment": f"nothing is replaced without a copy: {error}"}
     return {**ret, "comment": "the owner's files are copied"}
+
+
+def _note_accounts(store):
+    """Note the owner's users and groups, so that `bootstrap uninstall` leaves them. Only the first run knows them."""
+    note = store / ".accounts"
+    if not (note.exists() or SET_UP.exists()):
+        lines = [line for file in ACCOUNTS for line in file.read_text(encoding="utf-8", errors="replace").splitlines()]
+        note.write_text("".join(f"{line.partition(':')[0]}\n" for line in lines), encoding="utf-8")
+        _sync(note)
 
 
 def _due(store, entry):
@@ -60,6 +72,7 @@ def _copy(file, first):
         if not copy.exists():
             copy.parent.mkdir(parents=True, exist_ok=True)
             draft = Path(shutil.copy2(file, f"{copy}.partial"))
+            os.chown(draft, file.stat().st_uid, file.stat().st_gid)
             _sync(draft)  # the next state replaces the owner's file
             draft.replace(copy)
             _sync(copy.parent)

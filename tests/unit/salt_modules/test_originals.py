@@ -30,3 +30,13 @@ def test_each_version_of_the_owner_stays_and_no_secret_of_ours(copies):
 
 def test_nothing_of_an_older_release_is_copied(copies):
     assert copies(main="# managed by Salt", users="our secret") == {}
+
+
+@pytest.mark.parametrize("is_set_up", [False, True])
+def test_only_the_first_run_on_a_host_notes_its_accounts(load, tmp_path, is_set_up):
+    module, users, note = load("_states/originals"), tmp_path / "passwd", tmp_path / "store/.accounts"
+    module.ACCOUNTS, module.SET_UP = [users], users if is_set_up else tmp_path / "missing"
+    for text in ("root:x:0\n", "root:x:0\nmesos:x:996\n"):
+        users.write_text(text)
+        module.kept(str(note.parent), [])
+    assert not note.exists() if is_set_up else note.read_text() == "root\n"
