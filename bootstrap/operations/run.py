@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
@@ -21,20 +21,30 @@ from bootstrap.topology.plan import Phase, Plan
 
 
 def run_operation(
-    context: Context, phases: Sequence[Phase], report: Report, *, sets_up: bool = False, log: Path | None = None
+    context: Context,
+    phases: Sequence[Phase],
+    report: Report,
+    *,
+    sets_up: bool = False,
+    log: Path | None = None,
+    guard: Callable[[], None] | None = None,
 ) -> Outcome:
     """Run the phases under the environment's lock. After a failure, the same command completes them.
 
     `sets_up`: they are chosen from the plan of `bootstrap cluster`, which also creates and upgrades an environment.
+    `guard`: takes the lock, and replaces the checks of the release and the settings. For what ends an environment.
     """
     plan = context.plan if sets_up else replace(context.plan, phases=tuple(phases))
-    if not (sets_up or context.restores):
+    if not (sets_up or context.restores or guard):
         _require_this_release(plan)
     context.may_spare = context.may_spare and peers.are_complete(context, phases)
     folder = paths.state_dir(plan.env)
     with exclusive(folder), closing(context), custody.held(context, report.warning, now=False):
         if context.restores:  # it replaces the folder, and phase machines guards the new machines
             state_folder.check_file(plan.env, plan.cluster.path)
+        elif guard:
+            state_folder.check(plan.cluster)
+            guard()
         else:
             state_folder.check(plan.cluster)
             address.follow(plan.cluster)

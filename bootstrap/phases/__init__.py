@@ -49,6 +49,9 @@ class Guard:
     def take(self) -> None:
         """Take the lock if the run does not have it yet, and bring the state folder up to date."""
 
+    def take_lock(self) -> None:
+        """Take only the lock. The run then sends nothing to the admin node's copy of the state folder."""
+
     def confirm(self) -> None:
         """Raise an error unless the run still has the lock."""
 

@@ -80,6 +80,12 @@ class Custody(Guard):
                 config.load(str(self._context.cluster.path))  # its rules have read an outdated ensemble record
             self._taken = True
 
+    def take_lock(self) -> None:
+        """Take only the lock. Raise BusyError or UnreachableError."""
+        with self._turn:
+            self.lock.take()
+            self._taken = True
+
     def confirm(self) -> None:
         """Raise BusyError if the lock was lost, and UnreachableError if that is unknown."""
         if self._taken:

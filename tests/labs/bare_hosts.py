@@ -68,6 +68,7 @@ class Bare:
     password: bool = False
     nested: bool = False
     memory: str = ""
+    disk: str = "/var/lib/docker"  # the volume of a nested host: Docker's overlays cannot lie on another
 
 
 def hosts_of(topology: Path, *, password: Iterable[str] = ()) -> list[Bare]:
@@ -177,7 +178,7 @@ class BareHosts:
         name = self.container(host.name)
         arguments = [f"--name={name}", f"--hostname={host.name}", f"--network={self._net}", f"--ip={host.address}"]
         arguments += [f"--label={LABEL}={self.name}", *boot_arguments(cgroup_v2=CGROUP_V2_MARK.exists())]
-        arguments += ["--volume=/var/lib/docker"] if host.nested else []
+        arguments += [f"--volume={host.disk}"] if host.nested else []
         arguments += [f"--memory={host.memory}", f"--memory-swap={host.memory}"] if host.memory else []
         docker("run", "--pull=never", "--detach", *arguments, reference, timeout=120)
         deadline = time.monotonic() + BOOT_SECONDS
