@@ -6,6 +6,7 @@ import argparse
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from utopia import _set_aside
 from utopia.cli import _backups
 from utopia.cli._parser import common, wait_option
 from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
@@ -84,6 +85,10 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
     folders = sorted([*found["folders"], *found.get("former", ())], key=lambda each: (each["app"], each["host"]))
     where = " on the hosts that answered" if found["unanswered"] else ""
     screen.lines(_table(folders) or [f"Found no data of {app or 'your teams'}{where}."])
+    if unused := [each for each in folders if each["state"] in ("former", "left behind")]:
+        screen.lines(
+            ["", *layout.steps("to delete for good: ", [_set_aside.removal(each["app"], each) for each in unused])]
+        )
     if not found["unanswered"]:
         return Exit.OK
     screen.lines(["", "The folders of these hosts are missing in the list:", *layout.indented(_unanswered(found))])
@@ -163,7 +168,7 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _removals(app: str, former: list[Json]) -> list[str]:
-    return [f"utopia data remove -a {app} --host {each['host']} --former {each['name']}" for each in former]
+    return [_set_aside.removal(app, each) for each in former]
 
 
 def _only_folder(app: str, found: Json, host: str) -> Json:

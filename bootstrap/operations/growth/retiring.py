@@ -16,6 +16,7 @@ from bootstrap.state import placement
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node
 from bootstrap.topology.plan import Phase
 from bootstrap.topology.stages import with_added
+from utopia.sizes import byte_size
 
 _SECONDS = 600.0
 _KINDS = ("timer", "socket", "path", "service")  # those that start services come first
@@ -45,6 +46,7 @@ def stop(context: Context, name: str, roles: Collection[str]) -> None:
 def retire(context: Context, phase: Phase) -> PhaseResult:
     """Remove the former roles of all nodes that answer. A role that no node has now keeps its files."""
     cluster, settings, changes = context.cluster, context.plan.pillar["settings"], {}
+    warnings: list[str] = []
     for name, roles in placement.surplus(cluster).items():
         if name in context.absent:
             continue
@@ -57,7 +59,28 @@ def retire(context: Context, phase: Phase) -> PhaseResult:
         _run(context, name, f"rm -rf --one-file-system -- {shlex.join(sorted(files))}", "cannot delete our secrets")
         placement.clear(cluster.env, name, roles)
         changes[name] = len(roles)
-    return PhaseResult(changes=changes)
+        warnings += _left_behind(context, name, moved)
+    return PhaseResult(changes=changes, warnings=tuple(warnings))
+
+
+def _left_behind(context: Context, name: str, moved: Collection[str]) -> list[str]:
+    """Return a warning for each folder that stays on the former node of its role."""
+    settings, roles = context.plan.pillar["settings"], context.cluster.roles
+    carried = [
+        (component, path) for role in moved for component, listed in roles[role].carry.items() for path in listed
+    ]
+    folders = [wiping.located(settings, *each) for each in carried]
+    if not folders:
+        return []
+    # Its status is 1 for a folder that was wiped.
+    done = context.hosts.run(name, f"du -sxB1 -- {shlex.join(folders)}", sudo=True, stdin="", timeout=_SECONDS)
+    sizes = {path: size for size, _, path in (line.partition("\t") for line in done.out.splitlines())}
+    return [
+        f"{name} still has {byte_size(int(sizes[folder]))} of a former role in {folder}; "
+        f"to delete it: bootstrap ssh {name} -- sudo rm -r {shlex.quote(shlex.quote(folder))}"  # for two shells
+        for folder in folders
+        if folder in sizes
+    ]
 
 
 def _components(cluster: Cluster, node: Node, lost: Collection[str]) -> set[str]:

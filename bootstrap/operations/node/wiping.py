@@ -7,15 +7,13 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Collection, Mapping
-from functools import reduce
-from operator import getitem
-from pathlib import PurePosixPath
 from typing import Any
 
 from bootstrap.health.mesos import AGENT
 from bootstrap.phases.live import services
 from bootstrap.phases.wireguard.nodes import REMOVE
 from bootstrap.topology import role_table, wireguard
+from bootstrap.topology._located import located as located  # noqa: PLC0414 - 0.4.0 has it here
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Plan
 
@@ -63,10 +61,3 @@ def doomed(settings: Mapping[str, Any], components: Collection[str]) -> list[str
     rows = role_table.shipped().values()
     found = (located(settings, name, path) for row in rows for name in components for path in row.wipe.get(name, ()))
     return sorted({*_EVERYWHERE, *found})
-
-
-def located(settings: Mapping[str, Any], component: str, path: str) -> str:
-    """Return an absolute path as it is. In SETTING/NAME, put in the component's setting, which must exist."""
-    setting, _, name = path.partition("/")
-    folder: Any = reduce(getitem, setting.split("."), settings[component]) if setting else "/"
-    return str(PurePosixPath(folder, name))

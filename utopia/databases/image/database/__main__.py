@@ -14,6 +14,7 @@ from pathlib import Path
 
 from . import _importing, _upgrades, serving
 from ._health import commands as health
+from ._health.disk import size
 from .engine import Engine, FailedError
 from .folders import Folders, delete, version_of
 from .mariadb import MariaDB
@@ -51,7 +52,7 @@ def _main(words: list[str]) -> None:
             with folders.locked("backup"):
                 _backup(engine, folders)
         case ["list"]:
-            sys.stdout.writelines(f"{each.name} {_upgrades.state(folders, each)}\n" for each in folders.kept())
+            _list(folders)
         case ["use", name]:
             with folders.locked("change"):
                 _use(engine, folders, _former(folders, name))
@@ -97,6 +98,13 @@ def _backup(engine: Engine, folders: Folders) -> None:
     except (FailedError, OSError):  # half a copy would keep the disk full
         delete(saved.root)
         raise
+
+
+def _list(folders: Folders) -> None:
+    """Print the folders. Programs read that list, so the sizes go to standard error."""
+    print(*(f"{each.name} {_upgrades.state(folders, each)}\n" for each in folders.kept()), sep="", end="", flush=True)
+    for each in sorted(set(folders.kept()) - set(folders.history()[-1:])):
+        print(f"`database delete {each.name}` frees {size(each) / 2**20:,.0f} MiB for good", file=sys.stderr)
 
 
 def _former(folders: Folders, name: str) -> Path:

@@ -16,6 +16,8 @@ transcripts:
       shop/db       agent-2   8 KiB      left behind
       shop/files    agent-2   unknown    stopped
 
+      to delete for good: utopia data remove -a shop/db --host agent-2
+
       The folders of these hosts are missing in the list:
         agent-3: no connection
 
