@@ -410,7 +410,7 @@ roles:
     probe: prometheus
     requires: {compact: 85}
     restart: {prometheus: "1", alertmanager: "1"}
-    secrets: [monitoring-scrape, prometheus-operator]
+    secrets: [monitoring-scrape, prometheus-operator, given-heartbeat-url]
     certificate: ["prometheus.{domain}"]
     pages:
       metrics: {port: prometheus, scheme: https, path: /, user: operator, secret: prometheus-operator}

@@ -34,6 +34,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the state. Return status 14 if there is a problem."""
     from bootstrap.cli import _fresh
     from bootstrap.health import _without_login, status
+    from bootstrap.health._reminders import SET_ASIDE
     from bootstrap.operations import address
     from bootstrap.topology import config
 
@@ -54,7 +55,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         if found.metrics.line:
             report.line(found.metrics.line)
         for notice in found.notices:
-            report.line(f"{notice.kind}: {notice.text}" + (f"; next: {notice.next_step}" if notice.next_step else ""))
+            step = (
+                notice.next_step and f"; {'next' if notice.kind != SET_ASIDE else 'to delete it'}: {notice.next_step}"
+            )
+            report.line(f"{notice.kind}: {notice.text}{step}")
         _release(found, report)
         _verdict(found, report)
     return found.exit_status
@@ -63,12 +67,14 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 def screen(found: Status, columns: int, lines: int, *, env: str = "") -> list[str]:
     """Return what a terminal of this size shows."""
     from bootstrap.health import groups, overview
+    from bootstrap.health._reminders import SET_ASIDE
 
     remarks = [line for line in [_release_line(found)] if line]
     if found.openings:
         remarks.append(f"warning: {amount(len(found.openings), 'opening')} of an older release: --all shows the remedy")
     steps = next_steps(group.first for group in groups.of(found.problems))
-    steps = steps or [notice.next_step for notice in found.notices if notice.next_step][:1]
+    # Set-aside data may be the only copy, so its deletion is never the step to take next.
+    steps = steps or [each.next_step for each in found.notices if each.next_step and each.kind != SET_ASIDE][:1]
     ending = [*(f"next: {step}" for step in steps), overview.verdict(found)]
     return overview.Overview(found, columns, lines, lambda text: hints.with_env(text, env)).lines(remarks, ending)
 

@@ -26,7 +26,7 @@ def ours(facts: Facts) -> list[str]:
 def warn_of_others(facts: Facts) -> None:
     """Emit one OwnersWarning if other units have failed."""
     if others := sorted(set(_all(facts)) - set(ours(facts))):
-        look = f"bootstrap ssh {facts.node} -- journalctl -n 50 -u {shlex.quote(others[0])}"
+        look = f"bootstrap ssh {facts.node} -- journalctl -n 50 -u {shlex.quote(shlex.quote(others[0]))}"  # two shells
         text = f"{facts.node}: failed, but not part of the platform: {some(others)}; see `{look}`"
         warnings.warn(text, OwnersWarning, stacklevel=1)
 

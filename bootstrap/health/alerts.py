@@ -53,6 +53,7 @@ def query(view: View, expression: str, *, label: str = "node", seconds: float) -
 
 def _firing(view: View) -> list[Health]:
     found = _get(view, "prometheus", "/api/v1/alerts", view.seconds).json()["data"]["alerts"]
+    found = [alert for alert in found if alert["labels"].get("utopia") != "heartbeat"]  # it always fires
     firing = [alert for alert in found if alert["state"] == "firing"]
     operating = any(map(_is_routine, firing)) and bool(query(view, _OPERATION, seconds=view.seconds))
     return [_row(alert, outdated=operating and _is_routine(alert)) for alert in firing]

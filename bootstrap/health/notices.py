@@ -22,7 +22,7 @@ from utopia.names import some
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """`kind`: drain, lock, rotation, unhealthy, unit, or backup (there is none). `node` is "" if it concerns none."""
+    """`kind`: drain, lock, rotation, unhealthy, unit, backup, expiry or set-aside. `node` is "" if it concerns none."""
 
     kind: str
     node: str
@@ -80,10 +80,14 @@ def rotation(view: View) -> list[Notice]:
 
 def lock(view: View) -> list[Notice]:
     """Return the run that holds the environment. This needs SSH to the admin node, and no password for sudo."""
-    show = shlex.quote(Places(state="", hint="").show())
-    command = f'if [ "$(id -u)" = 0 ]; then sh -c {show}; else sudo -n sh -c {show}; fi'
+    command = _as_root(Places(state="", hint="").show())
     lines = (exits.over_ssh(view, admin.name, [command], view.seconds) for admin in view.cluster.with_role(ADMIN_ROLE))
     return [Notice("lock", "", f"held by {Holder.parse(line)}") for line in lines if line]
+
+
+def _as_root(script: str) -> str:
+    quoted = shlex.quote(script)
+    return f'if [ "$(id -u)" = 0 ]; then sh -c {quoted}; else sudo -n sh -c {quoted}; fi'
 
 
 def _unhealthy(view: View) -> list[Notice]:
@@ -109,7 +113,9 @@ def _failed_units(view: View) -> list[Notice]:
         return []
     node, _, unit = found[0].partition(" ")
     names = [f"{each.partition(' ')[2]} on {each.partition(' ')[0]}" for each in found]
-    return [Notice("unit", "", f"failed: {some(names)}", view.journal(node, shlex.quote(unit)))]
+    return [
+        Notice("unit", "", f"failed: {some(names)}", view.journal(node, shlex.quote(shlex.quote(unit))))
+    ]  # for two shells
 
 
 SOURCES = (drains, rotation, lock, _unhealthy, _failed_units)

@@ -7,8 +7,10 @@ from collections.abc import Callable, Sequence
 
 from bootstrap.base.events import amount
 from bootstrap.health import Health, groups
+from bootstrap.health._reminders import SET_ASIDE
 from bootstrap.health.notices import Notice
 from bootstrap.health.status import Status
+from utopia.names import some
 
 SMALLEST = (40, 12)  # columns and lines; a smaller terminal scrolls
 _LINES_PER_PROBLEM = 3
@@ -75,7 +77,9 @@ class Overview:
 
     def _notices(self) -> list[str]:
         drains = [notice for notice in self._found.notices if notice.kind == "drain"]
-        shown = [notice for notice in self._found.notices if notice.kind != "drain"]
+        shown = [notice for notice in self._found.notices if notice.kind not in ("drain", SET_ASIDE)]
+        if aside := [notice.text for notice in self._found.notices if notice.kind == SET_ASIDE]:
+            shown.append(Notice(SET_ASIDE, "", f"{some(aside, 1)}; --all shows the commands"))
         if len(drains) > 2:
             names = groups.some([notice.node for notice in drains])
             drains = [Notice("drain", names, "no new instances start there; --all shows why")]

@@ -13,7 +13,7 @@ from typing import Any
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
-from bootstrap.health import STOPPED, Health, View, _unknown, _without_login, backup, notices
+from bootstrap.health import STOPPED, Health, View, _reminders, _unknown, _without_login, backup, notices
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
@@ -29,7 +29,10 @@ from bootstrap.topology.release_record import Record
 DEADLINE = 2.3  # seconds; with the start of the program, the answer arrives within three
 _PER_HUNDRED_HOSTS = 0.5  # more seconds: their connections all pass through one neighbour
 OPERATOR = "mesos-operator"  # secret; the principal is `operator`
-LOGINS = ("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator", backup.SECRET)
+LOGINS = (
+    *("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator"),
+    *(backup.SECRET, _reminders.SECRET),
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +100,8 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     strange: list[OperatorError] = []
     jobs["whose"] = partial(_whose, cluster, strange)
     noticed: list[Notice] = []
-    sources = {f"notices {index}": source for index, source in enumerate((*notices.SOURCES, backup.unconfigured))}
+    every = (*notices.SOURCES, backup.unconfigured, *_reminders.SOURCES)
+    sources = {f"notices {index}": source for index, source in enumerate(every)}
     jobs |= {name: partial(_notices, source, view, noticed) for name, source in sources.items()}
     seconds += surveying
     answers = gather(jobs, seconds)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from bootstrap.contracts import verification
-from bootstrap.health import canary, log_index
+from bootstrap.health import View, _reminders, canary, log_index, status
 from bootstrap.phases import Context, PhaseResult, _causes, focus
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.plan import Phase
@@ -20,7 +20,15 @@ def run(context: Context, phase: Phase) -> PhaseResult:
     if error := verdict.error():
         _causes.explain_checks(context, verdict, error)
         raise error
-    return PhaseResult(notes=(f"{verdict.passed} checks passed", *_canary(context.cluster)), warnings=verdict.warnings)
+    notes = (f"{verdict.passed} checks passed", *_canary(context.cluster))
+    return PhaseResult(notes=notes, warnings=(*verdict.warnings, *_risks(context.cluster)))
+
+
+def _risks(cluster: Cluster) -> list[str]:
+    """Return what no run corrects, and an operator should not learn only from `status`."""
+    view = View(cluster, logins=status.logins(cluster.env))
+    found = (*_reminders.of_certificates(view), *_reminders.of_backups(view))
+    return [each.text + (each.next_step and f": {each.next_step}") for each in found if each.next_step != view.converge]
 
 
 def _canary(cluster: Cluster) -> tuple[str, ...]:

@@ -15,7 +15,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import accepted_certificates, secrets_key
-from bootstrap.topology import backup, edge_certificates, other_registries
+from bootstrap.topology import _heartbeat, backup, edge_certificates, other_registries
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
 from services.backup.repository.errors import InvalidError
@@ -170,7 +170,7 @@ def _misshapen(env: str, name: str, text: str) -> str:
             s3_keys(text)
     except InvalidError:
         return "must be one line, ACCESS_KEY:SECRET_KEY"
-    return "must be text in UTF-8" if "\ufffd" in text else ""
+    return "must be text in UTF-8" if "\ufffd" in text else _heartbeat.problem(name, text)
 
 
 def _against_certificate(env: str, text: str) -> str:

@@ -9,6 +9,7 @@ from bootstrap.topology import component_settings, logins, registry, sites, tree
 from bootstrap.topology.model import CA_FILE, Cluster, Role
 from services.backup.repository import destination as destinations
 from services.backup.repository.destination import S3_OPTIONS
+from utopia.names import data_folder
 
 ROLE, COMPONENT = "backup", "utopia-backup"
 LOGIN = {"user": "operator", "secret": "backup-operator"}  # reads the status and metrics
@@ -67,6 +68,7 @@ def of(cluster: Cluster) -> dict[str, Any]:
         "consoles": _addresses(cluster, "console"),
         "edges": _addresses(cluster, sites.INGRESS),
         **_sources(cluster),
+        **({"local_folders": _local_folders(cluster)} if folder(cluster) else {}),
     }
     return {
         "port": port,
@@ -75,6 +77,17 @@ def of(cluster: Cluster) -> dict[str, Any]:
         "logins": _logins(cluster),
         "config": config,
     }
+
+
+def _local_folders(cluster: Cluster) -> list[str]:
+    """Return the folders of the service's own node that have saved data."""
+    roles = cluster.with_role(ROLE)[0].roles
+    found = {
+        _AGENT: data_folder("").rstrip("/"),
+        trees.ROLE: component_settings.of(cluster, trees.ROLE)["data_dir"],
+        registry.ROLE: component_settings.of(cluster, "utopia-registry")["data_dir"],
+    }
+    return [*(path for role, path in found.items() if role in roles), "/var/lib/utopia"]
 
 
 def _logins(cluster: Cluster) -> dict[str, dict[str, str]]:

@@ -14,6 +14,7 @@ heading exec: Runs and shells
 heading people: Logins and people
 heading reading: Applications
 heading calls: Calls between applications
+heading _reminders: About the console
 heading robots: Logins and people
 heading rules: House rules
 heading runs: Runs and shells
@@ -145,6 +146,9 @@ POST /v1/people: >-
 DELETE /v1/people/{name}: >-
   `{"tokens"}`. For operators.
 POST /v1/welcome/{code}: The answer of `POST /v1/login`. Browsers use `/welcome/CODE`.
+GET /v1/reminders: >-
+  `{"tokens": [{"team", "name", "expires", "renewal"}], "set_aside": {"at", "folders", "unanswered"}, "problem"}`. If there is a
+  `problem`, `set_aside` is the last measurement, or `null`. This request also accepts the password of `operator` as a Basic login.
 GET /v1/tokens: >-
   `{"tokens"}`.
 POST /v1/tokens: >-

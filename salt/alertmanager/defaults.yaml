@@ -1,5 +1,6 @@
 # Who gets alerts. By default no one: the page `alerts` and `bootstrap status` show them.
 packages: [prometheus-alertmanager]  # Debian packages to install
+heartbeat: false  # whether it calls the URL in the secret given-heartbeat-url every minute, so that an outside monitor notices its end
 # alertmanager.yml. Add your receivers; docs/operate/monitoring.md has examples. Write passwords into files.
 config:
   route:  # which receiver gets an alert, and how often

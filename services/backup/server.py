@@ -11,7 +11,7 @@ from typing import Any
 from aiohttp import web
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
-from services.backup import console_api, schedule, status
+from services.backup import _same_disk, console_api, schedule, status
 from services.backup._archive.archiver import Archiver
 from services.backup.settings import Settings
 from services.common import daemon, http_server, logins
@@ -49,6 +49,7 @@ async def serve(settings: Settings, config: str) -> None:
 
 def application(settings: Settings, readers: Mapping[str, str], archiver: Archiver | None = None) -> web.Application:
     """Return the routes."""
+    disks = _same_disk.Watch(settings)
 
     async def current(request: web.Request) -> dict[str, Any]:
         if not logins.allowed(request.headers.get("Authorization", ""), readers):
@@ -59,7 +60,7 @@ def application(settings: Settings, readers: Mapping[str, str], archiver: Archiv
         return web.json_response({"serving": True})
 
     async def as_json(request: web.Request) -> web.Response:
-        return web.json_response(await current(request))
+        return web.json_response({**await current(request), "same_disk": await asyncio.to_thread(disks.folders)})
 
     async def as_metrics(request: web.Request) -> web.Response:
         return web.Response(text=metrics(await current(request)))

@@ -92,6 +92,7 @@ class Settings:
     agents: Agents | None = None
     region: str = ""  # of an S3 bucket
     bucket_lookup: str = ""
+    local_folders: tuple[str, ...] = ()  # of this node, with data that a backup saves
 
     @property
     def access(self) -> Access:

@@ -7,7 +7,7 @@ from aiohttp.typedefs import Handler
 
 from services.common.accounts import tokens
 from services.common.accounts.people import Person
-from services.console.api import _scope
+from services.console.api import _reminders, _scope
 from services.console.api.requests import CONSOLE, PERSON
 from services.console.errors import ConsoleError, Exit
 from services.console.pages import session
@@ -59,6 +59,8 @@ async def _person(request: web.Request) -> Person:
     scheme, _, token = request.headers.get(hdrs.AUTHORIZATION, "").partition(" ")
     console = request.app[CONSOLE]
     if scheme.lower() == "bearer" and (person := await tokens.owner(console.store, token.strip())):
+        return person
+    if person := _reminders.first_operator(request):
         return person
     if token:
         await recovery.refuse_if_lost(console)

@@ -11,6 +11,7 @@ from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
 from services.console.api import (
     _projects,
+    _reminders,
     _sets,
     about,
     data,
@@ -101,6 +102,7 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
     app.on_shutdown.append(_end_streams)
     exec_api.add_to(app)
     rules_api.add_to(app)
+    _reminders.add_to(app, operator_password)
     if console.settings.login:  # other environments do not load its libraries
         from services.console.pages import company_login
 

@@ -24,7 +24,7 @@ PACKAGES = (
     *("libapr1", "libaprutil1", "libcurl4", "libsasl2-modules", "libserf-1-1", "libsvn1"),  # for Mesos
     *("haproxy", "curl", "python3-grpcio", "docker-registry", "prometheus", "chromium-headless-shell"),
     *("restic", "openssh-client", "openssh-sftp-server", "rsyslog", "rsyslog-elasticsearch", "ruby"),
-    *("nftables", "conntrack", "iproute2", "zsh", "fish", "libnss-wrapper", "libwrap0"),
+    *("nftables", "conntrack", "iproute2", "zsh", "fish", "libnss-wrapper", "libwrap0", "prometheus-alertmanager"),
 )
 
 

@@ -30,6 +30,7 @@ class ScriptedConsole:
         self.problems: list[str] = []
         self.bodies: list[Any] = []
         self.tokens: set[str] = set()
+        self.headers: dict[str, str] = {}  # of each answer that is no stream
         self.screen: Callable[[], str] = str
         self.stopped = threading.Event()
         self.closed = 0  # connections that will be closed without an answer
@@ -87,7 +88,8 @@ class ScriptedConsole:
             self.stopped.wait(seconds)
         body = answer.encode() if isinstance(answer, str) else json.dumps(answer).encode()
         handler.send_response(answer.get("http", 200) if isinstance(answer, dict) else 503)
-        handler.send_header("Content-Length", str(len(body)))
+        for name, value in {"Content-Length": str(len(body)), **self.headers}.items():
+            handler.send_header(name, value)
         handler.end_headers()
         handler.wfile.write(body)
 

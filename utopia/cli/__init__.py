@@ -20,6 +20,7 @@ from utopia._target import Target
 from utopia.cli import _lost_output
 from utopia.cli._parser import Parser, common, parse
 from utopia.completion import REQUEST, candidates
+from utopia.console import _ending
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 from utopia.suggestions import suggest
@@ -100,6 +101,8 @@ def _run(words: list[str], screen: Screen) -> int:
     try:
         return _lost_output.run(args, screen)
     finally:
+        for warning in _ending.take():
+            screen.warn_last(warning, ())
         screen.finish()
 
 

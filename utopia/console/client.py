@@ -13,7 +13,7 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from utopia import __version__
-from utopia.console import _edges
+from utopia.console import _edges, _ending
 from utopia.console.connection import Connect, Connection, opened
 from utopia.console.environments import Environment, explained
 from utopia.errors import Exit, UtopiaError
@@ -176,11 +176,14 @@ class Console:
         connection.request(method, path, data, headers)
         _limit(connection, QUIET_SECONDS)
         try:
-            return connection.getresponse()
+            response = connection.getresponse()
         except TimeoutError:
             self._check_alive(connection.began + AWAY_SECONDS - time.monotonic())
             _limit(connection, seconds)
-            return connection.getresponse()
+            response = connection.getresponse()
+        if self.environment.token and path != "/v1/about":  # that one needs no login, so it has no warning
+            _ending.hear(self.environment.url, response.getheader(_ending.HEADER, ""))
+        return response
 
     def _check_alive(self, seconds: float) -> None:
         """Raise AwayError or OSError unless a console answers within this time."""

@@ -69,7 +69,7 @@ class Robots:
         for newest in (False, True):
             robot = await self._read(Owner(team, name), newest=newest)
             if robot and robot.hash == hashes.of_token(token) and robot.expires > time.time():
-                return Person(name, (team,), actions=robot.actions, scope=robot.scope)
+                return Person(name, (team,), actions=robot.actions, until=robot.expires, scope=robot.scope)
         return None
 
     async def list(self) -> list[Robot]:

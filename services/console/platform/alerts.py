@@ -19,6 +19,7 @@ async def alerts(console: Console) -> list[Json]:
     if answer.status != 200 or not isinstance(answer.document, dict):
         raise AwayError(metrics.name, f"it answered with status {answer.status}")
     found = [_alert(each) for each in answer.document["data"]["alerts"]]
+    found = [each for each in found if each["labels"].get("utopia") != "heartbeat"]  # it always fires
     return sorted(found, key=lambda alert: (alert["state"] != "firing", alert["since"]))
 
 

@@ -17,6 +17,9 @@ async def collect(metrics: Metrics, ports: tuple[str, ...], ca: str) -> None:
     """Read the certificate of each `address:port`. Another alert reports services that do not answer."""
     context = ssl.create_default_context(cafile=ca)
     context.check_hostname = False  # only the validity matters here, not the name
+    if ends_of_cas := [ssl.cert_time_to_seconds(str(each["notAfter"])) for each in context.get_ca_certs()]:
+        # During a rotation, the newer one takes over.
+        metrics.gauge("utopia_ca_ends_seconds", "When the environment's CA ends, Unix time", max(ends_of_cas))
     for found in await asyncio.gather(*(_look(port, context) for port in ports)):
         if found:
             port, ends = found

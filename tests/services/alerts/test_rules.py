@@ -51,6 +51,7 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'utopia_certificate_ends_seconds{port="1"}': f"{20 * 86400}x120"},
         {'utopia_certificate_ends_seconds{port="1"}': f"{22 * 86400}x120"},
     ),
+    "CaEnds": ({"utopia_ca_ends_seconds": f"{179 * 86400}x120"}, {"utopia_ca_ends_seconds": f"{181 * 86400}x120"}),
     "EdgeCertificateEnds": (
         {'utopia_router_certificate_ends_seconds{source="team",name="a"}': f"{20 * 86400}x120"},
         {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 
 import pytest
 
@@ -81,4 +82,6 @@ def test_a_failed_unit_is_shown_before_its_alert_fires(view, monkeypatch):
     monkeypatch.setattr(notices.alerts, "query", lambda *_, **__: {r"agent-1 mnt-my\x2ddisk.mount": 1, "edge-1 b": 1})
     (notice,) = notices._failed_units(view)
     assert notice.text == r"failed: mnt-my\x2ddisk.mount on agent-1, b on edge-1"
-    assert notice.next_step.startswith("bootstrap ssh --env local agent-1 -- journalctl -n 50 -u 'mnt-my")
+    here, _, remote = notice.next_step.partition(" -- ")
+    assert here == "bootstrap ssh --env local agent-1"
+    assert shlex.split(" ".join(shlex.split(remote))) == ["journalctl", "-n", "50", "-u", r"mnt-my\x2ddisk.mount"]

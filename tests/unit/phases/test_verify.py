@@ -17,6 +17,7 @@ def notes(monkeypatch: pytest.MonkeyPatch, with_logs: bool) -> tuple[str, ...]:
     verdict = SimpleNamespace(passed=313, ok=True, error=lambda: None, warnings=())
     cluster = SimpleNamespace(env="lab", with_role=lambda role: ["node"] if with_logs and role == "logs" else [])
     monkeypatch.setattr(verification, "verify", lambda _cluster, _tell, **_which: verdict)
+    monkeypatch.setattr(verify, "_risks", lambda _cluster: [])
     context: Any = SimpleNamespace(cluster=cluster, left_out=(), dead={}, progress_of=lambda _phase: None)
     return verify.run(context, SimpleNamespace(name="verify")).notes  # type: ignore[arg-type]
 

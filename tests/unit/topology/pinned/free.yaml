@@ -2,7 +2,7 @@
 # Settings that a run can change as a whole. Before you add one, ask: does anything on a disk, in ZooKeeper or in a
 # running container contain its value, or is it found by it? Then it belongs into bootstrap/topology/pinned/table.py.
 alertmanager: >-
-  packages config.route.receiver config.route.group_by config.route.group_wait config.route.group_interval
+  packages heartbeat config.route.receiver config.route.group_by config.route.group_wait config.route.group_interval
   config.route.repeat_interval config.route.routes config.receivers config.inhibit_rules
 artifact-server: >-
   packages certificate key salt_api_port

@@ -79,6 +79,7 @@ ROUTES = [
     ("POST", "/v1/tokens", "member", {"name": "more", "team": "shop"}),
     ("DELETE", "/v1/tokens/{team}/{name}", "member", None),
     ("GET POST", "/v1/people", "operator", {}),
+    ("GET", "/v1/reminders", "operator", None),
     ("DELETE", "/v1/people/{name}", "operator", None),
     ("POST", "/v1/rules", "operator", {"text": "?"}),
     ("GET POST", PAGE + "/{do}", "restart", None),

@@ -94,6 +94,14 @@ groups:
       runbook: "bootstrap cluster --env local issues a new one"
     expr: >-
       utopia_certificate_ends_seconds - time() < 21 * 86400
+  - alert: CaEnds
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the CA of this environment expires in {{ humanizeDuration $value }}"
+      runbook: "bootstrap rotate --env local ca; then give the new CA to developers and CI"
+    expr: >-
+      max(utopia_ca_ends_seconds) - time() < 180 * 86400
   - alert: EdgeCertificateEnds
     for: 10s
     labels: {severity: warning}
