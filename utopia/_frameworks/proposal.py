@@ -55,6 +55,11 @@ class Proposal:
         """Return the engine for each variable of `databases`."""
         return Needs(settings=self.settings).engines
 
+    @property
+    def generated(self) -> tuple[str, ...]:
+        """Return the secrets that get a random value."""
+        return (*self._generated,)
+
     def is_passed(self, name: str) -> bool:
         """Return whether a .env file has the variable. Its value may fit only the developer's machine."""
         return name in self._passed

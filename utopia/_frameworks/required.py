@@ -38,6 +38,8 @@ def add(code: Code, proposal: Proposal) -> None:
         is_path = value.startswith("/") and not name.endswith(("PREFIX", "_STR", "URL"))
         if _is_harmless(name, value) and (name in required or (_TUNES.fullmatch(value) and not is_path)):
             proposal.config(name, value, "the code has no default, and the project's example has this")
+        if name in ("ALGORITHM", "JWT_ALGORITHM") and proposal.generated and code.first(r"\bjwt\.(encode|sign)\("):
+            proposal.config(name, "HS256", "tokens are signed with the generated key")
     missing = [name for name in wanted if not proposal.has(name)]
     proposal.missing += missing
     if missing:

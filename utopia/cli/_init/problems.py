@@ -58,7 +58,8 @@ def _open(process: Observed, attempt: Attempt, needs: Needs, dockerfile: str) ->
     cause, steps = versions.advice(process.lines, dockerfile)
     if not steps:
         cause, steps = _diagnosis(process, attempt)
-    if steps == _VARIABLES and needs.missing:
+    is_named = process.state == "failed" and not (steps or process.outside) and _named(process, needs)
+    if is_named or (steps == _VARIABLES and needs.missing):
         cause, steps = _of_variables(process, needs)
     return Open(what, lines, cause, steps, _status(process, attempt))
 
@@ -72,10 +73,14 @@ def _for_tables(needs: Needs, *, is_answering: bool) -> tuple[str, ...]:
     return ("utopia deploy --local-secrets   it creates the database, and fails", command, "then deploy again")
 
 
+def _named(process: Observed, needs: Needs) -> list[str]:
+    words = set(re.findall(r"\w+", " ".join(process.lines).upper()))
+    return [name for name in needs.missing if name.upper() in words]
+
+
 def _of_variables(process: Observed, needs: Needs) -> tuple[str, tuple[str, ...]]:
     """Prefer the variables that the log names."""
-    words = set(re.findall(r"\w+", " ".join(process.lines).upper()))
-    named = [name for name in needs.missing if name.upper() in words]
+    named = _named(process, needs)
     lines = " ".join(f"{name}=VALUE" for name in needs.missing[:_MOST_VARIABLES])
     return f"it lacks {', '.join(named)}" if named else "perhaps a missing variable", (
         f"write your values into .env, a line each: {lines}",

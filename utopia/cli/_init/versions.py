@@ -23,11 +23,18 @@ _OLDER_PACKAGE = (  # a list that pins only the framework gets newer versions of
     ),
     (r"module 'sqlalchemy' has no attribute '__all__'", "SQLAlchemy<2"),
     (r"`BaseSettings` has been moved", "pydantic<2"),
-    (r"No module named 'psycopg'", "psycopg[binary]"),  # SQLAlchemy 2.1 prefers it
     (r"No module named 'pkg_resources'", "setuptools<81"),
     (r"password cannot be longer than 72 bytes", "bcrypt<4.1"),
     (r"numpy\.dtype size changed", "numpy<2"),
 )
+_PACKAGES = {  # by module: those with another name, or with a variant that needs no library of the system
+    "psycopg": "psycopg[binary]",
+    "psycopg_binary": "psycopg[binary]",
+    "psycopg2": "psycopg2-binary",
+    "dotenv": "python-dotenv",
+    "yaml": "PyYAML",
+    "PIL": "Pillow",
+}
 _OF_NODE = (
     (r"ERR_OSSL_EVP_UNSUPPORTED|envelope routines::unsupported", "ENV NODE_OPTIONS=--openssl-legacy-provider"),
     (r"npm (ERR!|error) (code )?ERESOLVE", "ENV npm_config_legacy_peer_deps=true"),
@@ -57,8 +64,11 @@ def _of_python(text: str, base: str) -> tuple[str, str]:
         if re.search(sign, text):
             lines = ", ".join(f"`{each}`" for each in pins.split())
             return "a package without a pin is too new for the rest", f"add to requirements.txt, a line each: {lines}"
-    if module := search(r"ModuleNotFoundError: No module named '(\w+)'", "" if re.search(_COMPILES, text) else text):
-        return f"the image lacks {module}", f"if {module} is no file of yours, add its package to your dependencies"
+    module = search(r"(?:ModuleNotFoundError|'binary' implementation): No module named '(\w+)'", text)
+    if module and not re.search(_COMPILES, text):
+        unknown = f"if {module} is no file of yours, add its package"
+        step = f"add `{_PACKAGES[module]}`" if module in _PACKAGES else unknown
+        return f"the image lacks {module}", f"{step} to your dependencies"
     return _of_installation(text, base, minor)
 
 

@@ -412,3 +412,6 @@ Django with a Pipfile:
   settings: {secrets: [DJANGO_SECRET_KEY], data: /data, config: {DJANGO_PRODUCTION: "1"}, release: *migrate}
   edge: [strict_headers, compress]
   pasted: {Dockerfile: [RUN pip install --no-cache-dir whitenoise]}
+tokens that the generated key signs:
+  files: {main.py: "jwt.encode(user, os.environ['SECRET_KEY'], os.environ['ALGORITHM'])"}
+  settings: {secrets: [SECRET_KEY], config: {ALGORITHM: HS256}}

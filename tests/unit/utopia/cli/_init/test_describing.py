@@ -364,3 +364,9 @@ def test_a_server_that_fails_to_load_is_no_other_protocol(is_flask, port, ends, 
     script(monkeypatch, replace(ENDED if ends else WEB, port=port, ports=(port,), is_http=False, path=""))
     app, _ = init(status=Exit.PROBLEM if ends else Exit.OK)
     assert (app.port, app.private, app.edge.strict_headers) == (port, private, is_flask)
+
+
+def test_a_variable_in_the_log_explains_more_than_the_failed_release_command(init, monkeypatch):
+    python("os.environ['TITLE']", Procfile="release: migrate\n")
+    script(monkeypatch, replace(ENDED, lines=("KeyError: 'TITLE'",)), release=FAILED)
+    assert "it lacks TITLE" in init(status=Exit.PROBLEM)[1].rpartition("error:")[2]
