@@ -8,6 +8,7 @@ from __future__ import annotations
 import importlib.util
 import io
 import json
+import shlex
 import tarfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -19,6 +20,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ArtifactError
 
 _SHIPPED = bootstrap.SHIPPED.relative_to(paths.PACKAGE.parent)
+_FINISH_PACKAGES = paths.SALT / "base" / "files" / "finish-packages"
 _PACKAGES = ("artifacts", "base", "topology")
 _LIBRARIES = ("pip", "markdown_it", "mdurl")  # Debian's own pip is too old for build constraints
 
@@ -44,6 +46,8 @@ if [ -d apt/sources.list.d ]; then export {apt_sources.FOLDER_VARIABLE}={work}/a
 export APT_CONFIG={work}/apt/apt.conf UTOPIA_CACHE_DIR={cache} TMPDIR={work}/scratch LC_ALL=C.UTF-8
 export PIP_CACHE_DIR={work}/pip npm_config_cache={work}/npm
 export MAVEN_OPTS="-Dmaven.repo.local={work}/maven -XX:+UseSerialGC ${{MAVEN_OPTS:-}}"
+# If this fails, the build may need no package. If it does, it reports apt's error.
+sh -c {shlex.quote(_FINISH_PACKAGES.read_text(encoding="utf-8"))} >&2 9>&- || true
 venv/bin/python -P -m bootstrap.artifacts.on_admin <order.json 9>&-
 """
 

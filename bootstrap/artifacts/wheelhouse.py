@@ -79,6 +79,9 @@ def made_once(target: Path) -> Iterator[Path | None]:
         draft = Path(tempfile.mkdtemp(prefix=f".{target.name}.", dir=target.parent))
         try:
             yield draft
+            for file in filter(Path.is_file, draft.rglob("*")):  # or a power cut could leave STAMP without the rest
+                with file.open("rb") as written:
+                    os.fsync(written.fileno())
             shutil.rmtree(target, ignore_errors=True)
             draft.chmod(0o755)
             draft.rename(target)

@@ -17,7 +17,7 @@ APT_LOCKS = (
     "/var/lib/apt/lists/lock",
     "/var/cache/apt/archives/lock",
 )
-_APT_STATES = ("pkg", "pkgrepo", "fluent_package")
+_APT_STATES = ("pkg", "pkgrepo", "fluent_package", "packages")
 _APT_DOWNLOADERS = ("http", "https")  # programs in /usr/lib/apt/methods
 _FLOCK = struct.Struct("hhqqi4x")  # Linux: type, whence, start, length, process
 

@@ -40,9 +40,10 @@ configure the package sources:
 {%- endif %}
 {%- if chosen %}
 
+# After a power cut, the sources and their lists can both be empty. finish-packages runs only after this.
 update the package lists after a change of sources:
   cmd.run:
-    - name: apt-get --quiet --quiet update --error-on=any
+    - name: find /var/lib/apt/lists -maxdepth 1 -name '*Release' -empty -delete; apt-get --quiet --quiet update --error-on=any
     - onchanges:
       - file: configure apt
 {%- if named %}

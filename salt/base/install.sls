@@ -18,9 +18,23 @@ disable new services until their role starts them:
     - source: salt://base/files/utopia.preset
     - makedirs: True
 
+install what finishes an interrupted installation:
+  file.managed:
+    - name: /usr/lib/utopia/finish-packages
+    - source: salt://base/files/finish-packages
+    - makedirs: True
+    - mode: '0755'
+
+finish an interrupted installation:
+  packages.finished:
+    - name: /usr/lib/utopia/finish-packages
+    - require:
+      - file: let only Salt start services
+      - file: install what finishes an interrupted installation
+
 install base packages:
   pkg.installed:
     - pkgs: {{ base.packages | json }}
     - install_recommends: False
     - require:
-      - file: let only Salt start services
+      - packages: finish an interrupted installation

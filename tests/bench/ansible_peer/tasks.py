@@ -30,6 +30,7 @@ SPARED = {
     *("originals.kept", "engine.shared", "engine.connected"),  # keep an owner's files, repair a network
     *("restart.marked", "restart.joined", "restart.pending", "restart.performed", "restart.done", "restart.reloaded"),
     "units.retried",  # repeats a job that has failed
+    "packages.finished",  # after a power cut
     "units.reread",  # `systemctl enable` does it
     "packet_filter.noted_if_new",  # the playbook does not try its rules first
 }
