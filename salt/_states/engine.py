@@ -26,6 +26,8 @@ def loaded(name, archive):
             return {**ret, "result": False, "comment": f"the Docker engine does not answer: {error}"}
     if __opts__["test"]:
         return {**ret, "result": None, "comment": f"{archive} would be loaded"}
+    # After a power cut, docker-layers must be whole, so that it can remove what this load has left.
+    __salt__["cmd.run_all"](["sync", "--file-system", "/usr/lib/utopia", "/etc/systemd"], python_shell=False)
     load = __salt__["cmd.run_all"](["docker", "load", "--input", archive], python_shell=False)
     if load["retcode"] or not __salt__["engine.has_image"](name):
         output = load["stderr"] or load["stdout"]

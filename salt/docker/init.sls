@@ -2,5 +2,6 @@ include:
   - docker.install
   - docker.config
   - docker.tools
+  - docker.layers
   - docker.service
   - docker.images

@@ -76,7 +76,8 @@ def test_an_image_is_loaded_once(load):
     state = load("_states/engine", salt=docker.functions())
     assert state.loaded("task:1", "/cache/task.tar")["changes"] == {"image": "task:1"}
     assert state.loaded("task:1", "/cache/task.tar")["changes"] == {}
-    assert docker.commands == [["docker", "load", "--input", "/cache/task.tar"]]
+    assert docker.commands[0][0] == "sync"
+    assert docker.commands[1:] == [["docker", "load", "--input", "/cache/task.tar"]]
 
 
 @pytest.mark.parametrize("docker", [Engine(retcode=1), Engine(gives=False)])
