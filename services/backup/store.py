@@ -14,6 +14,7 @@ import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
+from services.backup import _earlier_boot
 from services.backup.parts import Say
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BusyError, HeldError, NoRepositoryError
@@ -102,7 +103,7 @@ def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
     with lock(settings, _USE, shared=True) as held:
         with lock(settings, "create.lock"):
             catalogue = _existing_or_new(settings, held, say)
-        catalogue.restic.run("unlock")  # only the locks of dead processes
+        _earlier_boot.unlock(catalogue.restic)
         yield catalogue
 
 
@@ -112,7 +113,7 @@ def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
     refuse_if_held(settings)
     with lock(settings, _USE, seconds=seconds) as held:
         catalogue = _catalogue(settings, held)
-        catalogue.restic.run("unlock")
+        _earlier_boot.unlock(catalogue.restic)
         yield catalogue
 
 
@@ -130,7 +131,7 @@ def glance(settings: Settings) -> Catalogue:
 
 def restic(settings: Settings, *locks: int) -> Restic:
     """Return restic with our cache."""
-    return Restic(settings.access, records(settings) / "restic-cache", locks)
+    return Restic(settings.access, _earlier_boot.cache(records(settings) / "restic-cache"), locks)
 
 
 def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:

@@ -89,6 +89,11 @@ class Site:
         catalogue = self.catalogue()
         return {each.key: catalogue.read(each) for each in catalogue.manifest(catalogue.find(name)).of(part)}
 
+    def sealed(self, document: object) -> bytes:
+        """Return a document as a file of the repository."""
+        key = json.loads(Restic(self.settings.access).run("cat", "--no-lock", "--quiet", "masterkey")[0])
+        return _seal(b"".join(map(base64.b64decode, (key["encrypt"], key["mac"]["k"], key["mac"]["r"]))), document)
+
     def check(self) -> None:
         """Have restic read all of the repository."""
         Restic(self.settings.access).run("check", "--read-data", "--no-lock")

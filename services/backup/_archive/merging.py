@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from services.backup import store
+from services.backup import _earlier_boot, store
 from services.backup._archive import expiry, places
 from services.backup._archive.blocks import line
 from services.backup.repository import _batches, _chains
@@ -68,7 +68,7 @@ def _clean(writing: places.Places, merged: Sequence[Batch]) -> None:
     try:
         with writing.cleaning() as recent:
             if merged:
-                recent.run("unlock")
+                _earlier_boot.unlock(recent)
                 recent.forget([each.snapshot for each in merged])
                 recent.prune()
     except BusyError as error:

@@ -200,6 +200,8 @@ class Restic:
             place.kind == "sftp" and not self._is_there()
         ):
             raise NoRepositoryError(f"the folder {place.text} does not exist", "mount its disk, or create the folder")
+        if place.kind == "folder":
+            _remove_unused_keys(Path(place.path))
         self.run("init")
 
     def _is_there(self) -> bool:
@@ -223,6 +225,13 @@ class Restic:
             (scratch / "ssh").write_text(f"{command} 2>>{shlex.quote(str(scratch / _SSH_ERRORS))}\n")
             options.append(f"--option=sftp.command=sh '{scratch}/ssh'")
         return options
+
+
+def _remove_unused_keys(folder: Path) -> None:
+    """Remove the key of an interrupted `init`, which would spoil the next one. It stays if it may open any file."""
+    if not any(any(folder.glob(pattern)) for pattern in ("config", "data/*/*", "index/*", "snapshots/*")):
+        for key in folder.glob("keys/" + "[0-9a-f]" * 64):
+            key.unlink()
 
 
 def _inherited() -> dict[str, str]:
