@@ -370,3 +370,9 @@ def test_a_variable_in_the_log_explains_more_than_the_failed_release_command(ini
     python("os.environ['TITLE']", Procfile="release: migrate\n")
     script(monkeypatch, replace(ENDED, lines=("KeyError: 'TITLE'",)), release=FAILED)
     assert "it lacks TITLE" in init(status=Exit.PROBLEM)[1].rpartition("error:")[2]
+
+
+def test_the_warning_names_the_line_with_the_file_of_the_database(init, monkeypatch):
+    python("open('texts.json')", "tinydb", **{"config.json": '{\n"db_path": "notes.json"\n}'})
+    script(monkeypatch, WEB)
+    assert "; in config.json:2, replace notes.json by /data/notes.json. Then add `data: /data`" in init()[1]
