@@ -87,6 +87,7 @@ def of(
         proposal.edge("sticky", f"{sticky[0]} needs it with several instances")
     if code.language == "Node" and not only_web:
         public_values.add(code, proposal)
+    servers.keep_driver(code, proposal)
     if has_database:
         migrations.add(code, proposal)
     if is_own_server:

@@ -52,6 +52,7 @@ def of(file: str, text: str) -> Iterator[Read]:
             continue  # of a WSGI request
         raises = is_item or bool(re.fullmatch(r"env(\.\w+)?|config", found["call"]) and re.match(r"\s*\)", rest))
         is_bare = not (re.match(r"\s*,(?!\s*cast)", rest) or _FALLBACK.match(rest))
+        raises |= is_bare and text.endswith(("int(", "float("), 0, found.start())
         yield read(
             found["name"], found.start(), _default(rest), is_required=raises and file.endswith(".py"), is_bare=is_bare
         )

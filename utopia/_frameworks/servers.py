@@ -155,6 +155,22 @@ def _without_tls(code: Code, proposal: Proposal, first: Line) -> None:
         proposal.note(f"{first} may demand TLS, which the platform's PostgreSQL lacks; {advice}")
 
 
+def keep_driver(code: Code, proposal: Proposal) -> None:
+    """Ask for an SQLAlchemy that takes psycopg2 for postgresql://, unless the URL names that driver."""
+    if not (code.uses("psycopg2", "psycopg2-binary") and code.uses("sqlalchemy", "flask-sqlalchemy")):
+        return
+    listed = code.project.text(*code.project.below("requirements*.txt", 2)) + (
+        code.manager.listed if code.manager else ""
+    )
+    is_pinned = re.search(
+        r'(?im)(^[ \t"]*|name = ")sqlalchemy(\[[\w,]*\])?("\nversion| *(==|~=|[<>=0-9., ]*<))', listed
+    )
+    is_named = "+psycopg2" in str(proposal.settings) or code.first(r"\+(psycopg|asyncpg)")
+    is_used = proposal.only_web or "postgres" in proposal.engines.values()
+    if is_used and not (is_pinned or is_named or code.uses("psycopg", "sqlmodel")):
+        edits.install(code, proposal, "SQLAlchemy<2.1", "because later versions do not choose psycopg2")
+
+
 def add_redis(code: Code, proposal: Proposal) -> None:
     """Ask for Redis, and name the stores that the platform lacks."""
     if other := sorted(each for each in code.packages if re.fullmatch(_ELSEWHERE, each)):

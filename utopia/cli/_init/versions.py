@@ -86,6 +86,17 @@ def _of_installation(text: str, base: str, minor: int) -> tuple[str, str]:
     return "", ""
 
 
+def _of_checks(text: str) -> tuple[str, str]:
+    """Name the way around checks that only a build runs, and not the development server."""
+    cause = "the build checks the code more strictly than the development server"
+    if "next build" in text and re.search(r"Type error: |Failed to type check|\d+:\d+ +Error: ", text):
+        options = "typescript: {ignoreBuildErrors: true}, eslint: {ignoreDuringBuilds: true}"
+        return cause, f"correct it, or add to next.config.js (a new one: `module.exports = {{...}}`): {options}"
+    if "vite build" in text and re.search(r"error TS[0-9]+", text):
+        return cause, 'correct it, or write into the scripts of package.json: "build": "vite build"'
+    return "", ""
+
+
 def _of_node(text: str, base: str) -> tuple[str, str]:
     for sign, line in _OF_NODE:
         if re.search(sign, text):
@@ -101,7 +112,7 @@ def _of_node(text: str, base: str) -> tuple[str, str]:
     ):
         older = f"node:{max(major - 4, _OLDEST_NODE)}"
         return "probably a package that is too old for this Node", _instead(base, older)
-    return "", ""
+    return _of_checks(text)
 
 
 def _variant(base: str) -> str:

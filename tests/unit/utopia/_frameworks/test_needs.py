@@ -214,3 +214,24 @@ def test_the_url_names_the_driver_unless_the_code_cannot_take_that(use, scheme, 
     files = {"requirements.txt": "sqlalchemy\npsycopg2-binary", "main.py": f"url = os.getenv('DATABASE_URL')\n{use}"}
     entry = needs(tmp_path, {"files": files}).settings["databases"]["DATABASE_URL"]
     assert entry == ({"engine": "postgres", "scheme": scheme} if scheme else "postgres")
+
+
+@pytest.mark.parametrize(
+    ("more", "url", "asks"),
+    [
+        ("", "postgresql://db/a", True),
+        ("SQLAlchemy>=2", "postgresql://db/a", True),
+        ("SQLAlchemy<2.1", "postgresql://db/a", False),
+        ("sqlalchemy==2.0.1", "postgresql://db/a", False),
+        ("", "postgresql+psycopg2://db/a", False),
+    ],
+)
+def test_sqlalchemy_keeps_choosing_the_installed_driver(more, url, asks, tmp_path):
+    source_folders.write(tmp_path, {"requirements.txt": f"Flask-SQLAlchemy==3.0.3\npsycopg2-binary\n{more}"})
+    found = frameworks.of(Project(tmp_path), "FROM python", APP | {"config": {"DATABASE_URL": url}}, only_web=True)
+    assert [each.lines for each in found.changes] == ([("SQLAlchemy<2.1",)] if asks else [])
+
+
+def test_a_number_without_a_default_is_required(tmp_path):
+    files = {"main.py": "int(os.getenv('LIFE')), int(os.getenv('PAGE', 5)), os.getenv('TITLE')"}
+    assert needs(tmp_path, {"files": files}).missing == ("LIFE",)
