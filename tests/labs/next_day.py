@@ -24,7 +24,7 @@ def expect_no_alert(since: float, env: str = SPEC) -> None:
     ended, cluster = time.time(), config.load(env)
     ask = partial(api, View(cluster, logins=status.logins(cluster.env)))
     rules = alert_rules.rendered(alert_rules.pillar_of(plan.make(cluster)))
-    rules = [rule for rule in rules if rule["alert"] not in _OF_THIS_COMPUTER]
+    rules = [rule for rule in rules if rule["alert"] not in (*_OF_THIS_COMPUTER, "Heartbeat")]  # that always fires
 
     earlier = ask("query", query='ALERTS{alertstate="firing"}', time=since)["result"]  # of another test's fault
     excused = _OF_THIS_COMPUTER | {row["metric"]["alertname"] for row in earlier}
