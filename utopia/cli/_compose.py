@@ -145,7 +145,8 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     option = " --local-secrets" if any(each.secrets for each in drafts) else ""
     steps = ["paste the lines above"] if changes else []
     if tried and (unsettled := [*findings.open_problems(drafts, tried), *tried.skipped]):
-        steps += _remedies(drafts, tried)
+        again = f"one fault can hide the next, so try again: `rm {shlex.join(files)}`, and repeat this `utopia init`"
+        steps += [*remedies, again] if (remedies := list(_remedies(drafts, tried))) else []
         steps.append(
             f"settle what the trial reports for {names.some(unsettled)}; a deployment may fail in the same way"
         )

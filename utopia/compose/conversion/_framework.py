@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from utopia._frameworks import django_files, needs
+from utopia._frameworks import django_files, edits, needs
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Change
 from utopia.compose.conversion import images, mounts
@@ -19,6 +19,7 @@ from utopia.dockerfiles.project import Project
 from utopia.errors import UtopiaError
 
 _OF_HOSTS = re.compile(r"(ALLOWED|TRUSTED)_?(HOST|DOMAIN|ORIGIN)S?$", re.IGNORECASE)
+_PINNED = re.compile(r"(?im)^sqlalchemy\b.*(==|~=|<)")
 _LOCAL = re.compile(r"\blocalhost\b|\b127\.0\.0\.1\b")
 
 
@@ -55,6 +56,20 @@ def _note_migrations(draft: Draft, *, original: bool) -> None:
         draft.additions.append(Change("", "so that its database gets its tables", (line,)))
 
 
+def _driver(draft: Draft, project: Project, *, original: bool) -> Sequence[Change]:
+    """From version 2.1 on, SQLAlchemy takes psycopg for postgresql://. A project without a pin gets that version."""
+    code = needs.code_of(project, images.text(draft.service["build"]))
+    is_plain = any(each.startswith("postgresql://") for each in draft.service["environment"].values())
+    if not (code and is_plain and code.uses("sqlalchemy", "flask-sqlalchemy", "sqlmodel")):
+        return ()
+    is_pinned = project.having("*.lock") or _PINNED.search(project.text(*project.below("requirements*.txt", 2)))
+    if is_pinned or code.uses("psycopg") or not code.uses("psycopg2", "psycopg2-binary"):
+        return ()
+    proposal = Proposal({}, {}, original=original, only_web=True)
+    edits.install(code, proposal, "psycopg[binary]", "because the newest SQLAlchemy no longer takes psycopg2 by itself")
+    return proposal.result().changes
+
+
 def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: bool) -> None:
     build, settings = draft.service["build"], draft.settings
     command = shlex.join(draft.service.get("command") or ())
@@ -74,7 +89,7 @@ def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: b
             draft.note(CHECK, key, f"added for {' and '.join(found.found) or 'its server'}: {text}")
     for text in found.notes:
         draft.note(CHECK, "build", text)
-    changes = list(found.changes)
+    changes = [*found.changes, *_driver(draft, code, original=original)]
     is_served = "Django" in found.found and any(mounts.is_served_by(draft, each) for each in fronts)
     if is_served and (django := needs.code_of(code, images.text(build))):  # it must take over the proxy's uploads
         django_files._serve(django, proposal := Proposal(given, {}, original=original, only_web=True))

@@ -56,14 +56,19 @@ def _hand_over(proxy: Draft, config: Config, app: Draft) -> None:
             blocks.append(each.block)
         if served:
             mounts.drop(proxy, theirs, f"applications cannot share `data`, so {app.key} keeps and serves these files")
-    for block in sorted(set(blocks), key=lambda each: each.column):
+    for block in sorted({each for each in blocks if not _passes_on(each)}, key=lambda each: each.column):
         config.append(block, f"{header}\nif (!-f $request_filename) {{ {' '.join(rule)}; }}")
     folders = dict(sorted(folders.items(), reverse=True))  # the longer path first
     if folders and (change := _serving.change(app, folders)):
-        app.changes.append(change)
+        app.changes += [] if _serving.is_pasted(app, change) else [change]
     elif folders:
         listed = ", ".join(f"{url}/ from {folder}" for url, folder in folders.items())
         app.note(CHECK, "volumes", f"{proxy.key} cannot read its files; let it serve {listed}, or these get a 404")
+
+
+def _passes_on(block: Directive) -> bool:
+    """Return whether a block has the lines of an earlier `init`, and no other condition."""
+    return [each.words[1:] for each in block.inner if each.words[0] == "if"] == [("(!-f", "$request_filename)")]
 
 
 def _served(config: Config, mount: Mount) -> list[_Served]:
@@ -71,6 +76,7 @@ def _served(config: Config, mount: Mount) -> list[_Served]:
     found = []
     for block in config.named("location"):
         url, names = block.words[-1].rstrip("/"), {each.words[0] for each in block.inner}
+        names -= {"if", "proxy_set_header"} if _passes_on(block) else set()
         outer = block.parent.value("root") if block.parent and not names & _SPECIAL else ""
         root = block.value("root") or outer
         folder = posixpath.normpath(block.value("alias") or (root and root + url) or "/")

@@ -54,6 +54,12 @@ def change(draft: Draft, folders: Mapping[str, str]) -> Change | None:
     return replace(found, file=draft.relative(project.folder / found.file)) if found else None
 
 
+def is_pasted(draft: Draft, found: Change) -> bool:
+    """Return whether the file has these lines from an earlier `init`. Flask rejects a second copy."""
+    present = set(map(str.strip, Project(draft.folder).text(found.file).splitlines()))
+    return all(line.strip() in present for line in found.lines if line.strip())
+
+
 def _django(code: Code, draft: Draft, folders: Mapping[str, str]) -> Change | None:
     manage, variable = next(iter(code.project.below("manage.py", 2)), ""), "DJANGO_SETTINGS_MODULE"
     chosen = draft.settings["config"].get(variable) or code.image.variables.get(variable, "")

@@ -88,6 +88,12 @@ _ALL = (
         "let it write only to a folder in `data`, which must belong to its user: utopia exec -- ls -ld FOLDER",
     ),
     _row(
+        "a module that its image lacks",
+        r"ModuleNotFoundError: No module named|Cannot find (module|package) ",
+        (500,),
+        "add its package to your dependencies (for psycopg: `psycopg[binary]`), and deploy again",
+    ),
+    _row(
         "a child process that was killed, as for lack of memory",
         r"signal 9 \(SIGKILL\)|was sent SIGKILL|heap out of memory|OutOfMemoryError",
         (500,),

@@ -39,6 +39,7 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
     ending = asyncio.ensure_future(_exits(console, situation))  # it needs no log index
     try:
         async with asyncio.timeout(max(_LEAST_SECONDS, _SECONDS - spent)):
+            found += [] if found else await _of_crash(console, situation)
             found += await _findings(console, situation)
     except (AwayError, TimeoutError):
         found += _of_visit(situation, _faults(situation.release), ())
@@ -48,6 +49,18 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
     with suppress(TimeoutError):
         found += await asyncio.wait_for(ending, _LEAST_SECONDS)
     return added(document, found, quotes=quotes)
+
+
+async def _of_crash(console: Console, situation: Situation) -> list[Finding]:
+    """Search the whole log of a crashed instance. A server's last lines are often only about its shutdown."""
+    if not situation.last_output or (failure := restarts.to_explain(situation.app, situation.now)) is None:
+        return []
+    since = situation.now - traffic.MINUTES * 60
+    log = [each.text for each in await _log(console, situation.app.id, since) if each.task == failure.task]
+    if found := _cause("Its log shows", causes.find(log)):
+        return found
+    problem = Problem("Its log has this error.", lines=worker.first_exception(log))
+    return [Finding("", problem, is_certain=True)] if problem.lines else []
 
 
 async def _exits(console: Console, situation: Situation) -> list[Finding]:

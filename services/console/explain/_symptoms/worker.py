@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import groupby
+from itertools import groupby, islice
 from operator import attrgetter
 
 from services.console.explain._symptoms import causes
@@ -21,6 +21,7 @@ _ERROR = re.compile(
     r"\b(ERROR|FATAL|CRITICAL|PANIC)\b|\b\w{0,40}(Error|Exception)\b[:\]( ]|^Traceback |^(error|panic|fatal)\b"
     r"|(level|severity)\W{1,4}(error|fatal|critical|[56]0)\b|\[error\]"
 )
+_EXCEPTION = re.compile(r"[\w.]{0,200}(Error|Exception)( \[\w+\])?: |panic: ")
 _ORDINARY_LEVEL = re.compile(r"\b(INFO|DEBUG)\b|(level|severity)\W{1,4}(info|debug|[23]0)\b")
 # Neither work nor an error: the rest of a trace, or the next attempt.
 _BETWEEN = re.compile(
@@ -55,6 +56,12 @@ def latest_error(log: Sequence[str]) -> list[str]:
         if named := [each for each in causes.lines_of(message) if _ERROR.search(each)]:
             return [causes.quoted(named[-1])]
     return []
+
+
+def first_exception(log: Sequence[str]) -> list[str]:
+    """Return the line with the oldest exception, which the others follow from. `log`: the newest first."""
+    found = (line for message in reversed(log) for line in causes.lines_of(message) if _EXCEPTION.match(line))
+    return [causes.quoted(line) for line in islice(found, 1)]
 
 
 def _errors(log: Sequence[Line]) -> list[Line]:

@@ -64,7 +64,8 @@ def test_a_known_conflict_of_versions_gets_its_remedy(capsys, monkeypatch):
     log = ("it cannot be built", "ModuleNotFoundError: No module named 'pkg_resources'")
     monkeypatch.setattr(starting, "run", lambda *_, **__: starting.Result(skipped={"web": log}))
     assert main(INIT[:-1]) == Exit.OK
-    assert "`setuptools<81`" in capsys.readouterr().out
+    out = " ".join(capsys.readouterr().out.split())
+    assert ("`setuptools<81`" in out, "repeat this `utopia init`" in out) == (True, True)
 
 
 def test_a_refused_service_fails_and_is_not_deployable(capsys):

@@ -84,3 +84,11 @@ def test_migrations_that_nothing_runs_are_named(own, others, is_named, drafts):
 def test_a_volume_over_static_files_gets_the_line_without_it(drafts):
     web = drafts(web=WEB | {"volumes": ["/app/static", "/app/media"]})["web"]
     assert "no lasting files in /app/static, write `data: [/app/media]`" in str(web.notes)
+
+
+@pytest.mark.parametrize(("more", "is_added"), [("", True), ("SQLAlchemy==2.0.1", False), ("psycopg", False)])
+def test_sqlalchemy_without_a_pin_gets_its_driver(more, is_added, convert):
+    files = {"back/Dockerfile": "FROM a", "back/requirements.txt": f"Flask-SQLAlchemy==3.0\npsycopg2-binary\n{more}\n"}
+    web = WEB | {"environment": {"DATABASE_URL": "postgresql://db/a"}}
+    (draft,) = convert({"services": {"web": web}, "files": files})
+    assert ("psycopg[binary]" in str(draft.changes)) == is_added

@@ -80,6 +80,16 @@ def test_other_frameworks(name, text, expected, drafts):
     assert name != "a.py" or ast.parse(code)
 
 
+@pytest.mark.parametrize("name", ["shop/urls.py", "a.py"])
+def test_a_second_run_repeats_no_pasted_line(name, drafts):
+    code = DJANGO if name in DJANGO else {"requirements.txt": "", name: "app = Flask('a')\nb = 1\n"}
+    web, proxy = drafts(code=code)
+    rule = pasted(proxy, "front/a.conf").partition("$http_host;\n    }")[2].removesuffix("}")
+    web, proxy = drafts(rule, code | {name: pasted(web, f"back/{name}")})
+    assert (web.is_refused, proxy.is_refused, proxy.settings["data"]) == (False, False, [])
+    assert not any("/media" in str(each.lines) for each in (*web.changes, *proxy.changes))
+
+
 def test_an_unknown_framework_gets_the_paths(drafts):
     assert "let it serve /media/ from /app/media" in str(drafts(code={})[0].notes)
 

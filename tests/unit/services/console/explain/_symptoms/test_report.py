@@ -177,6 +177,13 @@ def test_a_worker_that_crashes():
     assert cause["text"] == "Process mail: Its last lines show that it cannot reach its queue or database."
 
 
+@pytest.mark.parametrize("error", ["ModuleNotFoundError: No module named 'psycopg'", "KeyError: 'HOME'"])
+def test_a_crash_quotes_the_error_before_the_shutdown(error):
+    log = [error, *(f"[INFO] Shutting down {number}" for number in range(20))]
+    _, cause = why(log=log, worker=ended("Container exited with status 3"))["problems"]
+    assert (cause["lines"], "psycopg[binary]" in str(cause["next"])) == ([error], "psycopg" in error)
+
+
 def test_a_worker_that_is_killed_for_memory():
     (problem,) = why(worker=ended("Memory limit exceeded"))["problems"]
     assert problem["next"][0] == "set a higher `memory` under `processes.mail` in utopia.yaml"
