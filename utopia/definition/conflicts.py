@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from utopia.definition import command, databases, processes, references, route_options, routes
+from utopia.definition import command, databases, processes, references, route_options, routes, sets
 from utopia.definition.application import Application
 from utopia.definition.finding import Finding
 from utopia.definition.items import Item
@@ -64,7 +64,8 @@ def _of_requests(app: Application) -> Iterator[Conflict]:
         yield "config.PORT", "the number of `port`", f"requests and health checks go to port {app.port}"
     if app.port and not app.tcp and not app.routes:
         yield "routes", "a host name", f"with an empty list, the application is still at {app.name}.DOMAIN"
-    if not app.port and not app.ports:
+    only_orders = app.callers and set(app.callers) <= sets.used(app)  # then `uses` does not wait for these
+    if not (app.port or app.ports or only_orders):
         yield "callers", "`port` or `ports`, too", "without a port, nothing can call the application"
     to_main = route_options.to_main_port(app, app.routes)
     if app.tcp and app.ports and to_main and not any(each.port for each in app.route_options.values()):

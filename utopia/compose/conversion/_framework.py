@@ -9,7 +9,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from utopia._frameworks import django_files, edits, needs
+from utopia._frameworks import django, django_files, needs
+from utopia._frameworks.django_settings import Settings
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Change
 from utopia.compose.conversion import images, mounts
@@ -19,7 +20,7 @@ from utopia.dockerfiles.project import Project
 from utopia.errors import UtopiaError
 
 _OF_HOSTS = re.compile(r"(ALLOWED|TRUSTED)_?(HOST|DOMAIN|ORIGIN)S?$", re.IGNORECASE)
-_PINNED = re.compile(r"(?im)^sqlalchemy\b.*(==|~=|<)")
+_ON, _OFF = re.compile(r"(?i)1|true|yes|on"), re.compile(r"(?i)0|false|no|off")
 _LOCAL = re.compile(r"\blocalhost\b|\b127\.0\.0\.1\b")
 
 
@@ -30,18 +31,18 @@ def convert(drafts: Sequence[Draft], *, original: bool, bamboo: bool = False) ->
         fronts = [draft] if draft in public else [each for each in public if draft in each.named]
         if not fronts or draft.is_store or not draft.settings.get("port"):
             continue
+        opens_hosts = False
         if "build" in draft.service and not values.is_remote(draft.service["build"]["context"]):
             try:
-                _convert(draft, fronts, original=original, bamboo=bamboo)
+                opens_hosts = "Django" in _convert(draft, fronts, original=original, bamboo=bamboo)
                 if not any(each.runs_once or "release" in each.settings for each in drafts):
                     _note_migrations(draft, original=original)
             except UtopiaError as error:
                 draft.note(CHECK, "build", f"what its framework needs is unknown: {error.what}")
-        opens_hosts = any("ALLOWED_HOSTS =" in line for each in draft.changes for line in each.lines)
         for name, value in draft.service["environment"].items():
             if _OF_HOSTS.search(name) and _LOCAL.search(value) and "*" not in value:
-                is_settled = opens_hosts and "HOST" in name.upper()
-                advice = "the lines below replace it" if is_settled else "add the host name of the route"
+                is_settled = opens_hosts and "HOST" in name.upper() and django._is_only_local(value)
+                advice = "the last lines of its settings replace it" if is_settled else "add the host name of the route"
                 draft.note(CHECK, f"environment.{name}", f"it names localhost; {advice}")
 
 
@@ -56,21 +57,28 @@ def _note_migrations(draft: Draft, *, original: bool) -> None:
         draft.additions.append(Change("", "so that its database gets its tables", (line,)))
 
 
-def _driver(draft: Draft, project: Project, *, original: bool) -> Sequence[Change]:
-    """From version 2.1 on, SQLAlchemy takes psycopg for postgresql://. A project without a pin gets that version."""
-    code = needs.code_of(project, images.text(draft.service["build"]))
-    is_plain = any(each.startswith("postgresql://") for each in draft.service["environment"].values())
-    if not (code and is_plain and code.uses("sqlalchemy", "flask-sqlalchemy", "sqlmodel")):
-        return ()
-    is_pinned = project.having("*.lock") or _PINNED.search(project.text(*project.below("requirements*.txt", 2)))
-    if is_pinned or code.uses("psycopg") or not code.uses("psycopg2", "psycopg2-binary"):
-        return ()
-    proposal = Proposal({}, {}, original=original, only_web=True)
-    edits.install(code, proposal, "psycopg[binary]", "because the newest SQLAlchemy no longer takes psycopg2 by itself")
-    return proposal.result().changes
+def _debug(draft: Draft, project: Project) -> None:
+    """Name Django's debugging pages, and switch them off if the user has tried to."""
+    config, variable = draft.settings["config"], "DJANGO_SETTINGS_MODULE"
+    if not (code := needs.code_of(project, images.text(draft.service["build"]))):
+        return
+    manage = next(iter(project.below("manage.py", 2)), "")
+    settings = Settings(code, manage, config.get(variable) or code.image.variables.get(variable, ""), searches=False)
+    proposal = Proposal({}, {}, original=False, only_web=True)
+    django._debug(settings, proposal)
+    shown = "everyone sees Django's debugging pages"
+    if settings.text("DEBUG") == "True":
+        draft.note(CHECK, "build", f"{shown}, because {settings.file} has DEBUG = True")
+    for name, off in proposal.settings.get("config", {}).items():
+        if _ON.fullmatch(config.get(name, "")):
+            draft.note(CHECK, f"environment.{name}", f"{shown}; to stop that, write `{name}: {json.dumps(off)}`")
+        elif not off and _OFF.fullmatch(config.get(name, "")):
+            config[name] = ""
+            draft.note(CHECK, f"environment.{name}", "it is now empty, because the code takes any text for true")
 
 
-def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: bool) -> None:
+def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: bool) -> Sequence[str]:
+    """Return its frameworks."""
     build, settings = draft.service["build"], draft.settings
     command = shlex.join(draft.service.get("command") or ())
     given = {"name": draft.name, "team": draft.team, "config": settings["config"], "secrets": list(draft.secrets)}
@@ -89,9 +97,12 @@ def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: b
             draft.note(CHECK, key, f"added for {' and '.join(found.found) or 'its server'}: {text}")
     for text in found.notes:
         draft.note(CHECK, "build", text)
-    changes = [*found.changes, *_driver(draft, code, original=original)]
+    changes = list(found.changes)
+    if "Django" in found.found:
+        _debug(draft, code)
     is_served = "Django" in found.found and any(mounts.is_served_by(draft, each) for each in fronts)
     if is_served and (django := needs.code_of(code, images.text(build))):  # it must take over the proxy's uploads
         django_files._serve(django, proposal := Proposal(given, {}, original=original, only_web=True))
         changes += proposal.result().changes
     draft.changes += [replace(each, file=each.file and draft.relative(code.folder / each.file)) for each in changes]
+    return found.found

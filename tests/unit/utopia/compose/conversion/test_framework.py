@@ -91,4 +91,20 @@ def test_sqlalchemy_without_a_pin_gets_its_driver(more, is_added, convert):
     files = {"back/Dockerfile": "FROM a", "back/requirements.txt": f"Flask-SQLAlchemy==3.0\npsycopg2-binary\n{more}\n"}
     web = WEB | {"environment": {"DATABASE_URL": "postgresql://db/a"}}
     (draft,) = convert({"services": {"web": web}, "files": files})
-    assert ("psycopg[binary]" in str(draft.changes)) == is_added
+    assert ("SQLAlchemy<2.1" in str(draft.changes)) == is_added
+
+
+@pytest.mark.parametrize(
+    ("code", "given", "value", "is_named"),
+    [
+        ('bool(os.environ.get("DEBUG", default=0))', "0", "", False),
+        ('int(os.environ.get("DEBUG", 0))', "0", "0", False),
+        ('int(os.environ.get("DEBUG", 0))', "1", "1", True),
+        ("True", "0", "0", True),
+    ],
+)
+def test_debugging_pages_are_off_or_named(code, given, value, is_named, convert):
+    files = FILES | {"back/shop/settings.py": f"import os\nDEBUG = {code}\n"}
+    (web,) = convert({"services": {"web": WEB | {"environment": {"DEBUG": given}}}, "files": files})
+    assert (web.settings["config"]["DEBUG"], "debugging pages" in str(web.notes)) == (value, is_named)
+    assert not web.is_refused

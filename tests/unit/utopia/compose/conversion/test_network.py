@@ -7,7 +7,7 @@ import pytest
 
 from utopia import definition
 from utopia.compose.conversion import converting
-from utopia.definition import calls, sets
+from utopia.definition import calls, conflicts, sets
 
 
 @pytest.mark.parametrize("seed", range(20))
@@ -37,6 +37,13 @@ def test_a_random_project(seed, convert):
         is_later = order.index(used) > order.index(app.id)
         assert not (is_awaited and is_later)
         assert (used in app.callers) == bool(meet and is_later)  # or the console would refuse the first of them
+
+
+def test_a_worker_that_may_call_a_later_service_has_no_conflict(convert):
+    services = {"work": {"image": "a"}, "board": {"image": "b", "expose": [80], "depends_on": ["work"]}}
+    app = definition.read(converting.text(convert({"services": services})[0]), "work", "")
+    assert list(app.callers) == ["shop/board"]
+    assert "callers" not in [each[0] for each in conflicts._of_requests(app)]
 
 
 def test_a_refused_service_holds_up_no_other(convert):
