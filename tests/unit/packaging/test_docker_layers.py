@@ -1,4 +1,4 @@
-"""The removal of truncated layers, in a store with Docker's layout. tests/e2e/test_host_power.py has the real one."""
+"""The removal of truncated layers, in a store with Docker's layout."""
 
 import gzip
 import hashlib
