@@ -11,7 +11,7 @@ from utopia._frameworks.code import Code, Line
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Change
 from utopia.dockerfiles.project import search
-from utopia.dockerfiles.python_managers import VENV
+from utopia.dockerfiles.python_managers import PIP, VENV
 
 STRING = r"""(?:\bf)?(?:"[^"\n]*"|'[^'\n]*'|`[^`\n]*`)"""
 _FIRST_WITH_OR = 22  # Go's cmp.Or
@@ -55,7 +55,9 @@ def install(code: Code, proposal: Proposal, requirement: str, why: str) -> None:
     tool = code.manager.name.lower() if code.manager else "pipenv" if code.project.having("Pipfile") else "pip"
     named = re.findall(r"(?:-r|--requirement)[ =]+(?:\S*/)?([\w.-]+)", code.dockerfile)
     files = [file for name in (*named, "requirements.txt") for file in code.project.below(name, 2)]
-    if files and (named or tool == "pip"):
+    if files and (named or tool == "pip") and "--hash=" in code.project.text(files[0]):  # each line would need one
+        _in_dockerfile(code, proposal, f"RUN {PIP} {shlex.quote(requirement)}", why)
+    elif files and (named or tool == "pip"):
         if reading_files.start(code.project.folder / files[0], 2)[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE):
             why += ". The file is in UTF-16, so use an editor"
         proposal.change(Change(files[0], why, (requirement,)))
@@ -65,9 +67,14 @@ def install(code: Code, proposal: Proposal, requirement: str, why: str) -> None:
         command = f"{tool} {'install' if tool == 'pipenv' else 'add'} {shlex.quote(requirement)}"
         if not (code.manager and f"VIRTUAL_ENV={VENV} " in code.dockerfile):
             proposal.change(Change("", why, (command,)))
-        elif (line := f"RUN {code.manager.add} {shlex.quote(requirement)}") not in code.dockerfile:
-            # In a generated Dockerfile, this needs no tool on the developer's machine, and the trial can include it.
-            proposal.change(Change("Dockerfile", f"{why} (`{command}` does that too)", (line,)))
+        else:  # this needs no tool on the developer's machine, and the trial can include it
+            line = f"RUN {code.manager.add} {shlex.quote(requirement)}"
+            _in_dockerfile(code, proposal, line, f"{why} (`{command}` does that too)")
+
+
+def _in_dockerfile(code: Code, proposal: Proposal, line: str, why: str) -> None:
+    if line not in code.dockerfile:
+        proposal.change(Change("Dockerfile", why, (line,)))
 
 
 def _imported(code: Code, proposal: Proposal, file: str, module: str) -> None:

@@ -7,12 +7,18 @@ import re
 from utopia._frameworks.code import Code
 from utopia._frameworks.proposal import Proposal
 
+# In `exec gunicorn app "$@"`, they are only options of the server.
+_RUNS_ARGUMENTS = re.compile(
+    r"""(?m)(^|[;&|)]|\b(then|else|exec|eval|env|tini|dumb-init|run|-c)|\b(gosu|su-exec|setuidgid) +\S+| --| -c)"""
+    r"""[ \t]*["']?\$\{?[@*]"""
+)
+
 
 def passes_on(code: Code) -> bool:
     """Return whether the image certainly runs a command that it gets."""
     entrypoint = code.image.entrypoint
     is_wrapper = re.fullmatch(r"\S*(tini|dumb-init)( --)?", entrypoint)
-    return bool(not entrypoint or is_wrapper or re.search(r"\$\{?[@*]", code.start))
+    return bool(not entrypoint or is_wrapper or _RUNS_ARGUMENTS.search(code.start.replace("\\\n", " ")))
 
 
 def add(code: Code, proposal: Proposal) -> None:

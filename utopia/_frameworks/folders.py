@@ -16,7 +16,8 @@ _RECEIVES = (
 )
 _SAVES = r"(?i)upload|dest|mkdir|makedirs|join\(|resolve\(|save|create|open\(|write"
 _IS_ROUTE = (
-    r"@\w+\.|\b(app|router|r|e|mux|http|api)\.(use|get|post|mount|handle\w*|static\w*|group)\(|url|redirect|fetch\("
+    r"@\w+\.|\b(require|import)\([\"'][.@~]|\b(from|import) [\"']"
+    r"|\b(app|router|r|e|mux|http|api)\.(use|get|post|mount|handle\w*|static\w*|group)\(|url|redirect|fetch\("
 )
 _BESIDE_CODE = r"__dirname|__file__|root_path|(?i:base_?dir|app_root)"
 _ELSEWHERE = r"(?i)boto3|cloudinary|aws-sdk|client-s3|minio|google-cloud-storage|memoryStorage|uploadthing|vercel/blob"

@@ -26,11 +26,23 @@ _OF_NODE = (  # the package with the program, a sign of its migrations, and the 
 
 def release(code: Code, proposal: Proposal, command: str) -> None:
     """Run a command before each release, as the image runs its own, unless that one migrates already."""
-    if _AT_START.search(code.start):
+    if _AT_START.search(code.start) or _migrates_itself(code):
         return
     runner = search(r"\b((?:uv|poetry|pipenv|pdm) run) ", code.start)
     command = re.sub(r"^((?:cd \S+ && )?(?:\w+=\S+ )*)", rf"\1{runner} ", command, count=1) if runner else command
     proposal.release(command, "migrations", without_entrypoint=not entry_point.passes_on(code))
+
+
+def _migrates_itself(code: Code) -> bool:
+    """Return whether the code calls Alembic, and not only in a script or in a command of its own."""
+    for line in code.lines(r"^[ \t]+((flask_migrate|command)\.)?upgrade\("):
+        text = code.files[line.file]
+        before = "\n".join(text.split("\n")[: line.number])
+        block = re.split(r"\n\n+(?=\S)", before)[-1]  # the function, with its decorators
+        is_called = not (re.search(r"\.command\b|__main__", block) or tables.is_script(code, line.file))
+        if is_called and re.search(r"from (flask_migrate|alembic) import|import flask_migrate", text):
+            return True
+    return False
 
 
 def add(code: Code, proposal: Proposal) -> None:
@@ -43,7 +55,7 @@ def add(code: Code, proposal: Proposal) -> None:
         _alembic(code, proposal, settings[0])
     elif code.language == "Node" and (command := of_node(code)):
         _with_node(code, proposal, command)
-    elif not (proposal.settings.get("release") or _AT_START.search(code.start)):
+    elif not (proposal.settings.get("release") or _AT_START.search(code.start) or _migrates_itself(code)):
         tables.add(code, proposal)
 
 

@@ -88,6 +88,7 @@ def of(
     if code.language == "Node" and not only_web:
         public_values.add(code, proposal)
     servers.keep_driver(code, proposal)
+    secret_keys.keep_hashes(code, proposal)
     if has_database:
         migrations.add(code, proposal)
     if is_own_server:

@@ -58,7 +58,8 @@ def of(file: str, text: str) -> Iterator[Read]:
         )
     for found in (each for form in _FORMS for each in form.finditer(text)):
         rest = text[found.end() : found.end() + 300]
-        yield read(found["name"], found.start("name"), _default(rest), is_bare=not _FALLBACK.match(rest))
+        is_bare = not (_FALLBACK.match(rest) or text.endswith(("if (", "if("), 0, found.start()))
+        yield read(found["name"], found.start("name"), _default(rest), is_bare=is_bare)
     for found in _UNPACKED.finditer(text):
         for name, default in re.findall(r"""\b([A-Z][A-Z0-9_]*)\b(?:\s*=\s*["']([^"']*))?""", found[1]):
             yield read(name, found.start(), default, is_bare=not default)

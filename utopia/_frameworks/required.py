@@ -26,8 +26,9 @@ def add(code: Code, proposal: Proposal) -> None:
         if secret_keys.is_own(code, name) and code.first(rf"""[."']{name}\b"""):
             proposal.secret(name)
     bare = [each for each in code.reads if not each.has_fallback and not _OF_PAGES.fullmatch(each.name)]
+    optional = {each.name for each in code.reads if each.has_fallback}
     required = [each.name for each in bare if each.is_required]
-    listed = servers.in_production(each.name for each in bare if each.name in examples)
+    listed = servers.in_production(each.name for each in bare if each.name in examples and each.name not in optional)
     wanted = [
         name
         for name in dict.fromkeys([*required, *listed])

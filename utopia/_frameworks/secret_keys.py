@@ -35,6 +35,14 @@ def add(code: Code, proposal: Proposal) -> None:
             proposal.secret(each.name)
 
 
+def keep_hashes(code: Code, proposal: Proposal) -> None:
+    """Ask for a bcrypt that passlib can use. The server starts without it, but each login fails."""
+    listed = code.manager.listed if code.manager else ""
+    is_pinned = re.search(r'(?im)(^[ \t"]*|name = ")bcrypt("\nversion| *(==|~=|[<>=0-9., ]*<))', listed)
+    if code.uses("passlib") and not is_pinned and code.first(r"""["']bcrypt["']|passlib\.hash import.*bcrypt"""):
+        edits.install(code, proposal, "bcrypt<5", "because passlib needs it, and fails with later versions")
+
+
 def name_defaults(code: Code, proposal: Proposal) -> None:
     """Name the keys that would keep the value in the code. For Compose, no key is generated."""
     for each in code.reads:
@@ -57,6 +65,8 @@ def replace_literals(code: Code, proposal: Proposal) -> None:
             "JWT_SECRET" if "jwt" in line.match[0][: line.match.start(1) - line.match.start()].lower() else "SECRET_KEY"
         )
         proposal.secret(name)
+        if re.search(rf"\$\{{?{name}\b", code.start):  # the start script passes it on
+            continue
         value = edits.lookup(code, proposal, line.file, name)
         why = f"to keep the key secret and the same in each process. On your machine, then set {name} too"
         edits.replace(proposal, line, line.match.span(1), value, why)

@@ -19,7 +19,8 @@ _VARIABLE = "SQLITE_DATABASE"
 
 def add(code: Code, proposal: Proposal) -> bool:
     """Move the database to a lasting folder. Return whether the code has one."""
-    names = [each.name for each in code.reads]
+    fixed = [name for name, value in code.image.variables.items() if value.startswith("sqlite:///")]
+    names = [*(each.name for each in code.reads), *fixed]  # a start script may pass these on
     urls = servers.url_names(code, names)
     is_used = any("sqlite" in each for each in (*code.packages, *map(code.default, urls))) or code.first("(?i)sqlite")
     if not is_used:

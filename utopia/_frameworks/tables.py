@@ -28,7 +28,7 @@ def add(code: Code, proposal: Proposal) -> None:
     files = _sql_files(code)
     names = "|".join(re.escape(posixpath.basename(each)) for each in files)
     creators = list(dict.fromkeys(line.file for line in code.lines(f"{_CREATES}|{names}" if files else _CREATES)))
-    scripts = [each for each in creators if _is_script(code, each)]
+    scripts = [each for each in creators if is_script(code, each)]
     command = _of_flask(code, proposal) if creators else ""
     if not command and (creators != scripts or (files and _is_loaded(code, files[0]))):
         return
@@ -67,7 +67,7 @@ def _is_loaded(code: Code, file: str) -> bool:
     return bool(embedded) or posixpath.basename(file) in code.start
 
 
-def _is_script(code: Code, file: str) -> bool:
+def is_script(code: Code, file: str) -> bool:
     """Return whether a file runs only if someone starts it."""
     stem = posixpath.splitext(posixpath.basename(file))[0]
     if (

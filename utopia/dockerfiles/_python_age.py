@@ -48,6 +48,8 @@ def newest(listed: str) -> tuple[int, str]:
             limits[f"{written} {number}"] = next((minor for minor, first in firsts if version >= first), 9)
         if name == "django" and version >= (5,):
             least = 12 if version >= (6,) else 10
+    if re.search(r"(?i)\bpasslib\b", listed) and "bcrypt" not in listed.lower():
+        limits["passlib"] = 12  # it then needs the module crypt
     wheels: dict[str, int] = {}
     for name, minor in _WHEEL.findall(listed):
         wheels[name] = max(wheels.get(name, 0), int(minor))

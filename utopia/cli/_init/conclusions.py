@@ -58,7 +58,7 @@ def of(
         found.notes.append("the image has no VOLUME; if the application stores files, add `data: FOLDER`")
     _memory(found, attempt)
     for each in attempt.trial.observed if attempt.trial else ():
-        if main and each is not main and main.port in each.ports:
+        if main and each.process != MAIN and main.port in each.ports:
             found.notes.append(
                 f"{each.process} listens on port {main.port}, so it may run the server instead of its command. "
                 "If the image's ENTRYPOINT starts the server, give it `entrypoint: []`"

@@ -17,6 +17,7 @@ from utopia.definition.reading_databases import _OTHER_NAMES
 
 Settings = Mapping[str, Any]
 
+DEMANDS_TLS = re.compile(r"SSL is not enabled on the server|server does not support SSL|rejected SSL upgrade")
 _USUAL = "postgres"
 
 

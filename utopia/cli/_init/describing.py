@@ -72,7 +72,7 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     listed = dict.fromkeys([*settings.get("secrets", ()), *(name for each in secret.values() for name in each)])
     return Outcome(
         text=definition.file_text({**settings, "secrets": list(listed)}),
-        needs=needs,
+        needs=_without_settled(needs, settings),
         trial=attempt.trial,
         open=problems.of(attempt, needs, build.text),
         shadowed={file: [name for name in each if name in own] for file, each in files.items()},
@@ -81,6 +81,12 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
 
 
 _MAY_BE_DROPPED = ("edge", "private", "release")  # a fact must not name a setting that the file lacks
+
+
+def _without_settled(needs: Needs, settings: Mapping[str, Any]) -> Needs:
+    """Leave out the doubt about a driver, if the trial has added its database."""
+    settled = tuple(f"found a driver of {engine}," for engine in databases.engines(settings).values())
+    return replace(needs, notes=tuple(each for each in needs.notes if not each.startswith(settled)))
 
 
 def _needs(

@@ -21,6 +21,7 @@ _VARIABLES = (
 )
 _MOST_VARIABLES = 20
 _NO_TABLE = re.compile(r"no such table|relation \S+ does not exist|Table \S+ doesn't exist")
+_UNMIGRATED = re.compile(rf"{_NO_TABLE.pattern}|schema is not up.to.date|(pending|unapplied|run.{{0,20}}) migration")
 _PARTS = "{DB_HOST: host, DB_PORT: port, DB_USER: user, DB_PASSWORD: password, DB_NAME: name}"
 
 
@@ -59,7 +60,7 @@ def _open(process: Observed, attempt: Attempt, needs: Needs, dockerfile: str) ->
     if not steps:
         cause, steps = _diagnosis(process, attempt)
     is_named = process.state == "failed" and not (steps or process.outside) and _named(process, needs)
-    if is_named or (steps == _VARIABLES and needs.missing):
+    if is_named or (steps[-2:] == _VARIABLES and needs.missing):
         cause, steps = _of_variables(process, needs)
     return Open(what, lines, cause, steps, _status(process, attempt))
 
@@ -144,4 +145,21 @@ def _of_program(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ..
         )
     if process.state == "finished":
         return "an application must keep running", ("if another command does that: utopia init --command TEXT",)
-    return "", _VARIABLES if process.state == "failed" else ()
+    return _of_failure(process, attempt) if process.state == "failed" else ("", ())
+
+
+def _of_failure(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ...]]:
+    log, main = "\n".join(process.lines), attempt.main
+    if databases.DEMANDS_TLS.search(log):
+        return "the platform's PostgreSQL has no TLS", ("remove `ssl` or `sslmode=require` from the code's connection",)
+    if process.process == RELEASE and main and not main.problem:
+        return "", (
+            "if the application migrates by itself at its start, delete `release` from utopia.yaml",
+            *_VARIABLES,
+        )
+    if process.process == MAIN and _UNMIGRATED.search(log):
+        return "its database is still empty", (
+            "add its command for migrations to a Procfile as `release: COMMAND`, then run `utopia init` again",
+            "or, if a variable lets it migrate at its start: utopia init --config NAME=VALUE",
+        )
+    return "", _VARIABLES

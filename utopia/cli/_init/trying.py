@@ -84,6 +84,7 @@ class Trier:
                 if (better := self._with_database(attempt, image)) is None:
                     break
                 attempt = better
+            attempt = self._without_tls(attempt, image)
             if attempt.has_stand_ins and not self.args.offline and attempt.main and attempt.main.problem:
                 self.screen.line("It does not work with an empty database. Trying again with the one that you named.")
                 attempt = self._tried(attempt, image, replaces=False)
@@ -134,6 +135,19 @@ class Trier:
         better = self._tried(replace(attempt, settings=new.to(settings), facts=facts), image)
         left = [want.engine for each in (better.trial.observed if better.trial else ()) for want in each.wants]
         return better if fails or new.engine not in left else None
+
+    def _without_tls(self, attempt: Attempt, image: str) -> Attempt:
+        """Return a new attempt, if a driver has demanded TLS by default. Our PostgreSQL has none."""
+        settings = attempt.settings
+        log = "\n".join(line for each in (attempt.trial.observed if attempt.trial else ()) for line in each.lines)
+        is_ours = "postgres" in databases.engines(settings).values()
+        if not (is_ours and databases.DEMANDS_TLS.search(log)) or "PGSSLMODE" in settings["config"]:
+            return attempt
+        why = "the platform's PostgreSQL has no TLS"
+        self.screen.line(f"Trying again with PGSSLMODE=disable ({why}).")
+        settings = {**settings, "config": {**settings["config"], "PGSSLMODE": "disable"}}
+        facts = (*attempt.facts, ("config", f"PGSSLMODE ({why})"))
+        return self._tried(replace(attempt, settings=settings, facts=facts), image)
 
     def _known(self) -> dict[str, str]:
         """Return the variables that the project names. Only their names and schemes are used."""

@@ -111,6 +111,7 @@ Flask with a factory and Flask-Migrate:
     blog/__init__.py: "from flask import Flask\ndef create_app():\n    app = Flask(__name__)\n"
     migrations/versions/a.py: ""
     migrations/alembic.ini: ""
+    blog/cli/__init__.py: "from flask_migrate import upgrade\n\n@app.cli.command()\ndef deploy():\n    upgrade()"
     config.py: |
       SECRET_KEY = os.environ.get('SECRET_KEY') or 'hunter2'
       STRIPE = os.getenv('STRIPE_SECRET_KEY')
@@ -415,3 +416,34 @@ Django with a Pipfile:
 tokens that the generated key signs:
   files: {main.py: "jwt.encode(user, os.environ['SECRET_KEY'], os.environ['ALGORITHM'])"}
   settings: {secrets: [SECRET_KEY], config: {ALGORITHM: HS256}}
+an image whose script writes the settings, and code that migrates:
+  files:
+    Dockerfile: "FROM python\nENV SECRET_KEY=a DB_URI=sqlite:////database/a.db\nCOPY . /src\nENTRYPOINT [\"/src/start.sh\"]"
+    start.sh: "echo \"$SECRET_KEY $DB_URI\" >settings\nexec gunicorn app:app $@"
+    requirements.txt: "Flask\nFlask-Migrate"
+    migrations/versions/a.py: op.create_table("a")
+    app.py: |
+      import flask
+      from flask_migrate import upgrade
+      SECRET_KEY = "hunter2"
+      DB_URI = "sqlite:////tmp/a.db"
+      def create_app():
+          upgrade()
+  settings: {data: /database, secrets: [SECRET_KEY], config: {FLASK_APP: "app:app"}}
+  edge: [strict_headers, compress]
+requirements with hashes, and passlib:
+  files:
+    requirements.txt: "passlib==1.7.4 \\\n  --hash=sha256:0"
+    main.py: CryptContext(schemes=["bcrypt"])
+  settings: {}
+  pasted: {Dockerfile: ["RUN pip install --no-cache-dir 'bcrypt<5'"]}
+modules with names of upload folders, and an optional variable:
+  files:
+    package.json: '{"main": "src/app.js", "dependencies": {"multer": "2"}}'
+    .env.example: PIN=
+    src/app.js: |
+      const {router: uploadRoutes} = require('./routes/upload');
+      import upload from './uploads';
+      const upload = multer({dest: 'uploads/'});
+      if (process.env.PIN) protect(process.env.PIN);
+  settings: {data: /app/uploads}

@@ -113,13 +113,15 @@ def test_a_compose_service_gets_only_what_the_web_needs(name, tmp_path):
         ('["./start.sh"]', "exec server", True),
         ('["server", "--port=80"]', "", True),
         ('["./start.sh"]', 'prepare\nexec "$@"', False),
+        ('["./start.sh"]', 'exec gosu app "$@"', False),
+        ('["./start"]', 'exec server \\\n  --quiet \\\n  "$@"', True),
         ('["/usr/bin/tini", "--"]', "", False),
         ('["uv", "run"]', "", False),
         ("[]", "", False),
     ],
 )
 def test_workers_skip_an_entry_point_that_ignores_them(language, entrypoint, script, skips, tmp_path):
-    files = {"Dockerfile": f"FROM base\nENTRYPOINT {entrypoint}", "start.sh": script, language: ""}
+    files = {"Dockerfile": f"FROM base\nENTRYPOINT {entrypoint}", "start.sh": script, "start": script, language: ""}
     given = {"command": "serve", "release": "migrate", "processes": {"mail": "send"}}
     found = needs(tmp_path, {"files": files, "given": given})
     definition.read(definition.file_text(found.settings), "utopia.yaml", "")

@@ -128,6 +128,7 @@ def test_nothing_is_guessed(cause, tmp_path):
         ({"requirements.txt": "psycopg2-binary==2.9.10\nnumpy>=1.0\npandas==2.*"}, "3.13"),
         ({"requirements.txt": "Pillow == 9.5.0 ; python_version > '3'\npsycopg[binary]==3.1.18"}, "3.11"),
         ({"requirements.txt": "numpy==1.19.5"}, "3.9"),
+        ({"requirements.txt": "passlib"}, "3.12"),
         ({"requirements.txt": "PyYAML==5.3\nDjango==6.0"}, "3.12"),
         ({"requirements.txt": "numpy==1.19.5", ".python-version": "3.12"}, "3.12"),
         ({"pyproject.toml": "[project]\nrequires-python='>=3.10'", "uv.lock": "/a-1.0-cp311-cp311-manylinux"}, "3.11"),

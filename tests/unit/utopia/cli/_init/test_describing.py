@@ -333,6 +333,7 @@ def test_a_first_deployment_does_not_wait_for_tables_that_come_after_it(main, st
     script(monkeypatch, main)
     app, shown = init(status=status)
     assert (app.health.path, app.release) == (path, None)
+    assert "may run the server" not in shown
     assert "cat schema.sql | utopia database connect DATABASE_URL" in shown
 
 
@@ -376,3 +377,25 @@ def test_the_warning_names_the_line_with_the_file_of_the_database(init, monkeypa
     python("open('texts.json')", "tinydb", **{"config.json": '{\n"db_path": "notes.json"\n}'})
     script(monkeypatch, WEB)
     assert "; in config.json:2, replace notes.json by /data/notes.json. Then add `data: /data`" in init()[1]
+
+
+def test_a_driver_that_demands_tls_is_tried_without_it(init, monkeypatch):
+    python("", "flask\npsycopg2")
+    refused = replace(ENDED, lines=("pq: SSL is not enabled on the server",))
+    tried = script(monkeypatch, replace(ENDED, wants=(Want("postgres"),)), refused, WEB)
+    app, shown = init()
+    assert (app.config["PGSSLMODE"], tried[-1].app.config["PGSSLMODE"]) == ("disable", "disable")
+    assert ("open:" in shown, "found a driver" in shown) == (False, False)
+
+
+@pytest.mark.parametrize(
+    ("main", "status", "text"),
+    [
+        (WEB, Exit.OK, "delete `release`"),
+        (replace(ENDED, lines=("the database schema is not up to date",)), Exit.PROBLEM, "`release: COMMAND`"),
+    ],
+)
+def test_migrations_get_their_own_advice(main, status, text, init, monkeypatch):
+    Path("Procfile").write_text("release: migrate\n")
+    script(monkeypatch, main, release=FAILED if main is WEB else DONE)
+    assert text in init(status=status)[1]
