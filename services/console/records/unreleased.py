@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 
 from services.console.errors import ConsoleError, Exit
@@ -49,4 +50,4 @@ def refuse(app: str, releases: Sequence[Release]) -> None:
 async def dismiss(store: Store, app: str) -> None:
     """Record the removal of an application, so that its last attempt no longer counts. Raise AwayError."""
     if last := next((each for each in await history.latest(store, app) if each.result), None):
-        await history.change(store, app, last.release, removed=True)
+        await history.change(store, app, last.release, removed=True, removed_at=time.time())

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from services.console.config import secret_checks
 from services.console.config import state as config_state
+from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec, load
@@ -26,8 +27,17 @@ async def _has_remains(console: Console, facts: Facts) -> bool:
         facts.running
         or facts.data_host
         or (await config_state.read(console.store, facts)).values
-        or await secret_checks.staying(console, facts.app)
+        or await _has_old_secrets(console, facts)
     )
+
+
+async def _has_old_secrets(console: Console, facts: Facts) -> bool:
+    """Leave out those that were first set after the removal. The next project copies its own before it deploys."""
+    if not await secret_checks.staying(console, facts.app):
+        return False
+    removed = next((each.removed_at for each in facts.releases if each.result), 0.0)
+    found = await secrets.listed(console, facts.app)
+    return not removed or any(each.revision > 1 or each.at <= removed for each in found)
 
 
 async def holders(console: Console, facts: Facts, spec: Spec) -> dict[str, Application]:

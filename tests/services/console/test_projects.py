@@ -10,6 +10,7 @@ from labs.console_lab import HEALTH, utopia_yaml
 
 from utopia.compose import inspection
 from utopia.console import environments
+from utopia.machine import secrets
 
 OF_STORE, OF_BLOG = "{utopia-project: store}", "{utopia-project: blog}"
 COMPOSE = """
@@ -79,6 +80,16 @@ def test_a_name_is_free_when_nothing_remains(utopia, app):
     utopia(f"secret unset KEY -a {app}")
     utopia("deploy")
     assert "that release is of the project store" in utopia("rollback 1", 3)
+    utopia("remove --yes")
+
+
+def test_its_own_copied_secrets_do_not_block_a_free_name(utopia, app):
+    write(app, labels=OF_STORE)
+    for command in ("deploy", "remove --yes"):
+        utopia(command)
+    write(app, labels=OF_BLOG, secrets="[KEY]")
+    secrets.write(app, {"KEY": b"value"})
+    assert "Set KEY" in utopia("deploy --all --local-secrets")
     utopia("remove --yes")
 
 
