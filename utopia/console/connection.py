@@ -13,6 +13,7 @@ from typing import Any
 Connect = Callable[[tuple[str, int], float], socket.socket]  # like socket.create_connection
 
 OTHER_NAME = 62  # OpenSSL's X509_V_ERR_HOSTNAME_MISMATCH
+_OTHER_ADDRESS = 64  # X509_V_ERR_IP_ADDRESS_MISMATCH
 _LOOPBACK = ("127.0.0.1", "::1")
 
 
@@ -77,7 +78,10 @@ def opened(url: str, ca: str, seconds: float, address: str = "", connect: Connec
     try:
         connection.connect()
     except ssl.SSLCertVerificationError as error:
-        if not ca or error.verify_code == OTHER_NAME:
+        if error.verify_code == _OTHER_ADDRESS and connection.host == "127.0.0.1":
+            # A lab publishes its registry there, and its certificate names that place `localhost`.
+            return opened(url.replace("127.0.0.1", "localhost", 1), ca, seconds, address or "127.0.0.1", connect)
+        if not ca or error.verify_code in (OTHER_NAME, _OTHER_ADDRESS):
             raise
         # Operators may have installed a public certificate since the login. Loading all CAs is slow.
         return opened(url, "", seconds, address, connect)

@@ -6,6 +6,7 @@ import socket
 import subprocess
 import sys
 import threading
+from contextlib import closing, nullcontext
 from dataclasses import replace
 
 import pytest
@@ -82,6 +83,16 @@ def test_a_new_certificate_needs_the_trust_of_the_system(one, tmp_path, monkeypa
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "edge.pem"))
     assert Console(former).get("/v1/me")
     assert "--cacert" not in _without_dns.request(former, one.url)[1]
+
+
+@pytest.mark.parametrize("name", ["localhost", "other.invalid"])
+def test_the_loopback_address_needs_a_certificate_for_localhost(name, tmp_path, patient):
+    (file := tmp_path / "registry.pem").write_bytes(self_signed.certificate(name, "127.0.0.2"))
+    server = ScriptedConsole(file, file)
+    url = server.url.replace("utopia.localhost", "127.0.0.1")
+    login = Environment("lab", server.url, ca=public_part(file.read_bytes()))
+    with closing(server), nullcontext() if name == "localhost" else pytest.raises(OSError, match="Hostname mismatch"):
+        _edges.connect(login, url, 30).close()
 
 
 def test_a_caller_can_open_the_sockets(one, edge):
