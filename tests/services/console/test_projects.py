@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from labs.console_lab import HEALTH, utopia_yaml
 
+from utopia.cli import _image, _set_deploy
 from utopia.compose import inspection
 from utopia.console import environments
 from utopia.machine import secrets
@@ -91,6 +92,21 @@ def test_its_own_copied_secrets_do_not_block_a_free_name(utopia, app):
     secrets.write(app, {"KEY": b"value"})
     assert "Set KEY" in utopia("deploy --all --local-secrets")
     utopia("remove --yes")
+
+
+def test_a_refused_set_builds_nothing_and_sets_no_secret(utopia, app, monkeypatch):
+    write(app, labels=OF_STORE)
+    utopia("deploy")
+    secrets.write(app, {"KEY": b"value"})
+    write(app, labels=OF_BLOG, secrets="[KEY]")
+    with monkeypatch.context() as patch:
+        patch.setattr(_image, "is_built_here", lambda *_: True)
+        shown = utopia("deploy --all --local-secrets", 3)
+    assert ("belongs to the project store" in shown, "The image of" in shown) == (True, False)
+    monkeypatch.setattr(_set_deploy.Checked, "planned", lambda *_: [])  # as if the name was free until then
+    assert "belongs to the project store" in utopia("deploy --all --local-secrets", 3)
+    assert "KEY" not in utopia(f"secret list -a {app}")
+    utopia(f"remove --yes -a {app}")
 
 
 def test_a_project_takes_over_what_has_none(utopia, app):
