@@ -6,7 +6,7 @@ import posixpath
 import re
 
 from utopia._files import hidden, written
-from utopia._frameworks import edits
+from utopia._frameworks import edits, tables
 from utopia._frameworks.code import Code, Line
 from utopia._frameworks.proposal import DATA, Proposal
 
@@ -18,6 +18,11 @@ _SAVES = r"(?i)upload|dest|mkdir|makedirs|join\(|resolve\(|save|create|open\(|wr
 _IS_ROUTE = (
     r"@\w+\.|\b(require|import)\([\"'][.@~]|\b(from|import) [\"']"
     r"|\b(app|router|r|e|mux|http|api)\.(use|get|post|mount|handle\w*|static\w*|group)\(|url|redirect|fetch\("
+)
+_WRITES = r"""\b(write|append)File(Sync)?\(|\b(json|pickle)\.dump\(|\.write_text\(|\b(os|ioutil)\.WriteFile\("""
+_OF_RECORDS = (  # a path, and not the key "data"
+    r"""((?:[jJ]oin|resolve|Path|makedirs|mkdir\w*)\([^"']*(["']\.\.["'], *)*|/ *|(?=["'][\w./]*/))"""
+    r"""["'](?P<path>(\.{1,2}/)*(data|db|database|storage))(/[\w./-]*)?["']"""
 )
 _BESIDE_CODE = r"__dirname|__file__|root_path|(?i:base_?dir|app_root)"
 _ELSEWHERE = r"(?i)boto3|cloudinary|aws-sdk|client-s3|minio|google-cloud-storage|memoryStorage|uploadthing|vercel/blob"
@@ -64,6 +69,30 @@ def add_uploads(code: Code, proposal: Proposal) -> None:
         proposal.note(
             f"{receives} receives files; if it saves them, name their folder in `data`, or each restart DELETES them"
         )
+
+
+def add_records(code: Code, proposal: Proposal) -> None:
+    """Keep the folder of an application that stores its records in plain files. It often writes only on a request."""
+    writers = [line for line in code.lines(_WRITES) if not tables.is_script(code, line.file)]
+    named = (line for line in code.lines(_OF_RECORDS) if not re.search(f"(?i){_IS_ROUTE}", line.text))
+    lines = [line for line in named if any(line.file == each.file for each in writers)]
+    for line in lines:
+        is_beside = re.search(_BESIDE_CODE, line.text)
+        base = code.image.place(posixpath.dirname(line.file) or ".") if is_beside else code.image.workdir
+        steps = re.findall(r"""["'](\.\.)["'], *""", line.text[: line.match.start("path")])
+        folder = posixpath.normpath(posixpath.join(base, *steps, line.match["path"]))
+        hidden_files = [
+            each for each in code.project.below("*.*", 3) if hidden.is_inside(code.image.place(each), folder)
+        ]
+        if can_be_data(code, folder) and not hidden_files:
+            proposal.data(folder, "files that the code writes")
+        elif not proposal.keeps(folder):
+            proposal.note(
+                f"each restart DELETES what {line} writes to {folder}. `data: {folder}` keeps it, but hides the "
+                "project's own files there"
+            )
+    if not lines and (first := next((each for each in writers if re.search(r"(?i)json", each.text)), None)):
+        proposal.note(f"{first} writes a file; each restart DELETES it, unless it is in a folder that `data` names")
 
 
 def _folder(code: Code, line: Line) -> str:

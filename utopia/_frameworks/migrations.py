@@ -26,7 +26,7 @@ _OF_NODE = (  # the package with the program, a sign of its migrations, and the 
 
 def release(code: Code, proposal: Proposal, command: str) -> None:
     """Run a command before each release, as the image runs its own, unless that one migrates already."""
-    if _AT_START.search(code.start) or _migrates_itself(code):
+    if not command or _AT_START.search(code.start) or _migrates_itself(code):
         return
     runner = search(r"\b((?:uv|poetry|pipenv|pdm) run) ", code.start)
     command = re.sub(r"^((?:cd \S+ && )?(?:\w+=\S+ )*)", rf"\1{runner} ", command, count=1) if runner else command
@@ -56,7 +56,7 @@ def add(code: Code, proposal: Proposal) -> None:
     elif code.language == "Node" and (command := of_node(code)):
         _with_node(code, proposal, command)
     elif not (proposal.settings.get("release") or _AT_START.search(code.start) or _migrates_itself(code)):
-        tables.add(code, proposal)
+        release(code, proposal, tables.add(code, proposal))
 
 
 def of_node(code: Code) -> str:

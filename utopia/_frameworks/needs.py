@@ -115,6 +115,7 @@ def _storage(code: Code, proposal: Proposal) -> bool:
     has_server = servers.add_sql(code, proposal)
     has_file = not has_server and sqlite.add(code, proposal)
     folders.add_uploads(code, proposal)
+    folders.add_records(code, proposal)
     secret_keys.replace_literals(code, proposal)
     return has_server or has_file
 

@@ -114,13 +114,20 @@ class Proposal:
         if workers := self.settings.get("processes"):
             self.settings["processes"] = {name: alone("processes", name, each) for name, each in workers.items()}
 
+    def keeps(self, folder: str) -> bool:
+        """Return whether `data` has this folder."""
+        return any(is_inside(folder, each) for each in self._folders)
+
+    @property
+    def _folders(self) -> list[str]:
+        written = self.settings.get("data") or []
+        return [written] if isinstance(written, str) else list(written)
+
     def data(self, folder: str, what: str) -> bool:
         """Keep a folder. Return whether that is possible, and warn if it is not."""
-        written = self.settings.get("data") or []
-        folders = [written] if isinstance(written, str) else list(written)
-        if any(is_inside(folder, each) for each in folders):
+        if self.keeps(folder):
             return True
-        folders = [*(each for each in folders if not is_inside(each, folder)), folder]
+        folders = [*(each for each in self._folders if not is_inside(each, folder)), folder]
         problem = "several processes cannot share `data`" if self.has_workers else ""
         if len(folders) > (1 if self._original else _MOST_FOLDERS) or not re.fullmatch(r"(/[\w@.+-]+)+", folder):
             problem = "`data` cannot keep this folder"

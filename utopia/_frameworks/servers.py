@@ -298,6 +298,8 @@ def _from_literals(code: Code, proposal: Proposal, variables: dict[str, str]) ->
                     value = f"{'int' if code.language == 'Python' else 'Number'}({value})" if part == "port" else value
                     new = f"{new[: literal.start(1)]}{value}{new[literal.end(1) :]}"
             if new != text:
+                why = "to reach the platform's database"
+                why += ". On your machine, then set DB_PASSWORD too" if "DB_PASSWORD" in new else ""
                 line = Line(anchor.file, number, text, anchor.match)
-                edits.replace(proposal, line, (0, len(text)), new, "to reach the platform's database")
+                edits.replace(proposal, line, (0, len(text)), new, why)
     return found

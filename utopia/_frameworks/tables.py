@@ -23,26 +23,52 @@ _COMMAND = r"""^[ \t]*@(?:click|\w+\.cli)\.command\((?:name=)?(?:["']([\w-]+))?.
 _WHY = "only once, also if that deployment failed: create the tables"
 
 
-def add(code: Code, proposal: Proposal) -> None:
-    """Add the step, unless the application creates its tables when it starts."""
+def add(code: Code, proposal: Proposal) -> str:
+    """Add the step, unless the application creates its tables when it starts. Or return a safe release command."""
     files = _sql_files(code)
     names = "|".join(re.escape(posixpath.basename(each)) for each in files)
     creators = list(dict.fromkeys(line.file for line in code.lines(f"{_CREATES}|{names}" if files else _CREATES)))
     scripts = [each for each in creators if is_script(code, each)]
     command = _of_flask(code, proposal) if creators else ""
     if not command and (creators != scripts or (files and _is_loaded(code, files[0]))):
-        return
+        return ""
     command = command or (_started(code, scripts[0]) if scripts else "")
     server = next((name for name, engine in proposal.engines.items() if engine != "redis"), "")
     if files and server:  # this needs no running application
         proposal.afterwards(_loading(code, files, server), _WHY)
     elif command := command or (_into_sqlite(code, proposal, files) if files else ""):
         proposal.afterwards(f"utopia job run -- {command}", "only once: create the tables")
+    elif safe := _from_committed(code, proposal) or _from_models(code):
+        return safe
     else:
         proposal.note(
             f"nothing was found that creates the tables of a new database{f' from {files[0]}' if files else ''}. "
             "Add a `release` command that is safe to repeat, or create them once with `utopia job run -- COMMAND`"
         )
+    return ""
+
+
+def _from_committed(code: Code, proposal: Proposal) -> str:
+    """Return the command that starts with a copy of the SQLite file in git. It never replaces a database."""
+    let_in = re.findall(r"(?m)^!([\w./-]+\.(?:db|sqlite3?))$", code.project.text(".dockerignore"))
+    named = [each for each in let_in if code.project.having(each) and code.first(re.escape(posixpath.basename(each)))]
+    path = _sqlite_path(proposal)
+    return f"test -s {path} || cp {shlex.quote(code.image.place(named[0]))} {path}" if named and path else ""
+
+
+def _from_models(code: Code) -> str:
+    """Return the command with which Flask-SQLAlchemy creates the missing tables of one module."""
+    line = code.first(r"^(\w+) *= *SQLAlchemy\((\w+)[,)]")
+    module = code.image.relative(line.file).removesuffix(".py").replace("/", ".") if line else ""
+    if not (line and re.fullmatch(r"\w+(\.\w+)*", module)):
+        return ""
+    script = f"import {module.removesuffix('.__init__')} as m; m.{line.match[2]}.app_context().push(); "
+    return f"python3 -c '{script}m.{line.match[1]}.create_all()'"
+
+
+def _sqlite_path(proposal: Proposal) -> str:
+    paths = (search(r"(/data/[\w.-]+)", value) for value in proposal.settings.get("config", {}).values())
+    return next(filter(None, paths), "")
 
 
 def _sql_files(code: Code) -> list[str]:
@@ -116,8 +142,7 @@ def _loading(code: Code, files: list[str], server: str) -> str:
 
 
 def _into_sqlite(code: Code, proposal: Proposal, files: list[str]) -> str:
-    paths = [search(r"(/data/[\w.-]+)", value) for value in proposal.settings.get("config", {}).values()]
-    if files[1:] or not (path := next(filter(None, paths), "")):
+    if files[1:] or not (path := _sqlite_path(proposal)):
         return ""
     file = code.image.relative(files[0])
     if code.language == "Python":

@@ -447,3 +447,33 @@ modules with names of upload folders, and an optional variable:
       const upload = multer({dest: 'uploads/'});
       if (process.env.PIN) protect(process.env.PIN);
   settings: {data: /app/uploads}
+tables that only a committed file has:
+  files:
+    Dockerfile: "FROM python\nWORKDIR /app\nCOPY . .\nCMD gunicorn app:app"
+    .dockerignore: "**/*.db\n!test.db"
+    test.db: rows
+    app.py: sqlite3.connect("test.db")
+  settings: {data: /data, config: {SQLITE_DATABASE: /data/app.db}, release: "test -s /data/app.db || cp /app/test.db /data/app.db"}
+  edge: [strict_headers]
+  pasted: {app.py: [SQLITE_DATABASE]}
+tables that only the models have:
+  files:
+    requirements.txt: "Flask\nFlask-SQLAlchemy"
+    app.py: "from flask import Flask\napp = Flask(a)\napp.config['URI'] = 'sqlite:///a.db'\ndb = SQLAlchemy(app)"
+  settings:
+    data: /app/instance
+    release: python3 -c 'import app as m; m.app.app_context().push(); m.db.create_all()'
+  edge: [strict_headers, compress]
+records in a folder of plain files:
+  files:
+    package.json: &plain '{"main": "src/app.js"}'
+    src/app.js: "const DIR = path.join(__dirname, '..', 'data');\nsocket.on('data', () => fs.writeFile(FILE, text));"
+  settings: {data: /app/data}
+records beside files that the image needs:
+  files: {package.json: *plain, src/app.js: "fs.writeFileSync('./data/users.json', text)", data/users.json: "[]"}
+  settings: {}
+  notes: [DELETES what src/app.js:1 writes to /app/data]
+records in a file beside the code:
+  files: {package.json: *plain, src/app.js: "fs.writeFileSync(FILE, JSON.stringify(notes))"}
+  settings: {}
+  notes: [src/app.js:1 writes a file]
