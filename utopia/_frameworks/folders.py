@@ -101,11 +101,14 @@ def _folder(code: Code, line: Line) -> str:
     texts = [re.sub(r"^\$?\{[^}]*\}/", "", each) for each in texts if not re.fullmatch(r"[A-Z_]+|[rwa]b?\+?", each)]
     if not texts or re.search(f"(?i){_IS_ROUTE}", line.text) or any(re.search(r"[\s:<]", each) for each in texts):
         return ""
+    if re.match(r"[\w-]+(\.[\w-]+)+/", texts[0]):  # a module of Go, or an address
+        return ""
     base = code.image.workdir
     if beside := re.search(_BESIDE_CODE, line.text):
         base = code.image.place(posixpath.dirname(line.file) or ".")
     is_absolute = texts[0].startswith("/") and not (beside or "cwd" in line.text)
     path = posixpath.normpath("/".join([*([] if is_absolute else [base]), *texts]))
+    path = f"/{path.lstrip('/')}"  # normpath keeps two slashes at the start
     path = re.sub(r"/[^/]*[{$%].*|/[^/]+\.\w+$", "", path)
     is_setting = re.search(r"(?i)upload\w*(folder|dir|path|dest)\w*\W*=|\bdest(ination)?:|\bcb\(null,", line.text)
     if is_setting and ("/" in "".join(texts) or "cb(" not in line.text):

@@ -11,7 +11,7 @@ from typing import Any
 from utopia import definition, variables, yaml_file
 from utopia._frameworks.result import Needs
 from utopia.cli import _context, _original_marathon, _source, _variables
-from utopia.cli._init import conclusions, databases, file_stores, identity, problems, trying
+from utopia.cli._init import conclusions, databases, file_stores, identity, meant_folders, problems, trying
 from utopia.cli._init.outcome import Outcome
 from utopia.console.environments import Environment
 from utopia.definition import Application, DefinitionError, procfile
@@ -60,7 +60,13 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
     shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]
     screen.lines(layout.fact(key, text, indent=2, width=14) for key, text in shown)
-    for note in (*attempt.notes, *found.notes, *notes, *file_stores.warnings(build)):
+    for note in (
+        *attempt.notes,
+        *found.notes,
+        *notes,
+        *file_stores.warnings(build),
+        *meant_folders.warnings(build, settings),
+    ):
         screen.warn(note)
     own = replace(needs, settings=settings).variables - dict(args.config).keys()
     own |= frozenset(settings["config"])

@@ -6,6 +6,7 @@ import json
 import re
 
 from utopia._files.hidden import printable
+from utopia._frameworks import image
 from utopia._frameworks.result import Needs
 from utopia._trial import RELEASE, Observed
 from utopia.cli._init import databases, versions
@@ -19,6 +20,7 @@ _VARIABLES = (
     "if it needs variables: utopia init --config .env   a file; its values are not written to utopia.yaml",
     "or, for one that is no secret: utopia init --config NAME=VALUE",
 )
+_OTHER_COMMAND = "if another command does that: utopia init --command TEXT"
 _MOST_VARIABLES = 20
 _NO_TABLE = re.compile(r"no such table|relation \S+ does not exist|Table \S+ doesn't exist")
 _UNMIGRATED = re.compile(rf"{_NO_TABLE.pattern}|schema is not up.to.date|(pending|unapplied|run.{{0,20}}) migration")
@@ -62,6 +64,9 @@ def _open(process: Observed, attempt: Attempt, needs: Needs, dockerfile: str) ->
     is_named = process.state == "failed" and not (steps or process.outside) and _named(process, needs)
     if is_named or (steps[-2:] == _VARIABLES and needs.missing):
         cause, steps = _of_variables(process, needs)
+    if _OTHER_COMMAND in steps and (program := image.of(dockerfile).entrypoint):
+        own = f"if an option does that: utopia init --command='OPTIONS'   the image passes them to {printable(program)}"
+        steps = tuple(own if each == _OTHER_COMMAND else each for each in steps)
     return Open(what, lines, cause, steps, _status(process, attempt))
 
 
@@ -105,7 +110,7 @@ def _diagnosis(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ...
     if process.state == "loopback":
         return "", (
             "let it listen on 0.0.0.0, then run `utopia init` again",
-            "if another command does that: utopia init --command TEXT",
+            _OTHER_COMMAND,
         )
     if attempt.trial and attempt.trial.notes:
         return "probably its missing database; see the warning above", ("correct that, then run `utopia init` again",)
@@ -144,7 +149,7 @@ def _of_program(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ..
             "if this answer is normal, write another path into `health`",
         )
     if process.state == "finished":
-        return "an application must keep running", ("if another command does that: utopia init --command TEXT",)
+        return "an application must keep running", (_OTHER_COMMAND,)
     return _of_failure(process, attempt) if process.state == "failed" else ("", ())
 
 

@@ -477,3 +477,9 @@ records in a file beside the code:
   files: {package.json: *plain, src/app.js: "fs.writeFileSync(FILE, JSON.stringify(notes))"}
   settings: {}
   notes: [src/app.js:1 writes a file]
+a module of Go whose name has the word upload:
+  files:
+    go.mod: module example.com/a/upload-server
+    main.go: "package main\nimport (\n\t\"example.com/a/upload-server/pkg\"\n)\nfunc main() { r.FormFile(name) }"
+  settings: {}
+  notes: [receives files]

@@ -399,3 +399,27 @@ def test_migrations_get_their_own_advice(main, status, text, init, monkeypatch):
     Path("Procfile").write_text("release: migrate\n")
     script(monkeypatch, main, release=FAILED if main is WEB else DONE)
     assert text in init(status=status)[1]
+
+
+@pytest.mark.parametrize(
+    ("line", "mount", "warns"),
+    [
+        ("RUN mkdir -p data && ls", "", True),
+        ("", "./data:/app/data", True),
+        ("", "${HERE:-./data}:/app/data:rw", True),
+        ("", "./data:/app/data:ro", False),
+        ("", "db:/var/lib/postgresql/data", False),
+        ("VOLUME /app/data", "./data:/app/data", False),
+    ],
+)
+def test_a_folder_that_the_project_provides_for_its_files_is_named(line, mount, warns, init):
+    Path("Dockerfile").write_text(f"FROM base\nWORKDIR /app\n{line}\n")
+    Path("compose.yaml").write_text(f"services:\n  a:\n    volumes:\n      - {mount}\n")
+    shown = init("--no-compose", "--no-trial")[1]
+    assert ("DELETES" in shown, "set `data: [/app/data]`" in shown) == (warns, warns)
+
+
+def test_the_advice_says_that_an_entry_point_gets_the_command(init, monkeypatch):
+    Path("Dockerfile").write_text('FROM base\nENTRYPOINT ["/bin/app"]\n')
+    script(monkeypatch, replace(WORKER, state="loopback", loopback=(3000,)))
+    assert "the image passes them to /bin/app" in init(status=Exit.PROBLEM)[1]
