@@ -11,7 +11,7 @@ from functools import cache, partial
 from pathlib import Path
 
 from utopia import editor_schema, names
-from utopia._frameworks.result import Needs
+from utopia._frameworks.result import Change, Needs
 from utopia.cli import _original_marathon, _source
 from utopia.cli._init import versions
 from utopia.cli._request import registry_of
@@ -121,8 +121,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     screen.gap()
     screen.lines(findings.lines(drafts, tried) if tried else [_UNTRIED])
     screen.gap()
-    changes = tuple(dict.fromkeys(change for each in drafts for change in each.changes))
-    changes += tuple(replace(change, file=name) for name, each in files.items() for change in each.additions)
+    changes = _changes(files)
     _source.advise(screen, Needs(changes=changes))
     document: dict[str, object] = {
         "files": [_document(name, each) for name, each in files.items()],
@@ -152,6 +151,13 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         )
     screen.lines(layout.steps("next: ", [*steps, f"utopia deploy --all{option}"]))
     return Exit.OK
+
+
+def _changes(files: Mapping[str, Draft]) -> tuple[Change, ...]:
+    """Return the lines to paste. Those of a file go from its end to its top, so their numbers stay valid."""
+    of_code = dict.fromkeys(change for each in files.values() for change in each.changes)
+    ordered = sorted(of_code, key=lambda each: (each.file, each.line != 0, -each.line, not each.replaces))
+    return (*ordered, *(replace(change, file=name) for name, each in files.items() for change in each.additions))
 
 
 def _remedies(drafts: Sequence[Draft], tried: Result) -> Iterator[str]:

@@ -10,10 +10,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from utopia._frameworks import django, django_files, needs
-from utopia._frameworks.django_settings import Settings
 from utopia._frameworks.proposal import Proposal
 from utopia._frameworks.result import Change
-from utopia.compose.conversion import images, mounts
+from utopia.compose.conversion import _storage, images, mounts
 from utopia.compose.conversion.draft import CHECK, Draft
 from utopia.compose.reading import values
 from utopia.dockerfiles.project import Project
@@ -47,23 +46,23 @@ def convert(drafts: Sequence[Draft], *, original: bool, bamboo: bool = False) ->
 
 
 def _note_migrations(draft: Draft, *, original: bool) -> None:
-    """Name the step that many projects leave to `docker compose exec`. An application is healthy without it."""
+    """Name the step that many projects leave to `docker compose exec`, unless it would migrate a throwaway file."""
     build, command = draft.service["build"], shlex.join(draft.service.get("command") or ())
     given = {"name": draft.name, "team": draft.team, "config": draft.settings["config"]}
     found = needs.of(Project(Path(build["context"]), command), images.text(build), given)
-    if not original and (release := found.settings.get("release")):
+    is_lost = any(each.key == "data" and "DELETES" in each.reason and "SQLite" in each.reason for each in draft.notes)
+    if not (original or is_lost) and (release := found.settings.get("release")):
         line = f"release: {json.dumps(release)}"
-        draft.note(CHECK, "release", f"nothing in Compose runs its migrations, so it may lack its tables; add `{line}`")
+        draft.note(CHECK, "release", f"no start runs its migrations, so it may lack its tables; add `{line}`")
         draft.additions.append(Change("", "so that its database gets its tables", (line,)))
 
 
 def _debug(draft: Draft, project: Project) -> None:
     """Name Django's debugging pages, and switch them off if the user has tried to."""
-    config, variable = draft.settings["config"], "DJANGO_SETTINGS_MODULE"
+    config = draft.settings["config"]
     if not (code := needs.code_of(project, images.text(draft.service["build"]))):
         return
-    manage = next(iter(project.below("manage.py", 2)), "")
-    settings = Settings(code, manage, config.get(variable) or code.image.variables.get(variable, ""), searches=False)
+    settings = _storage.django_settings(draft, code)
     proposal = Proposal({}, {}, original=False, only_web=True)
     django._debug(settings, proposal)
     shown = "everyone sees Django's debugging pages"

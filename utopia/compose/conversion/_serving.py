@@ -10,9 +10,8 @@ from pathlib import Path
 
 from utopia._frameworks import needs
 from utopia._frameworks.code import Code, Line
-from utopia._frameworks.django_settings import Settings
 from utopia._frameworks.result import Change
-from utopia.compose.conversion import images
+from utopia.compose.conversion import _storage, images
 from utopia.compose.conversion.draft import Draft
 from utopia.compose.reading import values
 from utopia.dockerfiles.project import Project
@@ -61,9 +60,7 @@ def is_pasted(draft: Draft, found: Change) -> bool:
 
 
 def _django(code: Code, draft: Draft, folders: Mapping[str, str]) -> Change | None:
-    manage, variable = next(iter(code.project.below("manage.py", 2)), ""), "DJANGO_SETTINGS_MODULE"
-    chosen = draft.settings["config"].get(variable) or code.image.variables.get(variable, "")
-    module = re.search(r"'([\w.]+)'", Settings(code, manage, chosen, searches=False).text("ROOT_URLCONF"))
+    module = re.search(r"'([\w.]+)'", _storage.django_settings(draft, code).text("ROOT_URLCONF"))
     ends = tuple(f"/{module[1].replace('.', '/')}{end}" for end in (".py", "/__init__.py")) if module else ()
     if not (file := next((name for name in code.files if f"/{name}".endswith(ends)), "")):
         return None

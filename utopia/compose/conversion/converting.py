@@ -14,6 +14,7 @@ from utopia.compose.conversion import (
     _keys,
     _network,
     _shared_images,
+    _storage,
     building,
     calls,
     files,
@@ -85,6 +86,7 @@ def convert(
         _keys.generate(drafts)
     drafts = one_time.fold(drafts)
     _front.convert(drafts)
+    _storage.convert(drafts, original=original)
     _framework.convert(drafts, original=original, bamboo=bamboo)
     mounts.check_sharing(drafts)
     if not original:

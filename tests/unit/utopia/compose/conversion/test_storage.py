@@ -1,0 +1,55 @@
+"""What a built service stores outside its volumes is kept, or named."""
+
+import pytest
+
+DOCKERFILE = "FROM a\nWORKDIR /app\nCOPY . .\nCMD gunicorn shop.wsgi\n"
+SETTINGS = 'DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "%s"}}\n'
+FLASK = {"requirements.txt": "flask\n", "app.py": "import flask, sqlite3\ndb = sqlite3.connect('notes.db')\n"}
+
+
+def django(name="db.sqlite3", more=""):
+    return {
+        "requirements.txt": "django\n",
+        "manage.py": 'import os\nos.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")\nimport django\n',
+        "shop/settings.py": SETTINGS % name + more,
+    }
+
+
+@pytest.fixture
+def web(convert):
+    def converted(files, others=None, **more):
+        services = {"web": {"build": ".", "ports": [8000], **more}, **(others or {})}
+        return convert({"services": services, "files": {"Dockerfile": DOCKERFILE, **files}})[0]
+
+    return converted
+
+
+def moves(draft):
+    return ["\n".join(each.lines) for each in draft.changes if "DELETES" in each.why]
+
+
+def test_the_lines_move_djangos_file_into_data_where_the_release_migrates_it(web, monkeypatch):
+    found, settings = web(django()), {}
+    monkeypatch.setenv("SQLITE_DATABASE", found.settings["config"]["SQLITE_DATABASE"])
+    exec(SETTINGS % "db.sqlite3" + moves(found)[0], settings)
+    assert (found.settings["data"], settings["DATABASES"]["default"]["NAME"]) == ("/data", "/data/db.sqlite3")
+    assert ("migrate" in str(found.additions), found.is_refused) == (True, False)
+    again = web(django(more=moves(found)[0]))
+    assert (again.settings["data"], moves(again)) == ("/data", [])
+
+
+def test_another_framework_gets_its_line(web):
+    found = web(FLASK)
+    assert (found.settings["data"], found.settings["config"]["SQLITE_DATABASE"]) == ("/data", "/data/app.db")
+    assert "SQLITE_DATABASE" in moves(found)[0]
+
+
+def test_a_volume_or_a_server_keeps_it_already(web):
+    in_volume = web(django("/srv/db/a.sqlite3"), volumes=["/srv/db"])
+    with_server = web(django(), {"db": {"image": "postgres"}}, depends_on=["db"])
+    assert [(each.settings["data"], moves(each)) for each in (in_volume, with_server)] == [("/srv/db", []), ([], [])]
+
+
+def test_several_instances_get_a_warning_and_no_release(web):
+    found = web(django(), deploy={"replicas": 2})
+    assert (found.settings["data"], found.additions, "DELETES" in str(found.notes)) == ([], [], True)
