@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
@@ -126,12 +126,14 @@ class Deployment:
     def run(self, request: Mapping[str, Any], question: str = "", agree: Callable[[Json], bool] | None = None) -> int:
         """Show the plan, start the deployment and follow it to its end. Return the exit status.
 
-        A person answers the `question` in production, or if it stops a deployment. `agree` replaces this rule.
+        A person answers the `question` in production, or if it stops a deployment. `agree` replaces this rule,
+        and the question before files are deleted.
         """
         with self.queued(request["do"]):
             while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
                 if plan.get("databases"):
                     check_capacity(plan)
+                    confirm_loss(self.screen, [plan])
                     pinned = {**request, "image": plan["image"]}  # a tag may move until its turn
                     if self.sends_sets and (watch := _set_watch.submit([(self, pinned, plan)])):
                         return watch.alone(self, plan, detach=self.detach)
@@ -169,6 +171,8 @@ class Deployment:
         check_capacity(plan)
         self.screen.gap()
         asked = question and (plan["production"] or plan.get("stops")) and self.screen.asks
+        if not agree and confirm_loss(self.screen, [plan]):
+            asked = False  # one question is enough
         if not (agree(plan) if agree else not asked or self.screen.confirm(question)):
             raise DeclinedError
         if request["do"] == "deploy" and plan.get("image"):  # a tag may move between the plan and the start
@@ -303,6 +307,16 @@ class Deployment:
         except UtopiaError as error:
             if error.status != Exit.INVALID:  # it has just ended
                 raise
+
+
+def confirm_loss(screen: Screen, plans: Sequence[Json]) -> bool:
+    """Ask a person before plans delete files outside `data`. Return whether one has agreed. Raise DeclinedError."""
+    apps = [each["app"] for each in plans if each.get("deletes_files")]
+    if not (apps and screen.asks):
+        return False
+    if not screen.confirm(f"Go on, and lose the files of {', '.join(apps)} that the plan names?"):
+        raise DeclinedError
+    return True
 
 
 def check_capacity(plan: Json) -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from utopia._target import PROJECT_HEADER
 from utopia.cli import _context, _image, _request, _set, _set_secrets, _set_steps
-from utopia.cli._deployment import Deployment, check_capacity
+from utopia.cli._deployment import Deployment, check_capacity, confirm_loss
 from utopia.cli._set import Member
 from utopia.cli._set_steps import Json, Step
 from utopia.console.client import Console, app_path
@@ -101,6 +101,7 @@ class Checked:
                 places.enter_context(each.queued("deploy"))
             steps = self.planned(deployments, {"why": args.why, "rollback": not args.no_rollback})
             screen.gap()
+            confirm_loss(screen, [step.plan for step in steps])
             for member in (each for each in self.members if each.app.id in self.secrets):
                 # Another project may have taken the name since the plan. The console then refuses the change.
                 claim = {PROJECT_HEADER: f"{member.app.id}={_projects.of(member.app)}"}

@@ -138,6 +138,7 @@ async def in_plan(console: Console, plan: Plan, request: Request, document: Json
     lines += [Change("note", f"not all files outside `data` were checked ({each})") for each in unknown[:1]]
     return {
         **document,
+        **({"deletes_files": True} if places else {}),
         "changes": [*document["changes"], *(each.document() for each in lines)],
         "warnings": [*document["warnings"], *(Finding("data", text, refuses=False).document() for text in texts)],
     }

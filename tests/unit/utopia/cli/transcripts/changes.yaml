@@ -79,6 +79,38 @@ transcripts:
         0:02   1 of 6 healthy
         0:09   rolled back, release 42 stayed live
 
+  - title: a person keeps the files that a restart would delete
+    command: restart -a shop/cart
+    typed: ["n"]
+    console:
+      - POST /v1/apps/shop/cart/plan: &deleting
+          <<: *free
+          release: 46
+          title: ""
+          changes: [{name: warning, text: this DELETES /a.db}]
+          capacity: *unknown
+          deletes_files: true
+    status: 2
+    screen: |
+      shop/cart on prod
+        warning     this DELETES /a.db
+
+      Go on, and lose the files of shop/cart that the plan names? (y/n) n
+      error: you did not confirm it; nothing was changed
+
+  - title: a script is not asked about such files
+    command: restart -a shop/cart
+    console:
+      - POST /v1/apps/shop/cart/plan: *deleting
+      - POST /v1/apps/shop/cart/deployments: {release: 46}
+      - GET /v1/apps/shop/cart/deployments/46/events: [{n: 1, at: 6, end: {status: 0, text: Done.}}]
+    status: 0
+    screen: |
+      shop/cart on prod
+        warning     this DELETES /a.db
+
+      Done.
+
   - title: more instances
     command: scale -a shop/cart 10
     console:

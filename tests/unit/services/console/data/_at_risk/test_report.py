@@ -66,6 +66,13 @@ def test_an_early_file_counts_if_a_user_can_have_caused_it(healthy, times, named
     assert [each for folder in seen.folders for each in folder.files] == named
 
 
+def test_a_plan_marks_the_loss_for_its_client(platform, written):
+    platform.run("5d3e")
+    assert platform.planned("restart")["deletes_files"]
+    written["5d3e"] = []
+    assert "deletes_files" not in platform.planned("restart")
+
+
 def test_the_list_warns_the_team_on_request(platform, written, monkeypatch):
     monkeypatch.setattr(report, "_LIST_SECONDS", 60.0)
     platform.run("5d3e")
