@@ -58,7 +58,9 @@ query preview: Only the preview with this name.
 query reveal: "`true` shows values that look like secrets, to the team and to operators."
 query since: All lines of so many seconds, instead of the newest 100.
 query team: Only applications of this team.
-query files: Add warnings of files outside `data` to `reminders`, for at most 20 of your applications. Those in this comma-separated list of TEAM/NAME come first.
+query files: >-
+  Add warnings of files outside `data` to `reminders`, for at most 20 of your applications.
+  Those in this comma-separated list of TEAM/NAME come first.
 query wait: Delay the answer while `behind` clients are ahead, for so many seconds and at most 5.
 query why: The reason, for the team.
 GET /v1/apps/{team}/{name}/logs?after: The time of the newest line that the client has.
@@ -130,7 +132,8 @@ body webhooks.url: The address that receives the messages.
 # The answer to each request.
 GET /health: "`OK`. A console that cannot serve answers 503."
 GET /v1/about: >-
-  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler", "ingress", "company_login", "projects"}`.
+  `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler",
+  "ingress", "company_login", "projects"}`.
 GET /utopia{version}.whl: >-
   The wheel of `utopia`. `/utopia.whl` and the names of older versions lead to it. The page `/install` shows its whole
   address.
