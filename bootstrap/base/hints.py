@@ -10,7 +10,8 @@ from typing import Any
 # Not `destroy`: a message may mean another environment, so it must name the one to destroy itself.
 COMMANDS = (
     *("artifacts", "backup", "cluster", "diagnose", "diff", "firewall", "lock", "node", "nodes", "plan", "preflight"),
-    *("recovery", "restore", "rotate", "ssh", "state", "status", "tunnel", "upgrade", "vagrant", "validate", "verify"),
+    *("recovery", "restore", "rotate", "ssh", "state", "status", "tunnel", "uninstall", "upgrade", "vagrant"),
+    *("validate", "verify"),
 )
 _COMMAND = re.compile(
     rf"(?<![\w/.-])(?P<command>bootstrap (?:{'|'.join(COMMANDS)}))(?![\w-])"

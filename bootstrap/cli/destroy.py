@@ -26,10 +26,9 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
     from bootstrap.base import paths
     from bootstrap.cli import _login
+    from bootstrap.operations import _ending
     from bootstrap.phases.execute import exclusive
     from bootstrap.ssh import config as ssh_config
-    from bootstrap.state import handover, lineage, node_records, state_folder, unfinished_restore
-    from bootstrap.topology import config
 
     env, remove = _target(args, report)
     folder = paths.state_dir(env)
@@ -38,12 +37,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         removed = remove()
         if not args.node:
             shutil.rmtree(ssh_config.control_folder(env), ignore_errors=True)
-            config.forget_ids(env)
-            node_records.forget(env)
-            lineage.forget(env)
-            handover.forget(env)
-            unfinished_restore.forget(env)
-            state_folder.release(env)
+            _ending.forget(env)
             _login.forget(env)
         if args.state:
             shutil.rmtree(folder)
@@ -83,7 +77,8 @@ def _target(args: argparse.Namespace, report: Report) -> tuple[str, Callable[[],
         )
     _confirm(cluster.env, cluster.production, args)
     if existing and not args.node:
-        report.warning(f"the platform keeps running on {amount(len(existing), 'existing host')}")
+        hosts = amount(len(existing), "existing host")
+        report.warning(f"the platform keeps running on {hosts}; to remove it there: bootstrap uninstall")
 
     def remove() -> tuple[str, ...]:
         with custody.where_possible(cluster, report.warning):

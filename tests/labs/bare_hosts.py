@@ -99,7 +99,7 @@ class BareHosts:
         options = [f"--label={LABEL}={self.name}", f"--subnet={self.network}", *([] if routed else ["--internal"])]
         docker("network", "create", *options, self._net)
         self.host_keys = {}
-        self.add(Bare(JUMP, self.jump_address), *hosts)
+        self.add(*({JUMP: Bare(JUMP, self.jump_address)} | {host.name: host for host in hosts}).values())
 
     def add(self, *hosts: Bare) -> None:
         """Create more hosts, and wait until they answer."""

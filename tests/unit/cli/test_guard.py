@@ -12,7 +12,7 @@ from bootstrap.cli import _guard as guard
 from bootstrap.drivers import docker, ssh
 from bootstrap.topology import config
 
-DESTRUCTIVE = ("backup", "destroy", "lock", "node", "recovery", "restore", "state")
+DESTRUCTIVE = ("backup", "destroy", "lock", "node", "recovery", "restore", "state", "uninstall")
 TOPOLOGY = """\
 driver: {name: ssh}
 domain: live.example
