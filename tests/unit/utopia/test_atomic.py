@@ -96,7 +96,8 @@ def test_no_other_module_renames_files():
     files = [
         file for package in ("bootstrap", "services", "utopia") for file in (paths.CHECKOUT / package).rglob("*.py")
     ]
-    files = [file for file in files if "/databases/image/" not in str(file)]  # a database's image lacks our package
+    alone = ("/databases/image/", "/_uninstall/on_host/")  # these run where our package is missing
+    files = [file for file in files if not any(folder in str(file) for folder in alone)]
     found = {file.name for file in files if rename.search(file.read_text())}
     folders, downloads = {"mirror.py", "temporary.py", "tools.py", "wheelhouse.py"}, {"fetching.py"}
     folders |= {"disk.py", "qemu.py"}
