@@ -42,3 +42,9 @@ remove unused images regularly:
       - units: reload the units of docker-images
     - watch:
       - file: write docker-images.timer
+
+repeat a failed run of docker-images:
+  units.retried:
+    - name: docker-images.service
+    - require:
+      - units: docker-images.timer
