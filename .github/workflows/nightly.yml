@@ -38,6 +38,7 @@ jobs:
           - nightly-others-rehearsal
           - nightly-others-data
           - nightly-others-rows
+          - nightly-others-files
           - nightly-others-loss
           - nightly-others-growth
           - nightly-others-moves
