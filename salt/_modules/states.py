@@ -11,6 +11,7 @@ from pathlib import Path
 LOCK = Path("/run/utopia-states.lock")
 _UNFINISHED = ".unfinished"  # next to LOCK; all runs share it, also while they wait
 _LOOK_SECONDS = 0.2
+_TRIES = 10
 _NOT_RENDERED, _FAILED = 1, 2  # exit statuses, as for `state.apply`
 _QUEUED = "waiting for another run of states on this node"
 _HELD = "utopia_states_lock"  # key of the open lock in the context of a run
@@ -28,7 +29,7 @@ def apply(mods, pillar=None, sums=None):
         fcntl.flock(mark, fcntl.LOCK_SH)
         __salt__["waits.note"](_QUEUED)
         fcntl.flock(lock, fcntl.LOCK_EX)
-        while __salt__["state.running"]():  # a manually started run does not use the lock
+        while _runs_of_salt():  # a manually started run does not use the lock
             time.sleep(_LOOK_SECONDS)
         __salt__["waits.note"]("reading the states")
         __context__[_HELD] = lock  # Salt loads this module several times per process, and all share the context
@@ -94,4 +95,16 @@ def running():
             fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
         except BlockingIOError:
             return ["a run of states is going on on this node (states.apply)"]
+    return _runs_of_salt()
+
+
+def _runs_of_salt():
+    """Return Salt's own list of runs. It fails while a job that starts has written half of its record."""
+    for _ in range(_TRIES):
+        try:
+            return __salt__["state.running"]()
+        except Exception as error:
+            if type(error).__name__ != "SaltDeserializationError":
+                raise
+            time.sleep(_LOOK_SECONDS)
     return __salt__["state.running"]()

@@ -59,6 +59,18 @@ def retried(name):
     return _result(name, True, "had failed", {name: "started again"})
 
 
+def not_packaged(name):
+    """Stop `name` if the package's unit runs. A boot starts that one if our file is missing."""
+    unit = __salt__["units.show"](name)
+    if unit["ActiveState"] != "active" or (OURS / f"{name}.service").exists():
+        return _result(name, True, "the package's unit does not run")
+    if __opts__["test"]:
+        return _result(name, None, "the package's unit would be stopped")
+    if (done := _systemctl("stop", name))["retcode"]:
+        return _result(name, False, f"systemd could not stop {name}: {done['stderr'] or done['stdout']}")
+    return _result(name, True, "stopped", {name: "stopped"})
+
+
 def stopped(name):
     """Stop our unit `name`, and disable it. Where its file does not exist, this asks systemd nothing."""
     if not (OURS / (name if "." in name else f"{name}.service")).exists():

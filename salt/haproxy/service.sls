@@ -1,5 +1,10 @@
 {%- set haproxy = pillar.settings.haproxy %}
 
+# It has none of our routes, and the router would wait for our sockets until the roll.
+stop the haproxy of the package:
+  units.not_packaged:
+    - name: haproxy
+
 write the haproxy unit:
   file.managed:
     - name: /etc/systemd/system/haproxy.service

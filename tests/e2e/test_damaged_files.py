@@ -99,7 +99,7 @@ def internal_ports_stay_shut(site):
     """Keep trying the ports that listen on the healthy host, and that its filter closes to this computer."""
     listening = {int(port) for port in re.findall(rf"{ADDRESS}\]?:(\d+)", site.on(FIRST, "ss -Hltn"))}
     shut, opened, end = [port for port in listening if port < 30000 and not reaches(port)], set(), threading.Event()
-    assert {4505, 9300} <= set(shut)
+    assert 9300 in shut  # the operator may call most others
 
     def watch():
         while not end.wait(0.2):

@@ -29,6 +29,7 @@ SPARED = {
     *("file.absent", "units.stopped", "releases.pruned", "znode.shared"),  # remove what others left
     *("originals.kept", "engine.shared", "engine.connected"),  # keep an owner's files, repair a network
     *("restart.marked", "restart.joined", "restart.pending", "restart.performed", "restart.done", "restart.reloaded"),
+    "units.not_packaged",  # repairs a lost unit
     "units.retried",  # repeats a job that has failed
     "packages.finished",  # after a power cut
     "units.reread",  # `systemctl enable` does it

@@ -80,3 +80,16 @@ def test_the_key_for_executors(damaged, tmp_path, name):
     assert (tmp_path / "executor-key").read_text() == "abc123"
     damaged("executor-key"), damaged("next-executor-secret")
     assert subprocess.run(command, check=False).returncode == 1
+
+
+def test_half_a_record_of_a_job_that_starts(load, tmp_path):
+    errors = [type("SaltDeserializationError", (Exception,), {})()]
+
+    def running():
+        if errors:
+            raise errors.pop()
+        return []
+
+    states = load("_modules/states", salt={"state.running": running})
+    states.LOCK = tmp_path / "lock"
+    assert (states.running(), errors) == ([], [])

@@ -169,3 +169,20 @@ def test_a_failed_job_is_started_again_and_blocks_nothing(load, state, status, c
     answer = load("_states/units", salt=salt).retried("x.service")
     assert (answer["result"], bool(answer["changes"])) == (True, changed)
     assert did == [["start", "x.service"]] * (state == "failed")
+
+
+@pytest.mark.parametrize(
+    ("state", "ours", "stops"), [("active", False, 1), ("active", True, 0), ("inactive", False, 0)]
+)
+def test_only_the_unit_of_the_package_is_stopped(load, tmp_path, state, ours, stops):
+    did = []
+    salt = {
+        "units.show": lambda _: {"ActiveState": state},
+        "cmd.run_all": lambda command, **_: did.append(command[1:]) or {"retcode": 0},
+    }
+    units = load("_states/units", salt=salt)
+    units.OURS = tmp_path
+    if ours:
+        (tmp_path / "haproxy.service").touch()
+    assert units.not_packaged("haproxy")["result"]
+    assert did == [["stop", "haproxy"]] * stops
