@@ -39,7 +39,7 @@ exec 9>>lock
 flock -w 1 9 || {{ echo "other $(holder)"; exit; }}
 printf '%s\\n' "$me" >holder.$$; mv holder.$$ holder
 touch {folder}.beat 2>/dev/null || true
-while echo "held $(head -n 1 {state} 2>/dev/null)" && read -r -t {lease} size; do
+while echo "held $(head -n 1 {state} 2>/dev/null | tr -d '\\000')" && read -r -t {lease} size; do
   mine
   touch {folder}.beat 2>/dev/null || true
   [ "$size" -gt 0 ] || continue

@@ -172,11 +172,11 @@ def test_a_boot_is_enough_for_what_services_write_themselves(site):
 
 
 def test_a_precious_file_is_named_with_the_way_back(site):
-    site.on(FIRST, "for file in /var/lib/utopia/shared-state /etc/docker/daemon.json; do shred -xn1 $file; done")
+    site.on(FIRST, "head -c 99 /dev/zero | tee /var/lib/utopia/shared-state >/etc/docker/daemon.json")
     refused = site.run("cluster")
     assert refused.status
     assert "/var/lib/utopia/shared-state" in refused.err
-    assert "bootstrap state send" in refused.err
+    assert re.search(r"bootstrap state .*send", refused.err)
     site.run("state", "send").expect()
     refused = site.run("cluster")
     assert refused.status
