@@ -22,7 +22,7 @@ from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
 from services.console.records import autoscaled, data_hosts, history, running, unreleased
 from services.console.records.documents import Job, Json
-from services.console.releases import _seeding, canary_instances, draft, promotion, release_command, watching
+from services.console.releases import _owners, _seeding, canary_instances, draft, promotion, release_command, watching
 from services.console.runs import scheduler
 from services.console.runs.run import RELEASE
 from services.console.webhooks import messages, outbox
@@ -163,7 +163,7 @@ async def _in_records(console: Console, job: Job, effect: effects.InRecords[Any]
         case effects.RecordMove():
             await data_hosts.moved(store, job.app, job.source, job.target)
         case effects.RecordRemoval():
-            await unreleased.dismiss(store, job.app)
+            await unreleased.dismiss(store, job.app, await _owners.left_secrets(console, job.app))
         case effects.RecordPause():
             await autoscaled.note_pause(store, job)
         case effects.RecordSeed():

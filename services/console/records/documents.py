@@ -49,7 +49,7 @@ class Release(HasKind):
     secrets: dict[str, list[int]] = field(default_factory=dict)  # whose value it changes: the old and the new revision
     creates: bool = False  # no release was live before it
     removed: bool = False  # the application was removed after it
-    removed_at: float = 0.0  # 0: not removed, or at an unknown time
+    left_secrets: Json | None = None  # at that removal: name -> when it was set. None: unknown
     canary: Json | None = None  # if it began as one: share, verdict, text, promoted_by, and its versions in Marathon
     paused: Json = field(default_factory=dict)  # the processes whose `autoscale` a `scale` overrides: by, at
     visit: Json | None = None  # what a browser got, if it has had faults. See explain/_visit/

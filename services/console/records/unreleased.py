@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 
 from services.console.errors import ConsoleError, Exit
 from services.console.records import history
-from services.console.records.documents import FAILED, LIVE, NOT_STARTED, ROLLED_BACK, STOPPED, Release
+from services.console.records.documents import FAILED, LIVE, NOT_STARTED, ROLLED_BACK, STOPPED, Json, Release
 from services.console.state.store import Store
 
 _WORDS = {ROLLED_BACK: "failed", STOPPED: "was stopped", NOT_STARTED: "was not started"}
@@ -47,7 +46,7 @@ def refuse(app: str, releases: Sequence[Release]) -> None:
         raise UnreleasedError(app, release)
 
 
-async def dismiss(store: Store, app: str) -> None:
+async def dismiss(store: Store, app: str, left_secrets: Json | None = None) -> None:
     """Record the removal of an application, so that its last attempt no longer counts. Raise AwayError."""
     if last := next((each for each in await history.latest(store, app) if each.result), None):
-        await history.change(store, app, last.release, removed=True, removed_at=time.time())
+        await history.change(store, app, last.release, removed=True, left_secrets=left_secrets)

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from services.console.config import secret_checks
 from services.console.config import state as config_state
+from services.console.errors import ConsoleError
 from services.console.platform import secrets
 from services.console.platform.context import Console
+from services.console.records.documents import Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec, load
 from utopia.definition import Application, _projects, previews
@@ -35,9 +37,18 @@ async def _has_old_secrets(console: Console, facts: Facts) -> bool:
     """Leave out those that were first set after the removal. The next project copies its own before it deploys."""
     if not await secret_checks.staying(console, facts.app):
         return False
-    removed = next((each.removed_at for each in facts.releases if each.result), 0.0)
+    left = next((each.left_secrets for each in facts.releases if each.result), None)
     found = await secrets.listed(console, facts.app)
-    return not removed or any(each.revision > 1 or each.at <= removed for each in found)
+    return left is None or any(each.revision > 1 or left.get(each.name) == each.at for each in found)
+
+
+async def left_secrets(console: Console, app: str) -> Json | None:
+    """Return the secrets that a removal leaves, with their times; None if the scheduler cannot tell."""
+    try:
+        found = await secrets.listed(console, app) if secrets.are_supported(console) else []
+    except ConsoleError:  # then all count as its remains, and the removal need not wait
+        return None
+    return {each.name: each.at for each in found}
 
 
 async def holders(console: Console, facts: Facts, spec: Spec) -> dict[str, Application]:
