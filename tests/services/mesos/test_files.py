@@ -88,7 +88,7 @@ def test_the_status_and_the_plan_name_what_a_container_would_lose(build, create,
 
     report = platform.status()["files_at_risk"]
     assert {each["folder"]: (each["kind"], each["files"]) for each in report["folders"]} == {
-        "/app": ("database", ["/app/state"]),
+        "/app": ("database", ["/app/state", "/app/made.json"]),  # it has passed no health check, so early files count
         "/app/uploads": ("uploads", ["/app/uploads/2026/a.png"]),
         "/beside": ("database", ["/beside/b.db"]),
         "/volume": ("database", ["/volume/dump.rdb"]),
