@@ -52,6 +52,7 @@ _NODES_PER_SECOND = 200  # so many nodes add a second until the first answer
 _AGAIN_SECONDS = 0.2  # between two checks of a starting service
 _JOURNAL_LINES = 12
 _OUTPUT_LINES = 30  # of a failed script: its last lines, and the journal of up to two services
+_INSTALLED = f"{salt_install.VENV}/.stamp"
 _RELOAD_NGINX = "if systemctl is-active -q nginx; then systemctl reload nginx; fi\n"
 
 
@@ -141,7 +142,8 @@ class _Bootstrap:
             {
                 "salt-master": salt_files.files_hash(wanted.master),
                 "salt-api": salt_files.files_hash({**wanted.master, **wanted.tls}),
-            }
+            },
+            [*wanted.master, *wanted.tls, _INSTALLED],
         )
         removal = "".join(f"rm -f -- '{path}'\n" for path in differing.remove)
         certificate = _RELOAD_NGINX if wanted.tls.keys() & differing.files.keys() else ""
@@ -186,7 +188,7 @@ class _Bootstrap:
         states = first_cache.archive(self.context.state_files) if nodes else {}
 
         def put(node: str) -> int:
-            start = units.ensure({"salt-minion": wanted.marks[node]})
+            start = units.ensure({"salt-minion": wanted.marks[node]}, [*wanted.minions[node], _INSTALLED])
             result = self._put(node, {**wanted.minions[node], **states}, first_cache.UNPACK + start)
             changed = len(set(file_tree.changed_of(result.out)) - states.keys())
             return changed or len(units.started_of(result.out))

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import shlex
+from collections.abc import Iterable, Mapping
 
-MARKS = "/run/utopia"  # deleted at boot, when the services start with the current files
+MARKS = "/run/utopia"  # deleted at boot
 _JOURNAL_LINES = 10
 _EXPLAIN = (
     "for name in $stale; do systemctl is-active -q $name || "
@@ -13,14 +14,22 @@ _EXPLAIN = (
 )
 
 
-def ensure(services: Mapping[str, str]) -> str:
+def ensure(services: Mapping[str, str], files: Iterable[str] = ()) -> str:
     """Return a script (service -> hash of its files) that enables, starts or restarts services.
 
     It can be interrupted and repeated: the mark is written after the restart. It prints "started NAME" for each started
     service, and the last log lines of a service that does not start to stderr.
+    After a boot, a service has no mark. It keeps running if it started after the last change of all `files`.
     """
+    paths = shlex.join(path for path in files if not path.endswith("/"))
     lines = [f"mkdir -p {MARKS}", "stale="]
     for name, mark in services.items():
+        if paths:
+            lines.append(
+                f"if [ ! -e {MARKS}/{name} ] && since=$(TZ=UTC systemctl show -P ExecMainStartTimestamp {name}) &&\n"
+                f'  [ -n "$since" ] && [ -z "$(find {paths} -newermt "$since" 2>&1)" ]; then\n'
+                f"  echo {mark} >{MARKS}/{name}\nfi"
+            )
         lines.append(
             f'if [ "$(cat {MARKS}/{name} 2>/dev/null || true)" != {mark} ] || ! systemctl is-active -q {name}; then\n'
             f'  stale="$stale {name}"\nfi'

@@ -66,7 +66,7 @@ class Nodes:
     def apply(self, names: Iterable[str], members: Mapping[str, Member]) -> None:
         """Put a list of members in force."""
         common = wireguard.of(self._context.cluster) | {"members": {name: asdict(of) for name, of in members.items()}}
-        script = f"{CONTROL} apply\n{units.ensure({SERVICE: files_hash(self._files)})}"
+        script = f"{CONTROL} apply\n{units.ensure({SERVICE: files_hash(self._files)}, self._files)}"
 
         def send(name: str) -> Result:
             return self._run(name, script, json.dumps(common | {"name": name}, sort_keys=True))

@@ -21,6 +21,7 @@ def systemctl(tmp_path: Path) -> tuple[Path, dict[str, str]]:
     log.touch()
     (folder / "systemctl").write_text(
         f'#!/bin/sh\necho "$*" >>{log}\n[ "$1" = is-active ] && {{ [ -e {tmp_path}/active ]; exit; }}\n'
+        '[ "$1" = show ] && echo Thu 1970-01-01 00:01:40 UTC\n'
         f'[ "$1" = restart ] && {{ [ ! -e {tmp_path}/broken ] && touch {tmp_path}/active; exit; }}\nexit 0\n'
     )
     (folder / "journalctl").write_text('#!/bin/sh\necho "journal: $*"\n')
@@ -29,8 +30,8 @@ def systemctl(tmp_path: Path) -> tuple[Path, dict[str, str]]:
     return log, {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}
 
 
-def ensure(tmp_path: Path, environment: dict[str, str], services: Mapping[str, str]) -> tuple[str, ...]:
-    script = units.ensure(services).replace("/run/utopia", f"{tmp_path}/run")
+def ensure(tmp_path: Path, environment: dict[str, str], services: Mapping[str, str], files=()) -> tuple[str, ...]:
+    script = units.ensure(services, files).replace("/run/utopia", f"{tmp_path}/run")
     done = subprocess.run(["sh", "-euc", script], env=environment, capture_output=True, text=True, check=True)
     return units.started_of(done.stdout)
 
@@ -64,3 +65,16 @@ def test_a_service_that_does_not_start_shows_its_journal(tmp_path: Path, systemc
     assert journal.endswith("-u salt-minion")
     (tmp_path / "broken").unlink()
     assert ensure(tmp_path, environment, {"salt-minion": "h1"}) == ("salt-minion",)
+
+
+@pytest.mark.parametrize(("written", "started"), [(99, ()), (100.5, ("salt-api",)), (None, ("salt-api",))])
+def test_after_a_boot_only_newer_files_cause_a_restart(tmp_path, systemctl, written, started):
+    _log, environment = systemctl
+    (tmp_path / "active").touch()
+    file = tmp_path / "api.conf"
+    if written:
+        file.touch()
+        os.utime(file, (written, written))
+    files = [f"{tmp_path}/", str(file)]
+    assert ensure(tmp_path, environment, {"salt-api": "a"}, files) == started
+    assert ensure(tmp_path, environment, {"salt-api": "b"}, files) == ("salt-api",)
