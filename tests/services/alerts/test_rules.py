@@ -124,6 +124,8 @@ CASES: dict[str, tuple[Series, Series]] = {
         {
             'utopia_app_cpu_throttled_periods_total{app="/x"}': growing(1),
             'utopia_app_cpu_periods_total{app="/x"}': growing(10),
+            'utopia_app_cpu_throttled_periods_total{app="/hello"}': growing(6),
+            'utopia_app_cpu_periods_total{app="/hello"}': growing(10),
         },
     ),
     "JobFailed": (

@@ -303,7 +303,7 @@ groups:
       summary: "{{ $labels.app }} is throttled for {{ humanizePercentage $value }} of its time"
       runbook: "raise `cpu` in its utopia.yaml, `cpus` in its JSON, or its instances"
     expr: >-
-      sum by (app) (rate(utopia_app_cpu_throttled_periods_total{app!~".*:runs|.*-preview--.*"}[5m])) / sum by (app) (rate(utopia_app_cpu_periods_total[5m])) > 0.5
+      sum by (app) (rate(utopia_app_cpu_throttled_periods_total{app!~"/hello|.*:runs|.*-preview--.*"}[5m])) / sum by (app) (rate(utopia_app_cpu_periods_total[5m])) > 0.5
   - alert: JobFailed
     for: 10s
     labels: {severity: warning}
