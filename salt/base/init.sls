@@ -5,6 +5,7 @@ include:
   - base.names
   - base.config
   - base.boot
+  - base.priority
 {%- if not pillar.node.lab %}
   - base.kernel
 {%- endif %}

@@ -17,6 +17,7 @@ platform:
     - /etc/{utopia,edge-address,elasticsearch-exporter,elasticsearch-retention,log-shipper}
     - /etc/utopia-{backup,console,data,exporter,links,registry,router,scheduler}
     - /etc/systemd/system/haproxy.service.d/edge-address.conf
+    - /etc/systemd/system/utopia_background.slice
     - /opt/{utopia/services,utopia-build,elasticsearch-full,elasticsearch-small,marathon-link}
     - /srv/utopia/{apt,artifacts,converged,pillar,salt}
     - /usr/lib/utopia

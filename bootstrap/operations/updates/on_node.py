@@ -36,7 +36,8 @@ _INSTALLS = re.compile(r"^Inst ([^\s:]+)\S* (?:\[(\S+)\] )?\((\S+)", re.MULTILIN
 _KEPT = re.compile(r"kept back:\n((?: .*\n)+)")
 _REPLACED = re.compile(r"(/(?:usr|s?bin|lib\w*)/.*) \(deleted\)$")
 _UNIT = re.compile(
-    r"(?:name=systemd|^0:):(?!.*/user\.slice/).*/(?:system\.slice/(?:.+\.slice/)?([^/\n]+)\.service|(init)\.scope)",
+    r"(?:name=systemd|^0:):(?!.*/user\.slice/).*/"
+    r"(?:(?:system|utopia_background)\.slice/(?:.+\.slice/)?([^/\n]+)\.service|(init)\.scope)",
     re.M,
 )
 _UPGRADE = ("upgrade", "--with-new-pkgs", "--no-install-recommends")  # it removes nothing, and installs new kernels

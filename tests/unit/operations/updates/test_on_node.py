@@ -36,6 +36,7 @@ def test_services_that_use_replaced_files(proc):
     proc("1", "/init.scope", gone)
     proc("2", "/machine/system.slice/haproxy.service", gone)
     proc("3", "/system.slice/zookeeper.service", opened="/usr/share/java/zookeeper-3.8.0.jar (deleted)")
+    proc("11", "/utopia_background.slice/prometheus.service", gone)
     proc("4", "/system.slice/system-getty.slice/getty@tty1.service", gone)
     proc("5", "/system.slice/current.service")
     proc("6", "/system.slice/shared-memory.service", "/dev/shm/sem.x (deleted)")
@@ -43,7 +44,7 @@ def test_services_that_use_replaced_files(proc):
     proc("8", "/docker/abc/system.slice/inside.service", gone, namespace="pid:[2]")
     proc("9", "/user.slice/user-0.slice/session-1.scope", gone)
     proc("10", "/user.slice/user-0.slice/user@0.service/init.scope", gone)
-    assert sorted(on_node.stale()) == ["getty@tty1", "haproxy", "init", "zookeeper"]
+    assert sorted(on_node.stale()) == ["getty@tty1", "haproxy", "init", "prometheus", "zookeeper"]
 
 
 @pytest.mark.parametrize(("main", "found"), [("1", ["ssh"]), ("2", [])])
