@@ -2,10 +2,10 @@
 
 import re
 
-from harness.golden_files import GOLDEN
+from bootstrap.base import paths
 
 SLICE = "utopia_background.slice"
-UNITS = {path.name: path.read_text() for path in (GOLDEN / "nodes").glob("*/etc/systemd/system/*.s*ice")}
+UNITS = {path.name: path.read_text() for path in paths.SALT.glob("*/files/*") if path.suffix in (".service", ".slice")}
 
 
 def weight(name):
@@ -14,7 +14,7 @@ def weight(name):
 
 def test_logs_yield_to_backups_and_monitoring_and_all_of_them_to_requests():
     found = {name.removesuffix(".service"): weight(name) for name, text in UNITS.items() if f"Slice={SLICE}" in text}
-    logs = [found[name] for name in ("elasticsearch", "rsyslog", "fluentd")]
+    logs = [found[name] for name in ("elasticsearch", "rsyslog", "fluentd", "fluentd-aggregator")]
     monitoring = [found[name] for name in ("prometheus", "node-exporter", "elasticsearch-exporter", "utopia-exporter")]
     assert max(logs) < found["utopia-backup"] < min(monitoring)
     assert found.keys().isdisjoint(("haproxy", "utopia-router", "utopia-links", "container-names", "mesos-tasks"))
