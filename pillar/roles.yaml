@@ -179,7 +179,7 @@ roles:
 
   ingress:
     summary: Where applications are reached by their host names
-    components: [haproxy]
+    components: [access-log, haproxy]
     needs: [admin, zookeeper]
     ports: {http: 80/tcp, https: 443/tcp, api: 8000/tcp}
     callers: {http: [users, operator], https: [users, operator], api: [console, operator]}
@@ -198,6 +198,7 @@ roles:
     passwords: {router-api: {user: operator}, haproxy-stats: {gap: your own clients need the new password at once}}
     folders: {haproxy.certificates: {has: certificates}}
     wipe:
+      access-log: [/etc/utopia/access-log.json]
       haproxy: [/etc/haproxy, certificates/edge.pem]
       utopia-router: [/etc/utopia-router]
       bamboo: [/var/bamboo/production.json, /var/bamboo/haproxy.cfg.tmpl]
@@ -361,7 +362,7 @@ roles:
     wipe: {rsyslog: [/etc/log-shipper], fluentd: [/etc/fluent]}
     providers:
       rsyslog:
-        components: [rsyslog, log-canary]  # the canary uses the shipper's group
+        components: [rsyslog, log-canary]
         restart: {rsyslog: "50%"}
       fluentd:
         components: [fluent-package, fluentd, log-canary]

@@ -14,6 +14,8 @@ from bootstrap.health.net import UnansweredError
 ROLE = log_index.ROLE
 OLD_SECONDS = 180.0  # every node writes at least one line per minute
 FULL = 0.95  # share of the buffer; the alert LogsFull has the same
+_RECENT_SECONDS = 3600  # so long, dropped lines make a node degraded
+_LOGS = {"access": "{} of the access log", "containers": "up to {} of containers", "journal": "up to {} of the journal"}
 _MOST_NODES = 10000
 _QUERY = {
     "size": 0,
@@ -30,7 +32,7 @@ _QUERY = {
                             "top_hits": {
                                 "size": 1,
                                 "sort": [{"@timestamp": "desc"}],
-                                "_source": ["json.waiting", "json.lost", "json.refused", "json.full"],
+                                "_source": ["json"],
                             }
                         }
                     },
@@ -50,6 +52,11 @@ class Seen:
     lost: int = 0
     refused: int = 0
     full: float = 0.0  # share of the buffer that is in use
+    unread_bytes: int = 0  # in the logs of containers
+    dropped: tuple[tuple[str, int], ...] = ()  # log and lines, outside the shipper and since the boot
+    dropped_ago: float = 0.0  # seconds
+    stuck: bool = False  # the access log
+    error: str = ""  # why counters are missing
 
 
 def ask(index: log_index.LogIndex, *, seconds: float) -> dict[str, Seen]:
@@ -64,7 +71,18 @@ def _seen(bucket: Mapping[str, Any]) -> Seen:
     hits = bucket["reports"]["last"]["hits"]["hits"]
     numbers = hits[0]["_source"].get("json", {}) if hits else {}
     waiting, lost, refused = (int(numbers.get(name, 0)) for name in ("waiting", "lost", "refused"))
-    return Seen(age, waiting, lost, refused, float(numbers.get("full", 0)))
+    return Seen(
+        age,
+        waiting,
+        lost,
+        refused,
+        float(numbers.get("full", 0)),
+        unread_bytes=int(numbers.get("unread_bytes", 0)),
+        dropped=tuple((log, int(lines)) for log in _LOGS if (lines := numbers.get("dropped", {}).get(log))),
+        dropped_ago=float(numbers.get("dropped_ago", 0)),
+        stuck=bool(numbers.get("stuck")),
+        error=str(numbers.get("error", "")),
+    )
 
 
 def check(view: View) -> list[Health]:
@@ -84,16 +102,34 @@ def _judge(view: View, node: str, seen: Seen | None) -> Health:
     journal = view.journal(node, view.unit(ROLE))
     if seen is None:
         return Health(ROLE, node, "failed", "no line of it was ever found", journal)
+    text = _described(seen)
+    if seen.age > OLD_SECONDS or seen.full > FULL or seen.lost or seen.refused:
+        return Health(ROLE, node, "degraded", text, journal)
+    if seen.stuck:
+        return Health(ROLE, node, "degraded", text, view.journal(node, "access-log -u access-log-sender"))
+    if seen.error or (seen.dropped and seen.dropped_ago < _RECENT_SECONDS):
+        return Health(ROLE, node, "degraded", text, view.journal(node, "log-canary"))
+    return Health(ROLE, node, "ok", text)
+
+
+def _described(seen: Seen) -> str:
     text = f"newest line {seen.age:.0f} s old"
     if seen.waiting:
         text += f", {seen.waiting} wait to be shipped"
+    if megabytes := seen.unread_bytes >> 20:
+        text += f", {megabytes} MB of containers' logs are not read yet"
     if seen.full > FULL:
         text += "; the buffer is full and reading waits"
     if seen.lost or seen.refused:
         text += f"; {seen.lost} lines were lost and {seen.refused} rejected"
-    if seen.age > OLD_SECONDS or seen.full > FULL or seen.lost or seen.refused:
-        return Health(ROLE, node, "degraded", text, journal)
-    return Health(ROLE, node, "ok", text)
+    if seen.dropped:
+        counts = ", ".join(_LOGS[log].format(lines) for log, lines in seen.dropped)
+        text += f"; dropped lines: {counts} (the last {seen.dropped_ago / 60:.0f} min ago)"
+    if seen.stuck:
+        text += "; the access log does not reach the index"
+    if seen.error:
+        text += f"; counters are missing: {seen.error}"
+    return text
 
 
 def _canary(view: View) -> Health:

@@ -2,12 +2,10 @@
 {%- from 'shipper.jinja' import replaced with context %}
 {%- set fluentd = pillar.settings.fluentd %}
 {%- set elasticsearch = pillar.settings.elasticsearch %}
-{%- set mesos_agent = pillar.settings['mesos-agent'] %}
 {%- set rsyslog = pillar.settings.rsyslog %}
 {%- set context = {
   'fluentd': fluentd,
   'prefix': elasticsearch.index.prefix,
-  'mesos_work_dir': mesos_agent.flags.work_dir,
   'trace_heads': rsyslog.trace_heads + fluentd.trace_heads,
 } %}
 {{ replaced('rsyslog', 'fluentd', fluentd.user, [{'fluent_package': 'install fluent-package'}]) }}

@@ -1,8 +1,7 @@
 {%- from 'shipper.jinja' import replaced with context %}
 {%- set rsyslog = pillar.settings.rsyslog %}
 {%- set elasticsearch = pillar.settings.elasticsearch %}
-{%- set mesos_agent = pillar.settings['mesos-agent'] %}
-{%- set context = {'rsyslog': rsyslog, 'prefix': elasticsearch.index.prefix, 'mesos_work_dir': mesos_agent.flags.work_dir} %}
+{%- set context = {'rsyslog': rsyslog, 'prefix': elasticsearch.index.prefix} %}
 {{ replaced('fluentd', 'rsyslog', 'log-shipper', [{'pkg': 'install rsyslog'}, {'user': 'create the user of the log shipper'}]) }}
 
 create the folder of the log shipper:

@@ -169,17 +169,17 @@ def test_the_monitor_tells_no_password(configs):
 def test_the_canary_of_a_fluentd_node_asks_for_no_group_of_rsyslog(answers):
     for answer in answers.values():
         unit = answer["files"]["/etc/systemd/system/log-canary.service"]
-        assert "SupplementaryGroups" not in unit, "a group that is not there: the unit would never start"
+        assert "log-shipper" not in unit, "a group that is not there: the unit would never start"
 
 
 def test_what_is_rotated_while_reading_waits_is_read_on(configs):
     """A file is known by its inode, and looked at by its name: so the path has the names it gets later."""
     tails = re.findall(r"<source>\n  @type tail\n(.*?)</source>", configs["alone/agent-01"], re.DOTALL)
-    assert len(tails) == 2
+    assert len(tails) == 3
     for tail in tails:
         options = dict(re.findall(r"^  (\w+) (.+)$", tail, re.MULTILINE))
         assert options["follow_inodes"] == "true"
-        assert options["path"].endswith("-json.log*")
+        assert options["path"].endswith(("-json.log*", "/log-canary/runs/*.log"))
         assert options["exclude_path"].endswith('/*.gz"]')
 
 
@@ -226,7 +226,7 @@ def test_every_plugin_is_installed_and_restarts_fluentd(answers):
 
 def test_what_both_shippers_use_changes_only_after_the_old_one_is_gone(answers, rendered):
     programs = (f"/usr/lib/utopia/log-shipper-{name}" for name in ("prepare", "report"))
-    shared = {"/var/lib/log-shipper", "/etc/systemd/system/log-canary.service", *programs}
+    shared = {"/var/lib/log-shipper", "/etc/utopia/log-canary.json", *programs}
     for answer in (answers["alone/edge-1"], rendered["prod/edge-1"]):
         chunks = [chunk for chunk in answer["chunks"] if chunk["name"] in shared]
         assert [list(chunk["require"][0]) for chunk in chunks] == [["log_shipper"]] * len(shared)

@@ -13,8 +13,9 @@ from bootstrap.topology import component_settings, config
 UNITS = "/etc/systemd/system"
 # Names that only this platform uses.
 NAMES = (
-    "utopia|bamboo-reload|container-names|docker-images|edge-address|edge-names|elasticsearch-(exporter|retention)|"
-    "fluentd-aggregator|log-(aggregator|canary|relay|shipper)|mesos-tasks|node-proof|registry-garbage"
+    "utopia(_background)?|bamboo-reload|container-names|docker-images|edge-address|edge-names|"
+    "elasticsearch-(exporter|retention)|"
+    "access-log|fluentd-aggregator|log-(aggregator|canary|relay|shipper)|mesos-tasks|node-proof|registry-garbage"
 )
 # Also the programs that we unpack, and their data folders.
 OURS = re.compile(rf".*/({NAMES})\b.*|/opt/(bamboo|marathon|elasticsearch).*|/var/lib/(bamboo|mesos|zookeeper).*")

@@ -32,6 +32,9 @@ platform:
   data: [/var/lib/utopia-data]
 
 components:
+  access-log:
+    paths: [/run/access-log, /run/utopia-access-log, /var/lib/access-log]
+    users: [access-log]
   alertmanager:
     paths: ["/etc/alertmanager/{alertmanager.yml,node.crt,node.key,web.yml}", /var/lib/alertmanager]
   artifact-server:
@@ -62,6 +65,9 @@ components:
   haproxy:
     paths: ["/etc/haproxy/{edge.cfg,maps,started.cfg,tls/edge.pem}"]
     folders: {certificates: [edge.pem]}
+  log-canary:
+    paths: [/run/log-canary, /var/lib/log-canary]
+    users: [log-canary]
   marathon:
     paths: ["/etc/marathon/{logback.xml,mesos-secret}", "/opt/marathon{,-*-????????????????,-*-????????????????.new}"]
     users: [marathon]

@@ -75,16 +75,17 @@ def _query(since: str, app_id: str = "", aggs: Mapping[str, Any] | None = None) 
         found.append({"term": {"app": app_id}})
     return {
         "size": 0,
-        "track_total_hits": bool(app_id),
+        "track_total_hits": False,
         "query": {"bool": {"filter": found}},
-        "aggs": aggs or {"failed": {"filter": _FAILED}},
+        # A sampled line stands for several requests. Aggregations know that, but the number of hits does not.
+        "aggs": {"total": {"filter": found[0]}, **(aggs or {"failed": {"filter": _FAILED}})},
     }
 
 
 def _counts(answer: Mapping[str, Any]) -> tuple[int, int]:
     if "aggregations" not in answer:  # no index exists yet
         return 0, 0
-    return answer["hits"]["total"]["value"], answer["aggregations"]["failed"]["doc_count"]
+    return answer["aggregations"]["total"]["doc_count"], answer["aggregations"]["failed"]["doc_count"]
 
 
 def _text(total: int, failed: int) -> str:

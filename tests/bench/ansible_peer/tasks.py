@@ -20,7 +20,17 @@ Task = dict[str, Any]
 
 # The components of each play. Nodes wait for each other only at the end of a play.
 PLAYS = (
-    ("base", "firewall", "node-proof", "artifact-server", "java", "zookeeper", "container-names", "haproxy"),
+    (
+        "base",
+        "firewall",
+        "node-proof",
+        "artifact-server",
+        "java",
+        "zookeeper",
+        "container-names",
+        "access-log",
+        "haproxy",
+    ),
     ("docker", "mesos", "mesos-master", "utopia-services", "utopia-router"),
     ("utopia-links", "mesos-agent", "utopia-scheduler"),
 )

@@ -211,6 +211,8 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'utopia_log_lines_lost_total{node="n"}': growing(1), 'utopia_log_lines_refused_total{node="n"}': "0x120"},
         {'utopia_log_lines_lost_total{node="n"}': "5x120", 'utopia_log_lines_refused_total{node="n"}': "0x120"},
     ),
+    "LogsDropped": ({"utopia_log_lines_dropped_total": growing(1)}, {"utopia_log_lines_dropped_total": "5x120"}),
+    "AccessLogStuck": gauge("utopia_access_log_stuck"),
     "LogsWait": ({"utopia_log_lines_waiting": "20000x120"}, {"utopia_log_lines_waiting": "200x120"}),
     "LogsFull": ({"utopia_log_buffer_full_share": "1x120"}, {"utopia_log_buffer_full_share": "0.9x120"}),
     "NoCanary": (
@@ -218,6 +220,9 @@ CASES: dict[str, tuple[Series, Series]] = {
         {
             'utopia_log_canary_found_seconds{source="agent-2"}': "0+60x120",
             'utopia_log_canary_found_seconds{source="agent-22"}': "60x120",  # a removed node
+            'utopia_log_canary_found_seconds{source="edge-1"}': "-900+60x120",  # late behind a backlog that moves
+            'utopia_log_lines_waiting{node="edge-1"}': "20000x120",
+            'utopia_access_log_sent_total{node="edge-1"}': growing(1000),
         },
     ),
     "BackupOld": gauge("utopia_backup_old"),

@@ -9,7 +9,10 @@ from pathlib import Path
 import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
+sys.path.insert(0, str(Path(__file__).parents[1] / "router"))
+sys.path.insert(0, str(Path(__file__).parents[3] / "salt/log-canary/files"))
 
+from access_lab import AccessLog
 from shipper_lab import Index, Shipper
 
 from bootstrap.base import engine
@@ -39,3 +42,10 @@ def shipper(tmp_path: Path, index: Index) -> Iterator[Shipper]:
     made = Shipper(tmp_path, index, BUFFER_MEGABYTES)
     yield made
     made.stop()
+
+
+@pytest.fixture
+def access(tmp_path: Path, index: Index) -> Iterator[AccessLog]:
+    made = AccessLog(tmp_path, index)
+    yield made
+    made.close()

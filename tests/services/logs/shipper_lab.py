@@ -8,6 +8,7 @@ import json
 import os
 import re
 import signal
+import ssl
 import subprocess
 import threading
 from collections import Counter
@@ -38,6 +39,7 @@ class Index:
         self.given: Counter[str] = Counter()
         self.requests = 0
         self.status = 0  # of every line, where it is not taken
+        self.error = ""  # its type
         self._server: http.server.ThreadingHTTPServer | None = None
         self._sockets: list[Any] = []
 
@@ -45,7 +47,7 @@ class Index:
     def url(self) -> str:
         return f"http://{HOST}:{self.port}"
 
-    def start(self) -> None:
+    def start(self, tls: ssl.SSLContext | None = None) -> None:
         owner = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -74,6 +76,8 @@ class Index:
                 pass
 
         self._server = http.server.ThreadingHTTPServer((HOST, self.port), Handler)
+        if tls:
+            self._server.socket = tls.wrap_socket(self._server.socket, server_side=True)
         threading.Thread(target=self._server.serve_forever, args=(0.05,), daemon=True).start()
 
     def stop(self) -> None:
@@ -98,7 +102,7 @@ class Index:
         status = self.status or (409 if identity in self.lines else 201)
         if status == 201:
             self.lines[identity] = json.loads(row)
-        return {"create": {**name, "status": status}}
+        return {"create": {**name, "status": status, **({"error": {"type": self.error}} if self.error else {})}}
 
 
 class Shipper:
@@ -126,6 +130,7 @@ class Shipper:
         places = {
             "/var/lib/docker/containers": f"{self._folder}/containers",
             "/var/lib/log-shipper": f"{self.buffer}",
+            "/var/lib/log-canary": f"{self._folder}",
             "/run/log-shipper": f"{self._folder}/run",
             'interval="10"': 'interval="1"',
         }

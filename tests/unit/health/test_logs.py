@@ -43,6 +43,19 @@ def found(view, monkeypatch, **seen):
             "degraded",
             "newest line 3 s old; 5 lines were lost and 1 rejected",
         ),
+        (Seen(3, unread_bytes=5 << 20), "ok", "newest line 3 s old, 5 MB of containers' logs are not read yet"),
+        (
+            Seen(3, dropped=(("access", 32977),), dropped_ago=60),
+            "degraded",
+            "newest line 3 s old; dropped lines: 32977 of the access log (the last 1 min ago)",
+        ),
+        (
+            Seen(3, dropped=(("journal", 9),), dropped_ago=7200),
+            "ok",
+            "newest line 3 s old; dropped lines: up to 9 of the journal (the last 120 min ago)",
+        ),
+        (Seen(3, stuck=True), "degraded", "newest line 3 s old; the access log does not reach the index"),
+        (Seen(3, error="timeout"), "degraded", "newest line 3 s old; counters are missing: timeout"),
         (None, "failed", "no line of it was ever found"),
     ],
 )

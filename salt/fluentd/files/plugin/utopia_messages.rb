@@ -16,7 +16,7 @@ module Utopia
 
     # `last`: matches the lines that nothing can be added to.
     def initialize(path, last)
-      @container = path[%r{/(\h{12})\h*-json\.log}, 1] || path[%r{/runs/([^/]+)/}, 1]
+      @container = path[%r{/(\h{12})\h*-json\.log}, 1] || path[%r{/runs/([^/.]+)}, 1]
       @last = last
       @lines, @bytes = [], 0
     end

@@ -1,6 +1,8 @@
 ---
 # Settings that a run can change as a whole. Before you add one, ask: does anything on a disk, in ZooKeeper or in a
 # running container contain its value, or is it found by it? Then it belongs into bootstrap/topology/pinned/table.py.
+access-log: >-
+  buffer_megabytes sample
 alertmanager: >-
   packages heartbeat config.route.receiver config.route.group_by config.route.group_wait config.route.group_interval
   config.route.repeat_interval config.route.routes config.receivers config.inhibit_rules
@@ -44,7 +46,7 @@ haproxy: >-
 java: >-
   package
 log-canary: >-
-  seconds
+  seconds rescue_megabytes
 marathon: >-
   open_files java java_options heap native_library libprocess_port flags.framework_name flags.failover_timeout
   flags.enable_features flags.mesos_user flags.task_launch_timeout flags.task_launch_confirm_timeout

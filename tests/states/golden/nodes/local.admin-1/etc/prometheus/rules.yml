@@ -469,6 +469,25 @@ groups:
       runbook: "the buffer was full, or the log index rejected lines: see the shipper and Elasticsearch in bootstrap status --env local"
     expr: >-
       sum by (node) (increase(utopia_log_lines_lost_total[10m])) + sum by (node) (increase(utopia_log_lines_refused_total[10m])) > 0
+  - alert: LogsDropped
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "about {{ printf \"%.0f\" $value }} log lines of {{ $labels.node }} were dropped"
+      runbook: "a program writes more than the log index takes: bootstrap status --env local names the log"
+    expr: >-
+      sum by (node) (increase(utopia_log_lines_dropped_total[10m]) or increase(haproxy_process_dropped_logs_total[10m])) > 0
+  - alert: AccessLogStuck
+    for: 10s
+    labels: {severity: critical}
+    annotations:
+      summary: "the access log of {{ $labels.node }} does not reach the log index"
+      runbook: "bootstrap ssh --env local {{ $labels.node }} -- systemctl status access-log.socket access-log access-log-sender"
+      routine: an operation can cause this
+    expr: >-
+      (utopia_access_log_stuck == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_access_log_stuck == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AccessLogStuck",alertstate="firing"}
+      or count_over_time((0 * (utopia_access_log_stuck == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: LogsWait
     for: 10s
     labels: {severity: warning}
@@ -485,7 +504,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the log buffer of {{ $labels.node }} is full"
-      runbook: "reading waits, and lines that sources delete meanwhile are lost: start Elasticsearch (bootstrap status --env local), or raise buffer_megabytes"
+      runbook: "reading waits, and lines that sources delete meanwhile can be lost: start Elasticsearch (bootstrap status --env local), or raise buffer_megabytes"
     expr: >-
       utopia_log_buffer_full_share > 0.95
   - alert: NoCanary
@@ -493,15 +512,21 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the log index has no test line of {{ $labels.source }} from the last {{ humanizeDuration $value }}"
-      runbook: "lines from there do not reach the log index: bootstrap ssh --env local {{ $labels.source }} -- systemctl status log-canary.timer, then the shipper, then Elasticsearch"
+      runbook: "lines from there do not reach the log index: bootstrap ssh --env local {{ $labels.source }} -- systemctl status log-canary, then the shipper, then Elasticsearch"
       routine: an operation can cause this
     expr: >-
       (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      unless on (source) (label_replace(utopia_log_lines_waiting > 10000 and increase(utopia_access_log_sent_total[5m]) > 0, "source", "$1", "node", "(.+)")
+      and on (source) time() - utopia_log_canary_found_seconds < 1800)
       or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
       and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) unless on () last_over_time(utopia_operation_running[5m]) == 1
       or (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      unless on (source) (label_replace(utopia_log_lines_waiting > 10000 and increase(utopia_access_log_sent_total[5m]) > 0, "source", "$1", "node", "(.+)")
+      and on (source) time() - utopia_log_canary_found_seconds < 1800)
       or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
       and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NoCanary",alertstate="firing"}
       or count_over_time((0 * (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      unless on (source) (label_replace(utopia_log_lines_waiting > 10000 and increase(utopia_access_log_sent_total[5m]) > 0, "source", "$1", "node", "(.+)")
+      and on (source) time() - utopia_log_canary_found_seconds < 1800)
       or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
       and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)

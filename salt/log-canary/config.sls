@@ -1,0 +1,38 @@
+{%- set shipper = pillar.logs.shipper %}
+{#- If a switch fails, the old shipper keeps its report. #}
+{%- set replaced = 'replace fluentd by rsyslog' if shipper == 'rsyslog' else 'replace rsyslog by fluentd' %}
+
+create the user of the log canary:
+  user.present:
+    - name: log-canary
+    - system: True
+    - usergroup: True
+    - home: /nonexistent
+    - createhome: False
+    - shell: /usr/sbin/nologin
+
+install the programs of the log canary:
+  file.managed:
+    - names:
+{%- for name in ['log_canary', 'canary_access', 'canary_journal', 'canary_rescue', 'canary_watch'] %}
+      - /usr/lib/utopia/log-canary/{{ name }}.py: [source: "salt://log-canary/files/{{ name }}.py"]
+{%- endfor %}
+    - mode: '0644'
+    - makedirs: True
+
+install the report of the log canary:
+  file.managed:
+    - name: /usr/lib/utopia/log-shipper-report
+    - source: salt://{{ shipper }}/files/report
+    - mode: '0755'
+    - makedirs: True
+    - require:
+      - log_shipper: {{ replaced }}
+
+configure the log canary:
+  file.managed:
+    - name: /etc/utopia/log-canary.json
+    - source: salt://log-canary/files/config.json
+    - template: jinja
+    - require:
+      - log_shipper: {{ replaced }}
