@@ -22,6 +22,7 @@ from services.console.runs import scheduler
 log = logging.getLogger(__name__)
 
 LIST_SECONDS = 2.0  # between checks for new deployments, unless ZooKeeper reports one
+_REST_SECONDS = 60.0  # the same, while there is no deployment and no watch
 LOOK_SECONDS = 1.0  # between checks of one deployment or watch, unless ZooKeeper or the scheduler reports a change
 _LEAST_SECONDS = 0.05  # from one check to the next, however many changes they report
 _LOG_SECONDS = 1.5  # for the last lines of a crashed instance to reach the log index, which has no events
@@ -55,7 +56,8 @@ async def run(console: Console, begin: Begin = Machine.begin) -> None:
                 if (name := f"watch of {app}, release {release}") not in tasks:
                     tasks[name] = asyncio.create_task(_watch(console, app, release, endings), name=name)
             tasks = {app: task for app, task in tasks.items() if not task.done()}
-            await asyncio.wait([*changes, *tasks.values()], timeout=LIST_SECONDS, return_when=asyncio.FIRST_COMPLETED)
+            seconds = LIST_SECONDS if apps or watched else _REST_SECONDS
+            await asyncio.wait([*changes, *tasks.values()], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
     finally:
         for task in tasks.values():
             task.cancel()

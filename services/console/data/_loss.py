@@ -49,6 +49,7 @@ async def run(console: Console) -> None:
                 is_busy = bool(await running.apps(console.store))
                 await recovery.restored(console)
                 apps = {each.id: each for each in await marathon_lists.labelled(console, labels.ALONE)}
+                pause = LOOK_SECONDS if apps else ALL_SECONDS  # the first one comes with a deployment
                 if time.monotonic() - listed >= ALL_SECONDS:
                     apps = {each["id"]: marathon.parse(each) for each in await marathon_lists.apps(console)} | apps
                     known, listed = {name: known[name] for name in known.keys() & apps.keys()}, time.monotonic()
@@ -59,7 +60,7 @@ async def run(console: Console) -> None:
             for app in apps.values():
                 if _take_if_due(folder := known.setdefault(app.id, _Folder()), app):
                     group.create_task(_check(console, app, folder, turns))
-            await asyncio.wait([change], timeout=0 if is_busy else LOOK_SECONDS - BUSY_SECONDS)
+            await asyncio.wait([change], timeout=0 if is_busy else pause - BUSY_SECONDS)
             await asyncio.sleep(BUSY_SECONDS)
 
 

@@ -40,13 +40,19 @@ async def run(console: Console) -> None:
         while True:
             tasks = {each: task for each, task in tasks.items() if not task.done()}
             try:
+                changes, pause = [await previews.next_change(console.store)], _MOST_PAUSE
                 for team in await previews.teams(console.store):
+                    changes.append(await previews.next_change(console.store, team))
                     for name, each in (await previews.read(console.store, team, newest=False)).items():
+                        pause = min(pause, 0 if each.ended_by else each.expiry - time.time())
                         if (each.ended_by or each.has_expired) and (team, name) not in tasks:
                             tasks[team, name] = group.create_task(_end(console, team, name))
             except AwayError as error:
                 log.warning("the ends of previews wait: %s", error)
+                await asyncio.sleep(LOOK_SECONDS)
+                continue
             await asyncio.sleep(LOOK_SECONDS)
+            await asyncio.wait(changes, timeout=pause - LOOK_SECONDS, return_when=asyncio.FIRST_COMPLETED)
 
 
 async def _end(console: Console, team: str, name: str) -> None:

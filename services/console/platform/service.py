@@ -16,6 +16,7 @@ from services.console.errors import AwayError
 
 SECONDS = 5.0  # for a whole request
 CONNECT_SECONDS = 1.0
+_UNUSED_SECONDS = 17.0  # of a kept connection: autoscaling asks every 15 s, and our servers close it after 20 s
 _SILENCE_SECONDS = 15.0  # in a stream, which has a heartbeat every 5 s
 
 
@@ -112,7 +113,11 @@ class Service:
 
     def _opened(self) -> aiohttp.ClientSession:
         if self._session is None:
-            self._session = aiohttp.ClientSession(auth=self._login, headers={"User-Agent": CONSOLE_AGENT})
+            self._session = aiohttp.ClientSession(
+                connector=aiohttp.TCPConnector(keepalive_timeout=_UNUSED_SECONDS),
+                auth=self._login,
+                headers={"User-Agent": CONSOLE_AGENT},
+            )
         return self._session
 
     async def close(self) -> None:

@@ -5,6 +5,7 @@ A team has one document, so two clients cannot pass its limit together, and noth
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
@@ -32,7 +33,12 @@ class Preview:
     @property
     def has_expired(self) -> bool:
         """Return whether its time is over."""
-        return time.time() >= (self.until if self.apps else min(self.until, self.at + _EMPTY_SECONDS))
+        return time.time() >= self.expiry
+
+    @property
+    def expiry(self) -> float:
+        """Return when its time is over."""
+        return self.until if self.apps else min(self.until, self.at + _EMPTY_SECONDS)
 
 
 Edit = Callable[[Preview | None, Mapping[str, Preview]], Preview | None]
@@ -41,6 +47,11 @@ Edit = Callable[[Preview | None, Mapping[str, Preview]], Preview | None]
 async def teams(store: Store) -> list[str]:
     """Return the teams that may have previews."""
     return await store.names(_FOLDER)
+
+
+async def next_change(store: Store, team: str = "") -> asyncio.Future[None]:
+    """Return what is done at the next change of a team's previews or, without a team, of `teams`."""
+    return await store.next_change(f"{_FOLDER}/{team}" if team else _FOLDER)
 
 
 async def read(store: Store, team: str, *, newest: bool = True) -> dict[str, Preview]:

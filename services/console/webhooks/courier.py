@@ -19,7 +19,7 @@ from services.console.webhooks.failed_runs import FailedRuns
 
 log = logging.getLogger(__name__)
 
-LIST_SECONDS = 1.0  # between checks for new messages
+LIST_SECONDS = 1.0  # between checks for new messages. With none waiting, ZooKeeper reports the next one
 RUNS_SECONDS = 5.0  # between checks for failed jobs
 FIRST_PAUSE, LONGEST_PAUSE = 2.0, 60.0  # s between attempts
 MOST_AGE = 3600.0  # s after which a message is dropped
@@ -33,11 +33,15 @@ async def run(console: Console) -> None:
         tasks: dict[str, asyncio.Task[None]] = {}
 
         async def start_teams() -> None:
+            change = await console.store.next_change(outbox.FOLDER)
             await recovery.restored(console)
             busy = {team for team, task in tasks.items() if not task.done()}  # before the list, which they change
-            for team, names in (await outbox.waiting(console.store)).items():
+            waiting = await outbox.waiting(console.store)
+            for team, names in waiting.items():
                 if team not in busy:
                     tasks[team] = group.create_task(_guarded(partial(_deliver_all, console, client, names)))
+            if not waiting:
+                await asyncio.wait([change], timeout=LONGEST_PAUSE)
 
         group.create_task(_repeat(start_teams, LIST_SECONDS))
         group.create_task(_repeat(FailedRuns(console, MOST_AGE).report, RUNS_SECONDS))

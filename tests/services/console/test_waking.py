@@ -39,6 +39,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ConsoleLab]:
 @pytest.fixture(autouse=True)
 def _long_timers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(conductor, "LIST_SECONDS", HOUR)
+    monkeypatch.setattr(conductor, "_REST_SECONDS", HOUR)
     monkeypatch.setattr(conductor, "LOOK_SECONDS", HOUR)
     monkeypatch.setattr(stream, "SECONDS", HOUR)
     monkeypatch.setattr(turns, "_LOOK_SECONDS", HOUR)
