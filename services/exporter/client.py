@@ -9,24 +9,27 @@ from typing import Any
 import aiohttp
 import orjson
 
+from services.common import _trust
 from services.common.settings import secret
+from services.exporter import _connections
 from services.exporter.settings import Endpoint
 
 SECONDS = 8.0  # for all metrics of one component; Prometheus waits for ten
 
 
-async def get(endpoint: Endpoint, path: str = "", body: Any = None) -> bytes:
-    """Return the body of a 200 answer. Raise aiohttp.ClientError, OSError or TimeoutError."""
-    headers = {}
+async def get(endpoint: Endpoint, path: str = "", body: Any = None, *, fresh: bool = False) -> bytes:
+    """Return the body of a 200 answer. `fresh`: on a new connection. Raise aiohttp.ClientError or OSError."""
+    headers = {"Accept-Encoding": "identity"}  # the answer does not leave this machine
     if endpoint.login_file:
         headers["Authorization"] = "Basic " + base64.b64encode(secret(endpoint.login_file).encode()).decode()
-    context: ssl.SSLContext | bool = ssl.create_default_context(cafile=endpoint.ca) if endpoint.ca else True
+    context: ssl.SSLContext | bool = _trust.context(endpoint.ca) if endpoint.ca else True
+    url, timeout = endpoint.url + path, aiohttp.ClientTimeout(total=SECONDS)
     async with (
-        aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=SECONDS)) as session,
-        session.get(endpoint.url + path, headers=headers, json=body, ssl=context, allow_redirects=False) as answer,
+        _connections.session(fresh=fresh) as session,
+        session.get(url, headers=headers, timeout=timeout, json=body, ssl=context, allow_redirects=False) as answer,
     ):
         if answer.status != 200:
-            raise aiohttp.ClientError(f"{endpoint.url}{path} answers {answer.status}")
+            raise aiohttp.ClientError(f"{url} answers {answer.status}")
         return await answer.read()
 
 

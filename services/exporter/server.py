@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
+import time
 from collections.abc import Awaitable, Callable, Mapping
 from pathlib import Path
 
@@ -32,6 +34,7 @@ from services.exporter.sources import (
 log = logging.getLogger("services.exporter")
 _UP = "1 when this part of the node gave its metrics"
 _TEXT = "text/plain; version=0.0.4; charset=utf-8"
+_CERTIFICATE_SECONDS = 55.0  # between two handshakes with each service. Their alerts wait for 5 minutes or more
 Source = Callable[[Metrics], Awaitable[None]]
 
 
@@ -84,7 +87,7 @@ def _of_host(settings: Settings) -> dict[str, Source]:
     if settings.proof:
         found["node-proof"] = lambda metrics: proof.collect(metrics, settings.proof)
     if settings.tls_ports:
-        found["certificates"] = lambda metrics: certificates.collect(metrics, settings.tls_ports, settings.tls_ca)
+        found["certificates"] = _certificates(settings.tls_ports, settings.tls_ca)
     if settings.units:
         found["units"] = host.failed_units
     found["own-name"] = lambda metrics: host.own_name(metrics, address(settings.bind)[0])
@@ -99,11 +102,28 @@ def _of_host(settings: Settings) -> dict[str, Source]:
     return found
 
 
+def _certificates(ports: tuple[str, ...], ca: str) -> Source:
+    """Return a source that repeats its last result for a minute, if all services had valid certificates."""
+    last, due = Metrics(), -math.inf
+
+    async def read(metrics: Metrics) -> None:
+        nonlocal last, due
+        if time.monotonic() >= due:
+            found = Metrics()
+            await certificates.collect(found, ports, ca)
+            samples = (sample for family in found.collect() for sample in family.samples)
+            valid = sum(each.value for each in samples if each.name == "utopia_certificate_valid")
+            last, due = found, time.monotonic() + (_CERTIFICATE_SECONDS if valid == len(ports) else 0)
+        metrics.take(last)
+
+    return read
+
+
 def _answers(endpoint: Endpoint) -> Source:
     """Return a source without metrics, which is up while the service answers 200."""
 
     async def ask(_metrics: Metrics) -> None:
-        await client.get(endpoint)
+        await client.get(endpoint, fresh=True)
 
     return ask
 

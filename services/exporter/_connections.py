@@ -1,0 +1,30 @@
+"""Keep the connections to the node's services between two scrapes. A TLS handshake costs more than most answers."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import AsyncIterator
+from contextvars import ContextVar
+
+import aiohttp
+
+_UNUSED_SECONDS = 90.0
+_KEPT: ContextVar[aiohttp.ClientSession | None] = ContextVar("kept", default=None)
+
+
+@contextlib.asynccontextmanager
+async def kept() -> AsyncIterator[None]:
+    """Let all tasks that start inside the context share their connections."""
+    connector = aiohttp.TCPConnector(keepalive_timeout=_UNUSED_SECONDS)
+    async with aiohttp.ClientSession(connector=connector) as shared:
+        before = _KEPT.set(shared)
+        try:
+            yield
+        finally:
+            _KEPT.reset(before)
+
+
+def session(*, fresh: bool) -> contextlib.AbstractAsyncContextManager[aiohttp.ClientSession]:
+    """Return the session for one request. `fresh`: it must show that the service accepts new connections."""
+    shared = _KEPT.get()
+    return aiohttp.ClientSession() if fresh or shared is None else contextlib.nullcontext(shared)
