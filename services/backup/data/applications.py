@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import ssl
 import urllib.error
 import urllib.request
 from base64 import b64encode
@@ -16,7 +15,7 @@ from typing import Any
 
 from services.backup.repository.errors import PartError
 from services.backup.settings import Settings
-from services.common import logins
+from services.common import _trust, edge_report, logins
 from services.common.settings import SettingsError
 from utopia.definition import labels
 from utopia.names import data_folder
@@ -108,13 +107,14 @@ def _get(settings: Settings, path: str) -> Any:
         raise PartError("the settings have no `scheduler`")
     try:
         login = logins.load_first(settings.scheduler.login_file) if settings.scheduler.login_file else None
-        tls = ssl.create_default_context(cafile=settings.scheduler.ca or None)
+        tls = _trust.context(settings.scheduler.ca)
     except (SettingsError, OSError) as error:
         raise PartError(f"no access to the scheduler: {error}", "run `bootstrap cluster`") from error
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
     reasons = []
     for url in settings.scheduler.urls:
         request = urllib.request.Request(url.rstrip("/") + path)  # noqa: S310 - from the settings
+        request.add_header("User-Agent", edge_report.CONSOLE_AGENT)  # or drains wait for us, as for a load balancer
         if login:
             request.add_unredirected_header("Authorization", "Basic " + b64encode(":".join(login).encode()).decode())
         try:
