@@ -15,6 +15,7 @@ SCRATCH = "/utopia-smoke"  # is scaled, changed and removed
 INSTANCES = 3
 IMAGE = "utopia/task:1"  # the artifact task-image
 _MARK = "utopia.sample"  # label with the hash of the definition
+_CHECK_SECONDS = 5  # as in utopia.yaml. The agent checks a starting task more often
 _PAGE = "hello from {version} on $HOST, task $MESOS_TASK_ID"
 # As PID 1, the shell must handle signals itself.
 _COMMAND = """\
@@ -27,7 +28,7 @@ wait $server
 
 def application(app: str, *, instances: int, version: str) -> dict[str, Any]:
     """Return the definition: a web server in Docker on its own network, with a health check."""
-    document = {
+    document: dict[str, Any] = {
         "id": app,
         "cmd": _COMMAND.format(page=_PAGE.format(version=version)),
         "cpus": 0.05,
@@ -56,6 +57,8 @@ def application(app: str, *, instances: int, version: str) -> dict[str, Any]:
         "taskKillGracePeriodSeconds": 5,
     }
     mark = hashlib.sha256(json.dumps(document, sort_keys=True).encode()).hexdigest()[:12]
+    # Not in the mark, so an upgrade keeps the running sample.
+    document["healthChecks"][0]["intervalSeconds"] = _CHECK_SECONDS
     return {**document, "labels": {_MARK: mark}}
 
 

@@ -56,3 +56,9 @@ def test_a_lab_that_publishes_nothing_has_no_address(tmp_path):
         {"admin-1": ["127.0.0.1:1:80"]},
     ):
         assert sample.url(dataclasses.replace(cluster, driver_settings={"publish": publish})) == ""
+
+
+def test_the_sample_of_0_4_0_stays_although_a_new_one_is_checked_less_often():
+    wanted = sample.application("/hello", instances=3, version="version 1")
+    assert wanted["healthChecks"][0]["intervalSeconds"] == 5
+    assert sample.is_as_wanted({"labels": {"utopia.sample": "ae1a8aee9a86"}}, wanted)
