@@ -16,6 +16,7 @@ from services.scheduler.placement import pins
 log = logging.getLogger(__name__)
 
 _ROUND_SECONDS = 3.0
+_ALONE_SECONDS = 15.0  # until a second agent appears: the only one is never barred, and Mesos logs each round
 _ANSWER_SECONDS = 2.0
 _PER_SECOND = 100  # requests, so that a large cluster does not keep the leader busy
 
@@ -54,9 +55,12 @@ class Proofs:
 
     async def run(self, agents: Agents, port: int) -> None:
         """Query the agents until cancelled."""
+        seen: set[str] = set()
         while True:
             try:
-                active = [agent for agent in await agents.all() if agent.active and agent.address]
+                known = await agents.all()
+                seen.update(agent.hostname for agent in known)
+                active = [agent for agent in known if agent.active and agent.address]
             except MesosError as error:
                 log.debug("the proofs of agents are not read: %s", error)
             else:
@@ -66,7 +70,7 @@ class Proofs:
                         asked[agent.hostname] = group.create_task(_failing(agent, port))
                         await asyncio.sleep(1 / _PER_SECOND)
                 self.take({host: task.result() for host, task in asked.items()})
-            await asyncio.sleep(_ROUND_SECONDS)
+            await asyncio.sleep(_ALONE_SECONDS if len(seen) == 1 else _ROUND_SECONDS)
 
 
 async def _failing(agent: Agent, port: int) -> Mapping[str, str] | None:

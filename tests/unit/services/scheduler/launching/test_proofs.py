@@ -1,12 +1,15 @@
 """Which agents get no new instances."""
 
+import asyncio
 import random
+from unittest import mock
 
 import pytest
 from unit.services.scheduler.drains.drains_lab import HOST, database
 from unit.services.scheduler.simulated_cluster import app
 
 from services.scheduler.launching.proofs import Proofs
+from services.scheduler.mesos.agents import Agent
 
 PULL, NAME = {"pull": "no pull"}, {"name": "no name"}
 
@@ -44,3 +47,11 @@ def test_an_agent_always_remains_and_each_change_is_announced():
         proofs.take(results)
         assert announced[-1] == set(proofs.barred) < set(hosts)
         assert all(results[host] != {} for host in proofs.barred)
+
+
+def test_rounds_are_rare_only_until_a_second_agent_is_known():
+    rounds = [[Agent.parse({"hostname": host}) for host in hosts] for hosts in ("", "a", "ab", "a")]
+    agents = mock.Mock(all=mock.AsyncMock(side_effect=[*rounds, EOFError]))
+    with mock.patch.object(asyncio, "sleep") as sleep, pytest.raises(EOFError):
+        asyncio.run(Proofs((), lambda: None).run(agents, 1))
+    assert [call.args[0] for call in sleep.call_args_list] == [3, 15, 3, 3]
