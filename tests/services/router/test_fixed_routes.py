@@ -130,11 +130,14 @@ def test_a_server_with_another_name_in_its_certificate_gets_no_request(make_site
     assert status(port) == 503
 
 
-def test_a_console_that_cannot_serve_explains_it_itself(make_site, console, monkeypatch):
+@pytest.mark.parametrize("is_alone", [True, False])
+def test_a_console_that_cannot_serve_explains_it_itself(make_site, console, monkeypatch, is_alone):
     address, ca = console
     monkeypatch.setattr(Console, "healthy", False)
-    edge, port = make_site({NAME: f"{HOST}:{address}"}, ca)
-    until(lambda: f"fixed-console/{NAME} is DOWN" in (edge.folder / "haproxy.log").read_text(), "no health check")
+    others = {} if is_alone else {"control-2.example": f"{HOST}:{free_port()}"}
+    edge, port = make_site({NAME: f"{HOST}:{address}", **others}, ca)
+    if not is_alone:
+        until(lambda: f"fixed-console/{NAME} is DOWN" in (edge.folder / "haproxy.log").read_text(), "no health check")
     connection = connect(port)
     connection.request("GET", "/v1/apps", headers={"Host": SITE})
     answer = connection.getresponse()

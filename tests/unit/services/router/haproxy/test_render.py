@@ -116,6 +116,7 @@ def test_a_fixed_route_comes_before_all_applications():
     assert found.index(silent) < redirect  # requests for an invitation are never logged
     start = found.index("backend fixed-console from application")
     assert "option httpchk GET /health" in found[start:]
+    assert "default-server no-check" in found[start:]
     assert "default-server ssl verify required ca-file /ca.crt" in found[start:]
     assert "server control-1.x 10.0.0.1:8070 verifyhost control-1.x" in found[start:]
 
