@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from prometheus_client import CollectorRegistry
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
-from prometheus_client.exposition import CONTENT_TYPE_LATEST, generate_latest
+from prometheus_client.exposition import CONTENT_TYPE_LATEST
 
 CONTENT_TYPE = CONTENT_TYPE_LATEST
 _STRANGE = re.compile(r"[^a-zA-Z0-9_:]+")
@@ -42,10 +41,21 @@ class Metrics:
         return self._families.values()
 
     def text(self) -> bytes:
-        """Return the answer."""
-        registry = CollectorRegistry(auto_describe=False)
-        registry.register(self)
-        return generate_latest(registry)
+        """Return the answer. prometheus_client would check each name again, which takes half of a scrape."""
+        lines = []
+        for name, family in self._families.items():
+            lines.append(f"# HELP {name} {_escaped(family.documentation)}\n# TYPE {name} {family.type}\n")
+            lines += [f"{name}{_labels(each.labels)} {float(each.value)}\n" for each in family.samples]
+        return "".join(lines).encode()
+
+
+def _labels(labels: Mapping[str, str]) -> str:
+    pairs = [key + '="' + _escaped(value).replace('"', r"\"") + '"' for key, value in sorted(labels.items())]
+    return "{" + ",".join(pairs) + "}" if pairs else ""
+
+
+def _escaped(text: str) -> str:
+    return text.replace("\\", r"\\").replace("\n", r"\n")
 
 
 def flat(name: str) -> str:
