@@ -99,6 +99,13 @@ def test_optional_parts():
         assert absent not in text
 
 
+def test_the_first_checks_of_many_servers_take_longer():
+    layout = made()
+    first, *others = layout.sections.values()
+    first.slots[:] = first.slots[:1] * (10_000 - sum(len(each.slots) for each in others))
+    assert "max-spread-checks 501ms" in lines(renderer().config(layout))
+
+
 def test_a_fixed_route_comes_before_all_applications():
     route = {
         "hosts": ["utopia.x", "utopia.localhost"],
