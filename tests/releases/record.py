@@ -4,6 +4,7 @@
 
 RELEASE is a checkout of the release; for a new release, this one. The probes run with its code, not with today's.
 Record a release again only after you have extended a probe. Never edit a record.
+`--only project` adds that file to the record of a release that lacks it.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("release", type=Path)
     parser.add_argument("version")
+    parser.add_argument("--only", choices=["project"])
     options = parser.parse_args()
     if not (options.release / "bootstrap" / "cli").is_dir():
         parser.error(f"{options.release} is not a checkout of a release")
@@ -30,11 +32,18 @@ def main() -> None:
         developers,
         marathon,
         ongoing,
+        project,
         python,
         settings,
         state_folder,
     )
 
+    if declared.has("services.console.autoscaling"):
+        stored, seen = project.story()
+        own = {group: sorted(found) for group, found in sorted(seen.items())}
+        files.write(options.version, "project", {"stored": stored, "answers": project.answers(stored), "names": own})
+    if options.only:
+        return
     accepted = settings.accepted()
     stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
     if declared.has("services.console.releases.canary"):

@@ -9,9 +9,15 @@ from typing import Any
 import pytest
 from releases import files
 from releases.comparing import losses
-from releases.probes import developers, marathon, ongoing, platform, state_folder
+from releases.probes import developers, marathon, ongoing, platform, project, state_folder
 
-PROBES = {"marathon": marathon, "developers": developers, "ongoing": ongoing, "state-folder": state_folder}
+PROBES = {
+    "marathon": marathon,
+    "developers": developers,
+    "ongoing": ongoing,
+    "project": project,
+    "state-folder": state_folder,
+}
 # Where two releases contradict each other, only one value can stay. Nothing else belongs here.
 CONTRADICTED = {
     "0.1.0": r"\.instanceId was '(.+)', is 'instance \[\1\]'$",  # as 0.2.0 and Marathon write it
