@@ -79,7 +79,8 @@ def _write_line(counters: Counters, config: dict[str, Any]) -> None:
 
 def main() -> None:
     """Run until the process is killed."""
-    config, counters = json.loads(Path(sys.argv[1]).read_bytes()), Counters()
+    config = json.loads(Path(sys.argv[1]).read_bytes())
+    counters = Counters(marks={"suppressed": time.monotonic_ns() // 1000})  # after an upgrade, old losses are no news
     with suppress(FileNotFoundError, ValueError, TypeError):
         counters = Counters(**json.loads(_COUNTERS.read_bytes()))
     watch = Watch(config["logs"])
