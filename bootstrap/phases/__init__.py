@@ -86,6 +86,7 @@ class Context:
         accept_change: Iterable[str] = (),
     ) -> None:
         from bootstrap.drivers import _routes
+        from bootstrap.phases._first_run import FirstRun
 
         _routes.use(plan.cluster)
         self.plan = plan
@@ -105,6 +106,7 @@ class Context:
         self.cluster: Cluster = plan.cluster
         self.progress = progress
         self.applies_roles = True  # whether phases of roles follow
+        self.first_run = FirstRun(plan)
         self.settled = False  # phase salt found that all states hold: phases of roles have nothing to do
         self.may_spare = False  # whether this run applies all states, and needs nothing else of them (peers.py)
         self.spared: frozenset[str] = frozenset()  # nodes that only needed the new lists of nodes

@@ -31,6 +31,7 @@ from bootstrap.phases import (
     smoke,
     verify,
 )
+from bootstrap.phases._first_run import FirstRun
 from bootstrap.state.journal import Journal
 from bootstrap.topology.older import names as older_names
 
@@ -153,6 +154,7 @@ def execute(plan: Plan, phases: Sequence[Phase], context: Context, journal: Jour
     """
     started = time.monotonic()
     context.applies_roles = any(phase.kind == "role" for phase in phases)
+    context.first_run = FirstRun(plan, phases)
     journal.write("run-start", release=__version__, env=plan.env, phases=[phase.name for phase in phases])
     outcomes: list[PhaseOutcome] = []
     pool = ThreadPoolExecutor(max_workers=max(1, len(phases)), thread_name_prefix="phase")

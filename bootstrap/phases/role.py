@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.health import marathon
-from bootstrap.phases import Context, PhaseResult, role_states, role_undo, switch, wireguard
+from bootstrap.phases import Context, PhaseResult, _first_run, role_states, role_undo, switch, wireguard
 from bootstrap.phases.live import identity, marks
 from bootstrap.phases.role_restart import Restart
 from bootstrap.phases.role_states import _warnings
@@ -62,6 +62,17 @@ def _edges(context: Context) -> None:
 
 
 def _converged(context: Context, phase: Phase) -> PhaseResult:
+    packages: dict[str, NodeReturn] = {}
+    context.first_run.await_packages(
+        phase, lambda: packages.update(apply_all(context, phase, phase.nodes, [_first_run.REMAINING]))
+    )
+    result = _applied(context, phase)
+    if any(result.changes.values()):
+        context.first_run.note_changes(phase)
+    return replace(result, warnings=(*_warnings(packages), *result.warnings)).after(_changes(packages))
+
+
+def _applied(context: Context, phase: Phase) -> PhaseResult:
     role = context.cluster.roles[phase.role or phase.name]
     services = role.beside_roles(context.cluster.roles).restart
     if not services:

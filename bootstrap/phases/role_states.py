@@ -38,7 +38,7 @@ def apply(
 
     # A service may reject its restart unless it is named here. ZooKeeper's leader does not wait for absent members.
     general = {"restart_anyway": list(context.restart_anyway), "absent": _absent_members(context, phase)}
-    given = {key: value for key, value in (general | pillar).items() if value}
+    given = {key: value for key, value in (general | context.first_run.pillar(phase) | pillar).items() if value}
     returns: dict[str, NodeReturn] = {}
     for start in range(0, len(nodes), NODES_PER_JOB):
         some = nodes[start : start + NODES_PER_JOB]

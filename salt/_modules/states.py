@@ -10,11 +10,13 @@ from pathlib import Path
 
 LOCK = Path("/run/utopia-states.lock")
 _UNFINISHED = ".unfinished"  # next to LOCK; all runs share it, also while they wait
+_URGENT = ".urgent"  # runs that do not yield share it while they wait for LOCK
 _LOOK_SECONDS = 0.2
 _TRIES = 10
 _NOT_RENDERED, _FAILED = 1, 2  # exit statuses, as for `state.apply`
 _QUEUED = "waiting for another run of states on this node"
 _HELD = "utopia_states_lock"  # key of the open lock in the context of a run
+_YIELDS = "utopia_states_yields"
 
 
 def apply(mods, pillar=None, sums=None):
@@ -27,8 +29,8 @@ def apply(mods, pillar=None, sums=None):
     """
     with LOCK.with_suffix(_UNFINISHED).open("a") as mark, LOCK.open("a") as lock, __salt__["waits.recorded"]():
         fcntl.flock(mark, fcntl.LOCK_SH)
-        __salt__["waits.note"](_QUEUED)
-        fcntl.flock(lock, fcntl.LOCK_EX)
+        __context__[_YIELDS] = bool(pillar and pillar.get("yields"))
+        _take(lock)
         while _runs_of_salt():  # a manually started run does not use the lock
             time.sleep(_LOOK_SECONDS)
         __salt__["waits.note"]("reading the states")
@@ -65,8 +67,27 @@ def step_aside():
 def step_back():
     """Continue this run when the others have ended or wait."""
     if _HELD in __context__:
-        __salt__["waits.note"](_QUEUED)
-        fcntl.flock(__context__[_HELD], fcntl.LOCK_EX)
+        _take(__context__[_HELD])
+
+
+def _take(lock):
+    """Wait for the lock. A run with `yields` in its pillar lets all other waiting runs go first."""
+    __salt__["waits.note"](_QUEUED)
+    with LOCK.with_suffix(_URGENT).open("a") as urgent:
+        if not __context__.get(_YIELDS):
+            fcntl.flock(urgent, fcntl.LOCK_SH)
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            return
+        while True:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            try:
+                fcntl.flock(urgent, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                fcntl.flock(lock, fcntl.LOCK_UN)
+                fcntl.flock(urgent, fcntl.LOCK_EX)  # returns when none of them waits
+                fcntl.flock(urgent, fcntl.LOCK_UN)
+            else:
+                return
 
 
 def unfinished():

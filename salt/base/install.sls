@@ -32,6 +32,12 @@ finish an interrupted installation:
       - file: let only Salt start services
       - file: install what finishes an interrupted installation
 
+install the packages of the roles:
+  packages.gathered:
+    - require:
+      - packages: finish an interrupted installation
+      - file: disable new services until their role starts them
+
 install base packages:
   pkg.installed:
     - pkgs: {{ base.packages | json }}

@@ -23,6 +23,8 @@ _FREE = ("settings", "secrets", "files", "nodes", "attributes", "resources", "me
 _BESIDE = {
     "packages": dict.fromkeys(("folder", "host", "release", "url", "key"), ""),
     "restart_anyway": [],
+    "gather": {},
+    "yields": True,
     "step": "",
     "absent": [],
     "undo": [],

@@ -13,6 +13,7 @@ import pytest
 from bootstrap.base.errors import RefusedError, SaltError, StateFailedError
 from bootstrap.phases import role as role_phase
 from bootstrap.phases import role_restart
+from bootstrap.phases._first_run import FirstRun
 from bootstrap.phases.roll import batch_size
 from bootstrap.salt.api import Answers, MinionsSilentError
 from bootstrap.salt.returns import FailedState, NodeReturn, walk
@@ -120,6 +121,7 @@ def run(
         salt=salt,
         settled=False,
         state_sums=SUMS,
+        first_run=FirstRun(None),
         restart_anyway=anyway,
         absent={*dead, *left_out},
         dead=dict.fromkeys(dead, "no route"),

@@ -5,8 +5,10 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
+from pathlib import Path
 
 import pytest
+from harness.waiting import eventually
 
 
 @pytest.fixture
@@ -159,3 +161,22 @@ def test_a_run_is_unfinished_also_while_it_lets_others_pass(make):
     module = make(apply)
     assert module.apply("java") == ([], True)
     assert module.unfinished() is False
+
+
+def test_a_run_that_yields_lets_a_later_one_go_first(make, tmp_path):
+    log, threads = [], []
+
+    def waiting():
+        inode = (tmp_path / "lock").stat().st_ino
+        return sum("->" in line and f":{inode} " in line for line in Path("/proc/locks").read_text().splitlines())
+
+    def holds(_mods, **_kwargs):
+        for arguments in (("alerts", {"yields": True}), ("logs", {"yields": True}), ("mesos",)):
+            threads.append(threading.Thread(target=make(lambda mods, **_: log.append(mods)).apply, args=arguments))
+            threads[-1].start()
+            eventually(lambda: waiting() == len(threads), 60, "the run does not wait")
+
+    make(holds).apply("base")
+    for thread in threads:
+        thread.join(60)
+    assert (log[0], sorted(log[1:])) == ("mesos", ["alerts", "logs"])

@@ -1,0 +1,2 @@
+install the packages of the remaining roles:
+  packages.remaining: []
