@@ -47,21 +47,26 @@ class Proof:
     def show(self, log: Log) -> str:
         """Run all steps with a copy of the application, remove the copy, and return a summary."""
         try:
-            self._deploy(log)
-            return self._change(log)
+            log("deploying the sample application")
+            self._start(self._scratch("version 1", 2))
+            self._await_live(sample.SCRATCH, 2)
+            summary = self._change(log)
+            self._start(self._hello())  # its instances start while those of the copy drain
         finally:
             self._remove(log)
-
-    def _deploy(self, log: Log) -> None:
-        log("deploying the sample application")
-        for definition in (self._hello(), self._scratch("version 1", 2)):
-            self.marathon.put(definition)
-            self.edges[0].save(sample.rule(definition["id"], self.domain))
-        self.marathon.await_healthy(sample.HELLO, sample.INSTANCES, DEPLOY_SECONDS)
-        self.marathon.await_healthy(sample.SCRATCH, 2, DEPLOY_SECONDS)
+        self._await_live(sample.HELLO, sample.INSTANCES, text=_HELLO)
         for edge in self.edges:
-            self._await_served(edge, sample.HELLO, text=_HELLO)
-            self._await_served(edge, sample.SCRATCH)
+            _await_unserved(edge, self._host(sample.SCRATCH))
+        return summary
+
+    def _start(self, definition: dict[str, Any]) -> None:
+        self.marathon.put(definition)
+        self.edges[0].save(sample.rule(definition["id"], self.domain))
+
+    def _await_live(self, app: str, instances: int, *, text: str = "") -> None:
+        self.marathon.await_healthy(app, instances, DEPLOY_SECONDS)
+        for edge in self.edges:
+            self._await_served(edge, app, text=text)
 
     def _change(self, log: Log) -> str:
         log("scaling it and rolling a new version under load")
@@ -87,8 +92,6 @@ class Proof:
         self.marathon.remove(sample.SCRATCH)
         self.edges[0].forget(sample.SCRATCH)
         self.marathon.await_gone(sample.SCRATCH, DEPLOY_SECONDS)
-        for edge in self.edges:
-            _await_unserved(edge, self._host(sample.SCRATCH))
 
     def _await_served(self, edge: Edge, app: str, *, text: str = "") -> None:
         """Wait until the edge serves the application. Blame the edge only if the scheduler offers it healthy tasks."""

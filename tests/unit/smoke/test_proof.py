@@ -93,7 +93,7 @@ def test_a_lost_request_fails_the_phase_and_the_copy_goes_all_the_same(
 
 def test_instances_that_never_get_healthy_are_reported_with_their_reasons(platform: Platform, proof: Proof) -> None:
     platform.unhealthy = True
-    with pytest.raises(NotReadyError, match=r"/hello had not 3 healthy instances within 0.5 s") as caught:
+    with pytest.raises(NotReadyError, match=r"/utopia-smoke had not 2 healthy instances within 0.5 s") as caught:
         proof.show(lambda _text: None)
     assert "last failure on 10.0.0.1: no such image" in caught.value.lines
     assert "offers declined: InsufficientCpus (2 of 2)" in caught.value.lines
