@@ -15,7 +15,7 @@ import json
 import re
 import tarfile
 import tempfile
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path, PurePosixPath
 from typing import Any
@@ -83,6 +83,7 @@ class AdminStore:
         self.node = cluster.with_role(ADMIN_ROLE)[0].name
         self.wheels = f"{_CACHE}/wheelhouse/{wheelhouse.key()}"
         self.warnings: list[str] = []
+        self.on_wheels: Callable[[], object] = lambda: None  # called when a running build has Salt's wheels
         self._hosts, self._progress = hosts, progress
         self._base = cluster.settings.get(BASE_ROLE, {})
         self._here = Store(entries=catalogue.chosen(catalogue.load(), cluster.versions))
@@ -220,6 +221,8 @@ find sha256 -type f -exec sha256sum {{}} +
                 other.append(line)
             elif "progress" in (message := json.loads(line)):
                 self._progress(*message["progress"])
+                if message["progress"] == ["salt", READY]:
+                    self.on_wheels()
             elif "warning" in message:
                 self.warnings.append(f"{self.node}: {message['warning']}")
                 self._progress("", self.warnings[-1])

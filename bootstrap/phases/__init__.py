@@ -9,7 +9,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Machine
@@ -169,13 +169,25 @@ class Context:
                 from bootstrap.artifacts import store as artifacts
 
                 if store := self.admin_store:
-                    self._artifacts = store.ensure(self.plan.artifacts)
+                    self._artifacts = self._fill(store)
                     self.artifact_warnings = tuple(store.warnings)
                 else:
                     self._artifacts = artifacts.ensure(
                         self.plan.artifacts, self.progress_of("artifacts"), self.cluster.versions
                     )
             return self._artifacts
+
+    def _fill(self, store: AdminStore) -> Mapping[str, Artifact]:
+        from bootstrap.base.parallel import Steps
+        from bootstrap.phases import _early_salt
+
+        with Steps() as steps:
+            if self.first_run.sets_up_salt:
+                work = partial(
+                    _early_salt.install, self.cluster.env, self.machines, store, self.progress_of("artifacts")
+                )
+                store.on_wheels = partial(steps.start, work)
+            return store.ensure(self.plan.artifacts)
 
     @property
     def admin_store(self) -> AdminStore | None:
