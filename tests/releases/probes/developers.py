@@ -18,7 +18,7 @@ from unittest import mock
 from aiohttp import web
 from releases.comparing import Names, keys
 from releases.probes import laptop, settings
-from releases.probes.declared import ROOT, module
+from releases.probes.declared import ROOT, has, module
 from releases.probes.platform import Platform, routes_of, running, until
 from samples.self_signed import certificate
 
@@ -84,6 +84,8 @@ class Console:
         patient = dict.fromkeys(("AWAY_SECONDS", "CONNECT_SECONDS", "QUIET_SECONDS", "ANSWER_SECONDS"), 60.0)
         platform.closing.enter_context(mock.patch.multiple("utopia.console.client", **patient))
         await platform.route()
+        if has("services.console._rollout"):  # the simulated ZooKeeper wakes no conductor
+            platform.closing.enter_context(mock.patch("services.console._rollout.conductor._REST_SECONDS", 2.0))
         platform.background(module("services.console.releases.conductor").run(console))
         Path("utopia.yaml").write_text(FILE)
         Path("wrong.yaml").write_text(FILE + "memroy: 1\n")
