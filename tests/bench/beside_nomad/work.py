@@ -16,12 +16,12 @@ from beside_nomad.results import Results, Row
 Tool = Utopia | Nomad
 _ONE = Row("from the command to one healthy instance, s", 0.4)
 _TEN = Row("from none to ten, s", 0.7)
-_ROLLS = {1: Row("replace ten; Nomad with one canary, s", 0.9), 10: Row("replace ten; Nomad with ten canaries, s")}
+_ROLLS = {1: Row("replace ten; Nomad with one canary, s", 0.9), 10: Row("replace ten; Nomad with ten canaries, s", 0.9)}
 _KILLED = Row("a killed container is healthy again, s", 0.9)
 _HELPERS = Row("processes beside each task, MiB of PSS", 0.4)
 _MEMORY = Row("idle control plane and agent, MiB of PSS", 3)
 _ANONYMOUS = Row("the same, without pages of files")
-_CPU = Row("the same, CPU seconds a minute")
+_CPU = Row("the same, CPU seconds a minute", 1.5)
 _CORE = ("zookeeper", "mesos-master", "utopia-scheduler", "utopia-console", "mesos-agent")
 _AGENTS = {"mesos-agent": "utopia", "mesos-tasks": "utopia", UNIT: "nomad"}
 _REST_SECONDS = 1.5  # so that a step does not pay for the clean-up of the one before
