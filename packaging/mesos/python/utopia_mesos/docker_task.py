@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from . import (
+    _docker_create,
     docker_attach,
     docker_check,
     docker_data,
@@ -133,7 +134,7 @@ class DockerTask(Task):
         if self._is_gated:
             arguments = docker_gate.prepare(self._docker, options, program, environment, self._stopping)
         elif self._docker.direct and not docker_attach.needs_client(options):
-            container = self._docker.create(arguments[1:], environment)
+            container = _docker_create.create(self._docker, options[1:], program, environment)
             if not container:
                 raise TaskError(self._outcome(CLIENT_FAILED, started=False).message)
             if self._stopping.is_set():
