@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import json
 import zlib
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 
 from bootstrap.base.events import amount
 from bootstrap.phases import Context, state_copy
@@ -21,6 +21,7 @@ from bootstrap.topology.plan import Phase
 KINDS = ("role", "firewall")  # of the phases that leave spared nodes out
 _TAKE = f"if [ -e {CONVERGED} ]; then cat {CONVERGED} && rm {CONVERGED}; fi"
 _KEEP = f"umask 077; cat >{CONVERGED}"
+_FINGERPRINT, _UPDATE = "bootstrap.fingerprint", "peers.update"
 _SECONDS = 120.0
 _NODES_PER_JOB = 200  # each agent connects to the scheduler again
 
@@ -48,8 +49,16 @@ def keep_marks(context: Context) -> None:
         state_copy.on_admin(context, _KEEP, "\n".join(marks))
 
 
-def update(context: Context, progress: Callable[[str, str], None], converged: Collection[str]) -> dict[str, int]:
-    """Send the lists. Return the changes of the nodes that have put them in force; all others run their states."""
+def update(
+    context: Context,
+    progress: Callable[[str, str], None],
+    converged: Collection[str],
+    fingerprints: Mapping[str, object] | None = None,
+) -> dict[str, int]:
+    """Send the lists. Return the changes of the nodes that have put them in force; all others run their states.
+
+    `fingerprints`: what each minion must report in the same job. The master's cost grows with the number of returns.
+    """
     nodes = () if context.left_out else context.present(converged)
     cluster, changes = context.cluster, dict[str, int]()
     order = {**peers.of(context.plan), "domain": cluster.domain, "data_port": cluster.port("mesos-agent", "data")}
@@ -57,9 +66,14 @@ def update(context: Context, progress: Callable[[str, str], None], converged: Co
     for start in range(0, len(nodes), _NODES_PER_JOB):
         some = nodes[start : start + _NODES_PER_JOB]
         progress("", f"sending the new list of nodes to {amount(len(some), 'node')}")
-        answers = context.salt.ask(some, "peers.update", {"packed": packed}, timeout=_SECONDS)
-        changes |= {node: len(files) for node, files in answers.values.items()}
-        for node, why in {**answers.failed, **dict.fromkeys(answers.silent, "it does not answer")}.items():
+        answers = context.salt.ask(some, f"{_FINGERPRINT},{_UPDATE}", [], [{"packed": packed}], timeout=_SECONDS)
+        reasons = {**answers.failed, **dict.fromkeys(answers.silent, "it does not answer")}
+        for node, results in answers.values.items():
+            if fingerprints is None or results[_FINGERPRINT] == fingerprints[node]:
+                changes[node] = len(results[_UPDATE])
+            else:
+                reasons[node] = "its Salt minion is not up to date"
+        for node, why in reasons.items():
             progress(node, "runs its states instead: " + why.rpartition("\n")[2])
     context.spared = frozenset(changes)
     return changes

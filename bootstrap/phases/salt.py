@@ -48,6 +48,7 @@ _MINION_SECONDS = 120.0  # from a minion's start to its answer; more for many no
 _ASK_SECONDS = 3.0
 _PATIENT_SECONDS = 8.0  # for the first question: a node that does not answer is visited over SSH, which takes longer
 _FIRST_ASK_SECONDS = 0.8
+_EARLY_NODES = 20  # asked while the master is inspected; the result shows whether the others need this job
 _NODES_PER_SECOND = 200  # so many nodes add a second until the first answer
 _AGAIN_SECONDS = 0.2  # between two checks of a starting service
 _JOURNAL_LINES = 12
@@ -77,8 +78,9 @@ class _Bootstrap:
         key_record.create_first_key(self.context)
         self.context.authority.permit(self.context.cluster.domain)
         wanted = salt_wanted.derive(self.context, self.nodes, self.repository)
+        early, others = self.nodes[:_EARLY_NODES], self.nodes[_EARLY_NODES:]
         with ThreadPoolExecutor(max_workers=2) as pool:
-            asked = pool.submit(self._ask, self.nodes, _PATIENT_SECONDS)
+            asked = pool.submit(self._ask, early, _PATIENT_SECONDS)
             found = pool.submit(self._look_at_master, wanted)
             prints, seen = asked.result(), found.result()
         self._refuse_other_state(wanted, seen)
@@ -90,7 +92,12 @@ class _Bootstrap:
         upgrade.begin(self.context)
         converged = peers.take_marks(self.context, wanted.served)
         upgrading = bool(self.context.cluster.upgrade_from)  # a fingerprint does not show an older Salt
-        wrong = [node for node in self.nodes if upgrading or not _right(prints.get(node), wanted, node)]
+        steady = prints and not upgrading and not salt_master.difference({**wanted.master, **wanted.tls}, seen).files
+        # These nodes report their fingerprints in the job that sends the new lists.
+        deferred = set(others).intersection(converged) if steady and salt_files.PEERS in new else set()
+        prints |= self._ask([node for node in others if node not in deferred], _PATIENT_SECONDS)
+        nodes = [node for node in self.nodes if node not in deferred]
+        wrong = [node for node in nodes if upgrading or not _right(prints.get(node), wanted, node)]
         # Minions start together with the master: they retry until it answers.
         with ThreadPoolExecutor(max_workers=2) as pool:
             master = pool.submit(self._serve, wanted, seen)
@@ -100,11 +107,12 @@ class _Bootstrap:
             master.result()
             minions.result()
         if wrong or self.restarted:
-            prints |= self._await(self.nodes if self.restarted else wrong, wanted)
-        self._sync([node for node in self.nodes if prints[node]["modules"] != wanted.modules], wanted)
+            prints |= self._await(nodes if self.restarted else wrong, wanted)
+        self._sync([node for node in nodes if prints[node]["modules"] != wanted.modules], wanted)
         if salt_files.PEERS in new:
             untouched = [node for node in converged if node not in wrong and not self.changes.get(node)]
-            self.changes |= peers.update(self.context, self.progress, untouched)
+            self.changes |= peers.update(self.context, self.progress, untouched, _fingerprints(wanted))
+            self._repair(sorted(deferred - self.context.spared), wanted)
         if self.context.applies_roles and self.context.has_few_nodes:
             self.progress("", f"checking all states of {brief(self.nodes)}")
             self.context.focus = focus.find(self.context, self.nodes)
@@ -112,6 +120,14 @@ class _Bootstrap:
             self.progress("", f"checking all states of {brief(self.nodes)}")
             self.context.settled = changes_nothing(self.nodes, self.context.salt, self.context.state_sums)
         return PhaseResult(changes=self.changes, warnings=tuple(self.warnings))
+
+    def _repair(self, nodes: Sequence[str], wanted: Wanted) -> None:
+        """Check these minions of a running master, and correct the wrong ones."""
+        prints = self._ask(nodes, _PATIENT_SECONDS)
+        if wrong := [node for node in nodes if not _right(prints.get(node), wanted, node)]:
+            self._visit(wanted, wrong)
+            prints |= self._await(wrong, wanted)
+        self._sync([node for node in nodes if prints[node]["modules"] != wanted.modules], wanted)
 
     def _ask(self, nodes: Sequence[str], seconds: float = _ASK_SECONDS) -> dict[str, Any]:
         """Return the fingerprints of the nodes that answer, or nothing without an API."""
@@ -307,6 +323,10 @@ class _Bootstrap:
         except OperatorError as error:
             return [error.what, *error.lines]
         return _causes.without_secrets(self.context.cluster.env, result.tail(_JOURNAL_LINES))
+
+
+def _fingerprints(wanted: Wanted) -> dict[str, dict[str, str]]:
+    return {node: {"loaded": mark, "files": mark, "modules": wanted.modules} for node, mark in wanted.marks.items()}
 
 
 def _right(found: Any, wanted: Wanted, node: str) -> bool:

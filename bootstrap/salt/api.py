@@ -134,15 +134,16 @@ class SaltApi:
         """Run an execution function. Return failures and missing answers; do not raise them.
 
         Many nodes get more time than `timeout` while their answers keep coming.
+        "a,b" runs both functions in one job. Each takes a list of `args`, and a value maps them to their results.
         """
         values: dict[str, Any] = {}
         failed: dict[str, str] = {}
 
         def hear(node: str, data: Mapping[str, Any]) -> None:
-            if data.get("success", True) and not data.get("retcode"):
-                values[node] = data.get("return")
+            if errors := _errors(data):
+                failed[node] = str(errors[0]).strip()
             else:
-                failed[node] = str(data.get("return")).strip()
+                values[node] = data.get("return")
 
         thorough = timeout > 2 * _QUIET_SECONDS
         silent = self._job(nodes, function, list(args), {}, timeout=timeout, hear=hear, thorough=thorough)
@@ -224,7 +225,8 @@ class SaltApi:
         self, nodes: Sequence[str], function: str, args: Sequence[Any], kwargs: Mapping[str, Any]
     ) -> tuple[str, set[str]]:
         """Return the job id, and the nodes whose keys the master has accepted."""
-        low = {"client": "local_async", "tgt": list(nodes), "tgt_type": "list", "fun": function, "arg": list(args)}
+        fun = function.split(",") if "," in function else function
+        low = {"client": "local_async", "tgt": list(nodes), "tgt_type": "list", "fun": fun, "arg": list(args)}
         job = self._low({**low, "kwarg": dict(kwargs)}) or {}
         if job:
             self._mailbox.expect(job["jid"])
@@ -342,6 +344,14 @@ class SaltApi:
     def _events(self) -> Iterator[bytes]:
         with self._logged_in().open("/events", None, _STREAM_SECONDS) as stream:
             yield from stream
+
+
+def _errors(data: Mapping[str, Any]) -> list[Any]:
+    """Return the results of the functions that failed in a minion's job."""
+    success = data.get("success", True)
+    if isinstance(success, Mapping):
+        return [data["return"][function] for function, succeeded in success.items() if not succeeded]
+    return [] if success and not data.get("retcode") else [data.get("return")]
 
 
 def _silent(

@@ -82,9 +82,12 @@ class Minion:
 
     async def _answer(self, job):
         self.jobs.add(job["jid"])
-        value = await self._result(job["fun"], *job["arg"])
-        done = {"cmd": "_return", "success": True, "retcode": 0, "return": value}
-        await self.channel.send(done | {"jid": job["jid"], "fun": job["fun"], "fun_args": job["arg"]})
+        if isinstance(job["fun"], list):
+            values = {name: await self._result(name, *args) for name, args in zip(job["fun"], job["arg"], strict=True)}
+            done = {"success": dict.fromkeys(values, True), "retcode": dict.fromkeys(values, 0), "return": values}
+        else:
+            done = {"success": True, "retcode": 0, "return": await self._result(job["fun"], *job["arg"])}
+        await self.channel.send(done | {"cmd": "_return", "jid": job["jid"], "fun": job["fun"], "fun_args": job["arg"]})
         self.jobs.remove(job["jid"])
 
     async def _result(self, function, first=None, options=None):

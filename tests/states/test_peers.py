@@ -25,7 +25,7 @@ def with_another_agent(env):
 
 def order_of(env):
     context, orders = Context(plan.make(config.load(env)), print), []
-    context._salt = SimpleNamespace(ask=lambda _nodes, _function, order, **_: orders.append(order) or Answers())
+    context._salt = SimpleNamespace(ask=lambda _nodes, _functions, *args, **_: orders.extend(args[-1]) or Answers())
     peers.update(context, lambda *_: None, ["any"])
     return orders[0]
 

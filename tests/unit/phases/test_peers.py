@@ -29,7 +29,8 @@ def run(tmp_path, monkeypatch):
 
     def spared(made, *, state=b"", completes=True, may_spare=True, left_out=(), dead=(), failing=()):
         def ask(nodes, *_, **__):
-            return Answers({node: [] for node in nodes if node not in failing}, dict.fromkeys(failing, "no"))
+            values = {node: {"peers.update": []} for node in nodes if node not in failing}
+            return Answers(values, dict.fromkeys(failing, "no"))
 
         context = Context(made, print, absent=left_out)
         context.may_spare, context._salt = may_spare, SimpleNamespace(ask=ask)

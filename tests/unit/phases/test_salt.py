@@ -19,6 +19,7 @@ from bootstrap.salt import files as salt_files
 from bootstrap.salt import install as salt_install
 from bootstrap.salt import keys as salt_keys
 from bootstrap.salt import master as salt_master
+from bootstrap.salt.api import Answers
 from bootstrap.salt.keys import KeyPair
 from bootstrap.topology.model import CA_FILE
 
@@ -87,16 +88,19 @@ class FakeSalt:
         self.after: dict[str, Any] = {}
         self.up = True
         self.synced: list[str] = []
+        self.asked: list[str] = []
 
-    def ask(self, nodes: Any, function: str, **_options: Any) -> Any:
-        assert function == "bootstrap.fingerprint"
+    def ask(self, nodes: Any, function: str, *_arguments: Any, **_options: Any) -> Any:
+        self.asked += nodes
         if not self.up:
             self.up = True
             raise SaltError("no API yet")
         for node in set(nodes) & set(self.hosts.puts) & self.after.keys():
             self.prints[node] = self.after[node]
         heard = [node for node in nodes if node in self.prints]
-        return SimpleNamespace(values={node: self.prints[node] for node in heard})
+        if function == "bootstrap.fingerprint":
+            return Answers({node: self.prints[node] for node in heard})
+        return Answers({node: {"bootstrap.fingerprint": self.prints[node], "peers.update": ["a"]} for node in heard})
 
     def call(self, nodes: Any, function: str, **_options: Any) -> dict[str, Any]:
         if function == "saltutil.sync_all":
@@ -182,6 +186,45 @@ def test_minions_restart_only_after_a_master_that_was_running(lab: Any, monkeypa
     with pytest.raises(SaltError, match="not restarted"):
         run(lab)
     assert lab.hosts.puts == []
+
+
+@pytest.fixture
+def grown(lab: Any, monkeypatch: pytest.MonkeyPatch) -> Any:
+    """Return a lab that counts as large, and in which only the lists of nodes have changed."""
+    monkeypatch.setattr(phase_salt, "_EARLY_NODES", 1)
+    monkeypatch.setattr(phase_salt.peers, "take_marks", lambda *_: list(lab.phase.nodes))
+    lab.context.state_files |= salt_files.peers({})
+    lab.context.left_out = ()
+    return lab
+
+
+def test_new_lists_cost_an_old_node_one_job(grown: Any) -> None:
+    assert run(grown).changes["agent-1"] == 1
+    assert grown.salt.asked.count("agent-1") == 1
+    assert grown.context.spared == {"control-1", "agent-1"}
+
+
+@pytest.mark.parametrize("fault", ["loaded", "files", "modules", "silent"])
+def test_the_job_with_the_lists_finds_a_wrong_minion(grown: Any, fault: str) -> None:
+    grown.salt.prints["agent-1"] = {**grown.right["agent-1"], fault: "other"}
+    if fault == "silent":
+        del grown.salt.prints["agent-1"]
+    run(grown)
+    assert grown.salt.prints == grown.right
+    assert grown.context.spared == {"control-1"}
+    assert ("agent-1" in grown.hosts.puts) == (fault != "modules")
+
+
+def test_all_minions_are_asked_before_the_master_gets_a_new_configuration(grown: Any) -> None:
+    grown.hosts.inspected += "\n600 /etc/salt/master"
+    run(grown)
+    assert grown.salt.asked.count("agent-1") == 2
+
+
+def test_without_new_lists_each_node_of_a_large_cluster_is_asked_once(grown: Any) -> None:
+    del grown.context.state_files[salt_files.PEERS]
+    run(grown)
+    assert grown.salt.asked == list(grown.phase.nodes)
 
 
 def test_states_are_not_checked_if_no_role_follows(lab: Any) -> None:

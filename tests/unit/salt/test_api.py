@@ -438,3 +438,13 @@ def test_a_minion_that_reports_no_step_is_silent(api: SaltApi, monkeypatch) -> N
     with pytest.raises(MinionsSilentError):
         api.apply(["control-1"], ["base"], timeout=LONG, on_wait=lambda *wait: said.append(wait))
     assert said == [("control-1", "waiting for an answer of its Salt minion")], "only at the third check"
+
+
+def test_a_job_with_two_functions_fails_if_one_does(server: Any, api: SaltApi) -> None:
+    server.minions = {
+        "control-1": {"return": {"a": 1, "b": 2}, "retcode": {"a": 0, "b": 0}, "success": {"a": True, "b": True}},
+        "agent-1": {"return": {"a": 1, "b": "why\n"}, "retcode": {"a": 0}, "success": {"a": True, "b": False}},
+    }
+    answers = api.ask(list(server.minions), "a,b", [], ["x"], timeout=LONG)
+    assert answers == salt_api.Answers({"control-1": {"a": 1, "b": 2}}, {"agent-1": "why"})
+    assert (server.requests[0]["fun"], server.requests[0]["arg"]) == (["a", "b"], [[], ["x"]])
