@@ -1,0 +1,1 @@
+"""The parts of bench_applications.py and bench_endurance.py."""
