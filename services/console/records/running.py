@@ -11,6 +11,7 @@ from services.common.zookeeper._transactions import Write, put
 from services.console.records import _receipts, canaries, journals
 from services.console.records.documents import Job, Json, load
 from services.console.state.store import Store
+from utopia.definition import previews
 
 FOLDER = _receipts.LOCKS
 _MOST = 50  # deployments that are read at once
@@ -60,8 +61,12 @@ async def apps(store: Store) -> list[str]:
 
 
 async def next_change(store: Store, app: str) -> asyncio.Future[None]:
-    """Return what is done when a deployment of the application starts, ends, or gets another job."""
-    return await store.next_change(_receipts.lock_path(app))
+    """Return what is done when a deployment of the application starts, ends, or gets another job.
+
+    For a preview, it is done when any deployment starts or ends, and the caller's timer finds a changed job.
+    ZooKeeper keeps the watch of a missing node until that appears, and the lock of a deleted preview never does.
+    """
+    return await store.next_change(FOLDER if previews.name_in(app) else _receipts.lock_path(app))
 
 
 async def job_of(store: Store, app: str) -> Job | None:
