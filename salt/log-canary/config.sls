@@ -14,7 +14,7 @@ create the user of the log canary:
 install the programs of the log canary:
   file.managed:
     - names:
-{%- for name in ['log_canary', 'canary_access', 'canary_journal', 'canary_rescue', 'canary_watch'] %}
+{%- for name in ['log_canary', 'canary_access', 'canary_journal', 'canary_rescue', 'canary_tasks', 'canary_watch'] %}
       - /usr/lib/utopia/log-canary/{{ name }}.py: [source: "salt://log-canary/files/{{ name }}.py"]
 {%- endfor %}
     - mode: '0644'

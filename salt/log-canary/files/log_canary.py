@@ -16,6 +16,7 @@ from typing import Any
 
 import canary_access
 import canary_journal
+import canary_tasks
 from canary_rescue import Rescue
 from canary_watch import Watch
 
@@ -86,12 +87,14 @@ def main() -> None:
     watch = Watch(config["logs"])
     rescue = Rescue(Path("/var/lib/log-canary/runs"), Path(config["shipper"]), config["rescue_megabytes"] << 20)
     check_at = written_at = -float("inf")
+    unlinked: set[Path] = set()
     while True:
         now = time.monotonic()
         is_due = now >= written_at + config["seconds"]
         if (changed := watch.changed()) or is_due:
             counters.drop("containers", rescue.update(changed))
             counters.unread_bytes = rescue.unread
+            unlinked = canary_tasks.link(changed | unlinked, Path("/var/lib/log-canary/tasks/runs"))
         if now >= check_at:
             check_at, waited = now + min(_CHECK_SECONDS, config["seconds"]), counters.waiting
             counters.take(canary_access.read() if config["edge"] else canary_access.Access())
