@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from statistics import median
 
 LEAST_SAMPLES = 6
+_OUR_UNITS = ("utopia-", "access-log", "log-canary", "edge-names", "node-proof")
 # A tolerance is an amount or a share, whichever is more. A slower leak passes, so the table also has the rate.
 _OURS = {"memory": (1.0, 0.03), "files": (2, 0.0)}
 _THIRD_PARTY = {"memory": (4.0, 0.10), "files": (4, 0.10)}  # Java and Go resize their heaps in large steps
@@ -121,7 +122,7 @@ def _units(first: Sequence[Sample], last: Sequence[Sample]) -> Iterator[Row]:
                 typical(getattr(each.units[unit], field) for each in part if unit in each.units)
                 for part in (first, last)
             )
-            amount, share = (_OURS if unit.startswith("utopia-") else _THIRD_PARTY)[field]
+            amount, share = (_OURS if unit.startswith(_OUR_UNITS) else _THIRD_PARTY)[field]
             most = None if unit in _STORES else before + max(amount, share * before)
             yield Row(f"{title}: {unit}", before, after, most)
 
