@@ -5,6 +5,7 @@
 Some 20 requests a second pass the edge, and a scheduled job runs every minute. A round starts every 20 s: a deployment
 of two instances, a preview with a new name and a release command, a manual run, the end of the preview, and a sample.
 
+Before the clock starts, the application gets the 100 releases that the console keeps; a short run gets fewer.
 The first third is the warm-up. In 15 minutes, it fills Mesos' lists of 200 ended tasks and 150 ended executors, and
 outlasts the 10 minutes for which stopped containers stay. So a shorter run shows growth. busy_host/growth.py has the
 tolerances, and the histories in ZooKeeper that may still fill up to their bounds.
@@ -28,9 +29,11 @@ from busy_host.host import Host, add_option, opened
 from busy_host.team import Team, working
 from loads.steady_client import SteadyClient
 
+from services.console.records import history
+
 ROUND_SECONDS = 20
 SETTINGS = {
-    "instances": 2,
+    "instances": 0,  # until the history is full
     "update": {"watch": "1s"},  # each round waits for two watches
     "jobs": {"tick": {"command": ["date"], "schedule": "* * * * *"}},
     "environments": {"preview": {"instances": 1, "release": ["date"]}},
@@ -40,9 +43,13 @@ SETTINGS = {
 class Endurance:
     """One run, with its samples and problems."""
 
-    def __init__(self, host: Host, team: Team) -> None:
+    def __init__(self, host: Host, team: Team, releases: int) -> None:
         self._host, self._team = host, team
         self._app = team.add("web", **SETTINGS)
+        print(f"filling the history with {releases} releases")
+        team.add_releases(self._app, releases)
+        team.write(self._app, instances=2)
+        team.utopia(self._app, "scale", "2")
         team.deploy(self._app, "v0")
         self._began, self._rounds = time.monotonic(), 0
         self._samples: list[growth.Sample] = []
@@ -122,7 +129,7 @@ def main() -> int:
         parser.error("--minutes must be at least 1")
     sys.stdout.reconfigure(line_buffering=True)
     with opened(args.env) as host, working(host, host_stays=bool(args.env)) as team:
-        problems = Endurance(host, team).run(args.minutes)
+        problems = Endurance(host, team, min(history.KEPT, 3 * args.minutes)).run(args.minutes)
         print("\n".join(f"FAILED: {each}" for each in problems) or "passed")
     return int(bool(problems))
 

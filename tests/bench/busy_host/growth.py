@@ -18,7 +18,7 @@ _OUR_UNITS = ("utopia-", "access-log", "log-canary", "edge-names", "node-proof")
 _OURS = {"memory": (1.0, 0.03), "files": (2, 0.0)}
 _THIRD_PARTY = {"memory": (4.0, 0.10), "files": (4, 0.10)}  # Java and Go resize their heaps in large steps
 _STORES = ("elasticsearch", "prometheus", "systemd-journald")  # they fill for days, so only their restarts count
-# Histories that the warm-up does not fill, with the most nodes of each. The group names one history.
+# Histories, which may still fill after the warm-up, with the most nodes of each. The group names one history.
 _HISTORIES = {
     "releases of an application": (r"(/utopia/apps/[^/]+/(?:releases|events))/.+", 100),
     "receipts of an application": (r"(/utopia/apps/[^/]+/receipts)/.+", 50),

@@ -40,7 +40,7 @@ class Team:
     def add(self, suffix: str, **settings: Any) -> str:
         """Write the folder of an application, and return its name."""
         app = f"{self.name}-{suffix}"
-        folder = self._write(app, name=app, team=self.name, port=8080, health="/", memory=32, **settings)
+        folder = self.write(app, name=app, team=self.name, port=8080, health="/", memory=32, **settings)
         (folder / "rootfs.tar").hardlink_to(self._folder / "rootfs.tar")
         (folder / "Dockerfile").write_text(_DOCKERFILE.format(self.name))
         (folder / "serve").write_text(SERVER)
@@ -48,7 +48,7 @@ class Team:
 
     def deploy(self, app: str, version: str, *options: str) -> float:
         """Deploy a page that shows `version`, and return the command's seconds. Only the first one builds."""
-        self._write(app, config={"VERSION": version})
+        self.write(app, config={"VERSION": version})
         self._apps.add(app)
         began = time.monotonic()
         self.utopia(app, "deploy", "--tag", "1", *options)
@@ -56,9 +56,16 @@ class Team:
         self._expect(app, version)
         return seconds
 
+    def add_releases(self, app: str, count: int) -> None:
+        """Fill the history of an application without instances, which is quick."""
+        self._apps.add(app)
+        for number in range(count):
+            self.write(app, config={"VERSION": f"old-{number}"})
+            self.utopia(app, "deploy", "--tag", "1", "--no-verdict")
+
     def preview(self, app: str, name: str) -> None:
         """Deploy a preview, and request its page."""
-        self._write(app, config={"VERSION": name})
+        self.write(app, config={"VERSION": name})
         self._previews.add((app, name))
         self.utopia(app, "preview", name, "--tag", "1")
         self._expect(previews.member(app, name), name)
@@ -100,7 +107,8 @@ class Team:
         if images := set(docker("images", "--quiet", f"--filter=label=bench={self.name}").split()):
             docker("rmi", "--force", *images, timeout=300)
 
-    def _write(self, app: str, **settings: Any) -> Path:
+    def write(self, app: str, **settings: Any) -> Path:
+        """Add settings to utopia.yaml, and return its folder."""
         return Application(self._host.cluster.env, self._folder / app).write(**settings).folder
 
     def _expect(self, app: str, page: str) -> None:
