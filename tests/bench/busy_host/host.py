@@ -62,9 +62,10 @@ class Host:
             return repr(error)
 
     def status(self) -> str:
-        """Return the output of `bootstrap status` if it fails, or an empty text."""
+        """Return the problems that `bootstrap status` finds, or an empty text."""
         run = lab.bootstrap("status", "--env", self.spec, timeout=300)
-        return f"exit {run.status}\n{run.out}{run.err}" if run.status else ""
+        problems = (run.out + run.err).split(f"\n{self.cluster.env}: ")[-1].partition("\nnext:")[0]
+        return f"exit {run.status}: {problems}" if run.status else ""
 
 
 def add_option(parser: argparse.ArgumentParser) -> None:
