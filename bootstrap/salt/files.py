@@ -186,7 +186,7 @@ def files_hash(files: Files) -> str:
 
 def _workers(nodes: int, compact: bool) -> int:
     if nodes <= 20:
-        return 2 if compact else 3  # each takes 35 MB
+        return 2 if compact or nodes == 1 else 3  # each takes 35 MB, and 0.1 CPU seconds a minute when idle
     return min(24, 4 + nodes // 100)
 
 
@@ -206,6 +206,7 @@ def _master(address: str, port: int, workers: int) -> dict[str, Any]:
         "file_roots": {"base": [STATES]},
         "pillar_roots": {"base": [PILLAR]},
         "fileserver_list_cache_time": 0,  # otherwise new states would not be found for some seconds
+        "roots_update_interval": 86400,  # an update only tidies a cache: each request reads the current file
         "log_file": "/dev/null",
         "log_level_logfile": "quiet",  # the journal has the output of stderr
         "log_granular_levels": _QUIETER,

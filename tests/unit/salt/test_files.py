@@ -84,6 +84,12 @@ def test_the_master_accepts_nothing_on_sight_and_caches_no_pillar() -> None:
     assert conf["external_auth"]["file"]["^hashtype"] == "sha512"
 
 
+def test_the_master_of_a_single_host_does_little_when_idle() -> None:
+    files = salt_files.master("admin-1", PAIR, "s3cr3t", address="10.0.0.1", port=8000, nodes=1)
+    conf = yaml.safe_load(files["/etc/salt/master"][0])
+    assert (conf["worker_threads"], conf["roots_update_interval"]) == (2, 86400)
+
+
 def test_secrets_are_hashed_or_in_files_of_root_alone() -> None:
     files = {
         **salt_files.master("admin-1", PAIR, "s3cr3t", address="10.0.0.1", port=8000, nodes=7),
