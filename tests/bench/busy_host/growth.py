@@ -15,7 +15,7 @@ from statistics import median
 LEAST_SAMPLES = 6
 _OUR_UNITS = ("utopia-", "access-log", "log-canary", "edge-names", "node-proof")
 # A tolerance is an amount or a share, whichever is more. A slower leak passes, so the table also has the rate.
-_OURS = {"memory": (1.0, 0.03), "files": (2, 0.0)}
+_OURS = {"memory": (1.0, 0.03), "files": (2, 0.05)}  # the log canary holds the logs of some 160 stopped containers
 _THIRD_PARTY = {"memory": (4.0, 0.10), "files": (4, 0.10)}  # Java and Go resize their heaps in large steps
 _STORES = ("elasticsearch", "prometheus", "systemd-journald")  # they fill for days, so only their restarts count
 # Histories, which may still fill after the warm-up, with the most nodes of each. The group names one history.
