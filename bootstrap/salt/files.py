@@ -186,7 +186,7 @@ def files_hash(files: Files) -> str:
 
 def _workers(nodes: int, compact: bool) -> int:
     if nodes <= 20:
-        return 2 if compact or nodes == 1 else 3  # each takes 35 MB, and 0.1 CPU seconds a minute when idle
+        return 2 if compact else 3  # each takes 35 MB, and 0.1 CPU seconds a minute when idle
     return min(24, 4 + nodes // 100)
 
 

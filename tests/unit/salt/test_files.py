@@ -85,7 +85,7 @@ def test_the_master_accepts_nothing_on_sight_and_caches_no_pillar() -> None:
 
 
 def test_the_master_of_a_single_host_does_little_when_idle() -> None:
-    files = salt_files.master("admin-1", PAIR, "s3cr3t", address="10.0.0.1", port=8000, nodes=1)
+    files = salt_files.master("admin-1", PAIR, "s3cr3t", address="10.0.0.1", port=8000, nodes=1, compact=True)
     conf = yaml.safe_load(files["/etc/salt/master"][0])
     assert (conf["worker_threads"], conf["roots_update_interval"]) == (2, 86400)
 
