@@ -39,6 +39,7 @@ class Agent:
         self._turn, self._monitor = asyncio.Lock(), Monitor()
         self._changed, self._untidy, self._news = asyncio.Event(), asyncio.Event(), asyncio.Event()
         self._replaced: set[Container] = set()  # have started or ended since the last `_tidy`
+        self._may_have_flows = True  # a name has led somewhere since the last search for stale flows
 
     async def run(self) -> None:
         """Work until cancelled. Raise OSError if the kernel rejects the first rules."""
@@ -95,9 +96,11 @@ class Agent:
             self._refusals.know(feed, ways, time.time())
             if ways == self._in_force:
                 return
+            had_names = self._in_force is None or bool(self._in_force.names)
             with self._noting("rules"):
                 await self._load(ways)
                 self._in_force = ways
+            self._may_have_flows |= had_names or bool(ways.names)
             self._files.write("linked", list(ways.callers) if self._in_force else None)
             self._untidy.set()
 
@@ -170,8 +173,12 @@ class Agent:
                 await kernel.forget_neighbours({each.address for each in replaced})
                 for address in {each.address for each in replaced - self._containers if each.task}:
                     await kernel.end_flows(address)
-                for source, endpoint in self._stale(await kernel.flows()):
-                    await kernel.end_flows(source, endpoint)
+                if self._may_have_flows or "flows" in self._faults:  # each search reads the kernel's whole table
+                    self._may_have_flows = self._in_force is None or bool(self._in_force.names)
+                    flows = await kernel.flows()
+                    self._may_have_flows |= bool(flows)
+                    for source, endpoint in self._stale(flows):
+                        await kernel.end_flows(source, endpoint)
 
     def _stale(self, flows: set[kernel.Flow]) -> set[tuple[str, Endpoint]]:
         ways, callers = self._in_force or Ways(), {each.address: each.mac for each in self._containers}
