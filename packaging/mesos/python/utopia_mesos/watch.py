@@ -72,10 +72,13 @@ def disk_usage(folders: Sequence[Path], mounts: Path = Path("/proc/self/mountinf
     The sandbox is the first folder.
     """
     left_out = [folders[0] / name for name in OUTPUT]
+    below = f"{folders[0]}/"
     for line in mounts.read_text().splitlines():
-        place = Path(re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), line.split()[4]))
-        if folders[0] in place.parents:
-            left_out.append(place)
+        place = line.split(" ", 5)[4]
+        if "\\" in place:
+            place = re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), place)
+        if place.startswith(below):  # no Path for each: every task reads the mounts of all containers
+            left_out.append(Path(place))
     command = ["/usr/bin/du", "--summarize", "--total", "--block-size=1M"]
     command += [f"--exclude={glob.escape(str(path))}" for path in left_out]
     # Its status is 1 if a file disappears meanwhile. The sum is right nevertheless.
