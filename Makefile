@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status nightly-guests molecule test-box kvm-access bench bench-nomad bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -154,6 +154,18 @@ bench: programs  ## what a run, a launch and a route cost
 
 bench-nomad: .venv/ready  ## deployments and memory against Nomad, on the environment small; ARGS=--help lists options
 	@$(BIN)/python tests/bench/bench_nomad.py $(ARGS)
+
+bench-traefik: .venv/ready  ## HTTPS requests and their log against Traefik, on one host; needs root and wrk
+	@$(BIN)/python tests/bench/bench_traefik.py $(ARGS)
+
+bench-host: .venv/ready  ## the first setup and the idle cost of one host, against release 0.4.0
+	@$(BIN)/python tests/bench/bench_host.py $(ARGS)
+
+bench-applications: .venv/ready  ## 100 applications against 10 on one host, and a reboot
+	@$(BIN)/python tests/bench/bench_applications.py $(ARGS)
+
+bench-endurance: .venv/ready  ## 45 minutes of work on one host, without growth
+	@$(BIN)/python tests/bench/bench_endurance.py $(ARGS)
 
 .venv-ansible/ready: tests/bench/ansible_peer/requirements.lock | .venv/ready
 	@echo "preparing .venv-ansible" >&2
