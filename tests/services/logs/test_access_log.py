@@ -54,7 +54,7 @@ def edge(access, tmp_path, monkeypatch):
     monkeypatch.setenv("EDGE_LOG_KEY", KEY)
     marathon = Marathon()
     marathon.start()
-    made = Edge(tmp_path, marathon, {"syslog_address": str(tmp_path / "journal")})
+    made = Edge(tmp_path, marathon, {"syslog_address": str(tmp_path / "dev-log")})
     made.write_initial()
     made.start_haproxy()
     yield made
@@ -82,7 +82,7 @@ def test_no_request_of_a_busy_edge_is_missing(access, index, edge, tmp_path):
 
     access.start_receiver()
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal, ThreadPoolExecutor(32) as pool:
-        journal.bind(str(tmp_path / "journal"))
+        journal.bind(str(tmp_path / "dev-log"))
         journal.settimeout(SECONDS)
         list(pool.map(client, range(32)))
         event = journal.recv(9000).decode()

@@ -94,6 +94,9 @@ def test_optional_parts():
     assert "stats auth admin:pw" in text
     assert "log 127.0.0.1:514 len 8192 format rfc5424 local0" in text
     assert "log /dev/log len 8192 format local local0" in renderer(syslog_address="/dev/log").config(made())
+    own = renderer(syslog_address="/run/own.sock").config(made())
+    assert "log /run/own.sock len 8192 format local local0\n" in own
+    assert "EDGE_LOG" not in own
     text = renderer(haproxy_user=None, haproxy_chroot=None).config(made())
     for absent in ("stats enable", "log 127", "user haproxy", "chroot"):
         assert absent not in text
