@@ -14,7 +14,8 @@ REMAINING = "remaining-packages"
 # Java starts slowly, and these roles need no package manager once they have their packages.
 _BESIDE_APT = (BASE_ROLE, ADMIN_ROLE, "wireguard", "zookeeper", "elasticsearch")
 # The sample application needs none of them. They can work while its deployment waits.
-_YIELDING = ("alerts", "backup", "console", "logs", "monitoring", "registry")
+# Not monitoring and alerts: `verify` waits 10 s for the start of the index's exporter, and then for its first scrape.
+_YIELDING = ("backup", "console", "logs", "registry")
 
 
 class FirstRun:

@@ -45,4 +45,5 @@ def test_no_role_yields_that_the_sample_application_needs():
     run = FirstRun(SEVERAL, SEVERAL.phases)
     yielding = {name for name, phase in PHASES.items() if run.pillar(phase).get("yields")}
     assert yielding
+    assert yielding.isdisjoint({"alerts", "monitoring", "monitoring+elasticsearch"})
     assert yielding.isdisjoint(next(phase.needs for phase in select(SEVERAL) if phase.name == "smoke"))
