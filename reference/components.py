@@ -82,6 +82,8 @@ def _add_own_readers(component: str, properties: dict[str, Schema]) -> None:
         login = properties["login"] = nullable(schemas.of_hint(CompanyLogin))
         del login["properties"]["client_secret_file"]
         login["required"].remove("client_secret_file")
+    elif component == "utopia-backup":
+        properties["keep"]["additionalProperties"] = False
     elif component == logins.COMPONENT:
         may = typed(str, enum=[logins.READ, logins.WRITE], default=logins.READ)
         rights = record({"groups": typed(list, items=typed(str)), "may": may}, ["groups"])
