@@ -31,6 +31,7 @@ from bootstrap.health.net import Login
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster
 
+FILES = Path(backend.__file__).parent
 CONNECTIONS = 32
 KINDS = {"kept": (), "new": ("--header", "Connection: close")}
 RATE_GOAL, SLOWEST_GOAL = 1.5, 0.8
@@ -70,7 +71,8 @@ def indexed(cluster: Cluster) -> int:
 
 def take_turn(edge: Machine, side: Side, kind: str, seconds: int) -> Turn:
     process = on_host("docker", "inspect", "--format={{.State.Pid}}", edge.container).decode().strip()
-    wrk = ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{seconds}", "-s", str(Path(backend.__file__).with_name("report.lua"))]
+    wrk = ["env", f"OPENSSL_CONF={FILES}/openssl.cnf", "wrk", "-s", f"{FILES}/report.lua"]
+    wrk += ["-t1", f"-c{CONNECTIONS}", f"-d{seconds}"]
     wrk += ["--header", f"Host: {backend.HOST}", *KINDS[kind], f"https://127.0.0.1:{side.port}/"]
     before = side.lines()
     result = json.loads(on_host("nsenter", "--net", "--target", process, *wrk).splitlines()[-1])
@@ -92,7 +94,7 @@ def report(kind: str, ours: list[Turn], theirs: list[Turn]) -> bool:
     for title, figure in FIGURES.items():
         we, they = median(map(figure, ours)), median(map(figure, theirs))
         ratios.append(we / they if they else float("nan"))
-        print(f"{title:30}{we:9.1f}{they:9.1f}{ratios[-1]:9.2f}")
+        print(f"{title:30}{we:9.1f}{they:9.1f}{ratios[-1]:9.2f}".removesuffix("nan"))
     failed = sum(turn.failed for turn in ours + theirs)
     missing = sum(max(0, turn.requests - turn.lines) for turn in ours + theirs)
     met = ratios[0] >= RATE_GOAL and ratios[1] <= SLOWEST_GOAL
