@@ -42,6 +42,7 @@ SPARED = {
     "units.not_packaged",  # repairs a lost unit
     "units.retried",  # repeats a job that has failed
     "packages.finished",  # after a power cut
+    "packages.gathered",  # the image has the packages, and each role names its own
     "units.reread",  # `systemctl enable` does it
     "packet_filter.noted_if_new",  # the playbook does not try its rules first
 }
