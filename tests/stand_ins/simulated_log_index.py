@@ -4,24 +4,24 @@ from __future__ import annotations
 
 import fnmatch
 import json
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import Any
 
 from services.console.errors import AwayError
-from services.console.logs.lines import moment
+from services.console.logs.lines import moment, seconds
 from services.console.platform.service import Answer, Service
 
 Json = dict[str, Any]
 
 
 class SimulatedLogIndex(Service):
-    """`away`: it does not answer. `searches` has all queries."""
+    """`away`: it does not answer. `slow`: not in time. `searches` has all queries."""
 
     def __init__(self) -> None:
         super().__init__("The log index", ())
         self.documents: list[Json] = []
         self.searches: list[Json] = []
-        self.away = False
+        self.away = self.slow = False
 
     def add(self, at: float, message: str, **fields: str) -> None:
         """Add a line of /shop/cart."""
@@ -33,9 +33,16 @@ class SimulatedLogIndex(Service):
         fields = {f"json.{key}": str(value) for key, value in line.items()}
         self.add(at, json.dumps(line), unit="utopia-console.service", app="", stream="journal", **fields)
 
+    def canary(self, at: float, node: str = "edge-1", **counters: Any) -> None:
+        """Add the test line of a node."""
+        fields = {f"json.{key}": value for key, value in counters.items()}
+        self.add(at, "", unit="log-canary.service", app="", stream="journal", node=node, **fields)
+
     async def request(self, method: str, path: str, body: Any = None, **_: Any) -> Answer:
         assert (method, path) == ("GET", "/applogs-*/_search")
         self.searches.append(body)
+        if self.slow:
+            raise TimeoutError
         if self.away:
             raise AwayError(self.name, "no endpoint answers")
         found = [each for each in self.documents if all(map(_Matches(each), body["query"]["bool"]["filter"]))]
@@ -61,6 +68,13 @@ def _time(document: Json) -> str:
 def _aggregation(query: Json, found: list[Json]) -> Json:
     if "filter" in query:
         return {"doc_count": sum(_Matches(each)(query["filter"]) for each in found)}
+    if "top_hits" in query:
+        newest = max(found, key=_time)
+        return {"hits": {"hits": [_hit(newest) | {"sort": [seconds(_time(newest)) * 1000]}]}}
+    if "date_histogram" in query:
+        step = int(query["date_histogram"]["fixed_interval"].removesuffix("s"))
+        counts = Counter(int(seconds(_time(each))) // step * step * 1000 for each in found)
+        return {"buckets": [{"key": key, "doc_count": counts[key]} for key in sorted(counts)]}
     groups: dict[str, list[Json]] = defaultdict(list)
     for each in found:
         if query["terms"]["field"] in each["_source"]:

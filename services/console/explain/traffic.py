@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
+import time
 from collections.abc import Mapping
 from typing import Any
 
 from services.console.errors import AwayError
 from services.console.explain.error_rates import Requests
+from services.console.logs import _gaps
 from services.console.logs.lines import moment
 from services.console.phrases import count
 from services.console.platform import log_index
@@ -45,13 +48,18 @@ async def between(console: Console, app: str, since: float, until: float) -> Req
 
 
 async def of_app(console: Console, app_id: str) -> str | None:
-    """Return the requests of the last MINUTES for one application, or None if they are unknown."""
+    """Return the requests of the last MINUTES for one application, or None without a log index."""
     query = _query(f"now-{MINUTES}m", app_id, {"failed": {"filter": _FAILED}, "rejected": {"filter": _REJECTED}})
     try:
-        answer = await console.shared.get(("requests", app_id), lambda: log_index.search(console, query))
-    except AwayError:
-        return None
+        answer, reason = await asyncio.gather(
+            console.shared.get(("requests", app_id), lambda: log_index.search(console, query)),
+            _gaps.reason(console, "access", time.time() - MINUTES * 60),
+        )
+    except AwayError as error:
+        return _unknown(_gaps.unanswered(error)) if console.index else None
     total, failed = _counts(answer)
+    if reason:
+        return _unknown(reason, failed)
     if not total:
         return "none"
     rejected = answer["aggregations"]["rejected"]["doc_count"]
@@ -61,10 +69,15 @@ async def of_app(console: Console, app_id: str) -> str | None:
 async def during_deployment(console: Console, app: str, since: float) -> str:
     """Return how many requests TEAM/NAME got since a time, or "" if it is not known within 1 s."""
     try:
-        answer = await log_index.search(console, _query(moment(since), f"/{app}"), 1.0)
+        answer, reason = await asyncio.gather(
+            log_index.search(console, _query(moment(since), f"/{app}"), 1.0),
+            _gaps.reason(console, "access", since, 1.0),
+        )
     except AwayError:
         return ""
     total, failed = _counts(answer)
+    if total and reason:
+        return f"Requests during the deployment: {_unknown(reason, failed)}."
     return f"{count(total, 'request')} during the deployment, {_failed(failed)}." if total else ""
 
 
@@ -86,6 +99,10 @@ def _counts(answer: Mapping[str, Any]) -> tuple[int, int]:
     if "aggregations" not in answer:  # no index exists yet
         return 0, 0
     return answer["aggregations"]["total"]["doc_count"], answer["aggregations"]["failed"]["doc_count"]
+
+
+def _unknown(reason: str, failed: int = 0) -> str:
+    return f"unknown ({reason})" + (f", at least {failed:,} failed" if failed else "")
 
 
 def _text(total: int, failed: int) -> str:

@@ -8,7 +8,7 @@ from collections.abc import AsyncGenerator
 from typing import Any
 
 from services.console.errors import AwayError
-from services.console.logs import hosts
+from services.console.logs import _gaps, hosts
 from services.console.logs.ends import Ends
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import Viewer
@@ -18,6 +18,7 @@ SECONDS = 1.0  # between two reads
 PATIENCE = 3.0  # s until people must know that there are no lines
 QUICK = 0.7  # s that hosts have at least
 AWAY = "The log index is unavailable."
+_RECENT = 300.0  # s in which a loss matters for the newest lines
 
 
 async def documents(
@@ -30,16 +31,22 @@ async def documents(
     read = time.time()
     viewer = Viewer(console, wanted, read - (since or 0))
     away = False
+    gaps = asyncio.ensure_future(_gaps.reason(console, "containers", read - (since or _RECENT)))
     try:
         async for page in viewer.before(read, since):
             for document in page:
                 yield document
+        if reason := await gaps:
+            yield {"note": f"Lines may be missing: {reason}."}
     except AwayError as error:
         away = True
+        viewer.skip(read)  # lines from the hosts have no ids, and would come twice
         found = await hosts.last_lines(console, wanted, error, max(QUICK, PATIENCE - (time.time() - read)))
         yield {"note": f"{AWAY} Showing the last lines from the hosts, without stopped instances."}
         for document in found:
             yield document
+    finally:
+        gaps.cancel()
     if not follow:
         yield {"end": True}  # a stream without it was cut off
         return

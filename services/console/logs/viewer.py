@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+from collections import Counter
 from collections.abc import AsyncGenerator, Iterable
 from dataclasses import replace
 from typing import Any
@@ -18,6 +20,10 @@ OLDEST = "now-30d"  # for these lines
 MOST_PAGES = 20  # that are searched for them
 OVERLAP = 10.0  # seconds that are read again, because lines of some hosts arrive later
 LONG = 9.0  # seconds that a search for a text may take
+_LATE = 900  # seconds by which a line may be late, and still follows
+_KEPT = 20 * PAGE  # lines that are remembered. A late line before all of them does not follow
+_SLICE = 10  # seconds whose lines are counted together
+_COUNT_SECONDS = 10.0  # between two counts
 
 
 class Viewer:
@@ -31,6 +37,13 @@ class Viewer:
         self._marked = begin  # marks up to this time were shown
         self._newest: int | None = None  # the release of the last mark
         self._seen: dict[str, float] = {}  # id of a line -> its time
+        self._unsent: list[Line] = []  # seen before a search failed
+        self._counts: dict[int, int] = {}  # start of a slice -> its lines in the index at the last count
+        self._counted = self._tried = time.time()
+
+    def skip(self, until: float) -> None:
+        """Show no line before this time."""
+        self._begin = max(self._begin, until)
 
     async def before(self, now: float, since: float | None) -> AsyncGenerator[list[Json]]:
         """Yield pages of the lines of the last seconds, or one page with the newest lines."""
@@ -48,6 +61,8 @@ class Viewer:
         found, ended = await self._search_back(await self._versions(OLDEST))
         if found:
             self._begin = self._marked = found[0].at
+        if len(found) < NEWEST and not ended:  # earlier ones may be on their way
+            self._begin -= _LATE
         documents = await self._documents(self._new(found))
         if ended:
             when = f"{ended[:19].replace('T', ' ')} UTC"
@@ -78,8 +93,36 @@ class Viewer:
         """Return new lines, and marks up to `now`. `at`: when lines were read before."""
         await self._find_workers()
         moment = lines.moment(int(at - OVERLAP))  # whole seconds: the same search for all viewers
-        found = [line async for page in self._pages(moment, None, shared=True) for line in page]
-        return await self._documents(found, until=now)
+        if now >= self._tried + _COUNT_SECONDS:
+            try:
+                await self._read_late(int(at - OVERLAP))
+            finally:
+                self._tried = time.time()  # a count that fails must not hold up new lines
+        async for page in self._pages(moment, None, shared=True):
+            self._unsent += page
+        documents = await self._documents(self._unsent, until=now)
+        self._unsent = []
+        return documents
+
+    async def _read_late(self, until: int) -> None:
+        """Read those slices of time again in which the index has more lines than were seen."""
+        since = lines.moment(_slice(max(self._begin, self._counted - _LATE)))
+        slices = {"field": "@timestamp", "fixed_interval": f"{_SLICE}s", "min_doc_count": 1}
+        query = {
+            "size": 0,
+            "query": {"bool": {"filter": lines.filters(self._wanted, since)}},
+            "aggs": {"slices": {"date_histogram": slices}},
+        }
+        answer = await log_index.search(self._console, query, LONG)
+        buckets = answer.get("aggregations", {}).get("slices", {}).get("buckets", ())
+        counts = {each["key"] // 1000: each["doc_count"] for each in buckets if each["key"] < until * 1000}
+        seen = Counter(map(_slice, self._seen.values()))
+        for start, count in counts.items():
+            if count > max(seen[start], self._counts.get(start, 0)) and start + _SLICE > self._begin:
+                first, last = lines.moment(max(start, self._begin)), lines.moment(start + _SLICE)
+                async for page in self._pages(first, None, until=last):
+                    self._unsent += page
+        self._counts, self._counted = counts, until
 
     async def _find_workers(self) -> None:
         self._wanted = replace(self._wanted, processes=await self._attribution.processes())
@@ -93,10 +136,11 @@ class Viewer:
         return [version for version in found if await self._attribution.release(version) == self._wanted.release]
 
     async def _pages(
-        self, since: str, versions: list[str] | None, *, shared: bool = False
+        self, since: str, versions: list[str] | None, *, shared: bool = False, until: str = ""
     ) -> AsyncGenerator[list[Line]]:
         while True:
-            found = await self._search(lines.query(self._wanted, since=since, versions=versions), shared=shared)
+            query = lines.query(self._wanted, since=since, versions=versions, until=until)
+            found = await self._search(query, shared=shared)
             yield self._new(found)
             if len(found) < PAGE or found[-1].moment == since:
                 return
@@ -115,9 +159,10 @@ class Viewer:
         """Return the lines that were not seen before. Forget those that will not be read again."""
         new = [line for line in found if line.id not in self._seen and line.at >= self._begin]
         self._seen.update((line.id, line.at) for line in new)
-        if len(self._seen) > 20 * PAGE:
-            oldest = max(self._seen.values()) - 3 * OVERLAP
-            self._seen = {name: at for name, at in self._seen.items() if at > oldest}
+        if len(self._seen) > _KEPT * 1.5:
+            times = sorted(self._seen.values())
+            self.skip(min(times[-_KEPT], min(times[-1], time.time()) - 3 * OVERLAP))
+            self._seen = {name: at for name, at in self._seen.items() if at >= self._begin}
         return [line for line in new if self._wanted.matches(line.text)]
 
     async def _documents(self, found: Iterable[Line], until: float = 0.0) -> list[Json]:
@@ -149,3 +194,7 @@ class Viewer:
             "newest": release is not None and release == self._newest,
             "text": line.text,
         }
+
+
+def _slice(at: float) -> int:
+    return int(at) // _SLICE * _SLICE

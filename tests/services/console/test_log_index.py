@@ -15,7 +15,7 @@ from stand_ins.small_console import small_console
 
 from services.console.explain import traffic, usage
 from services.console.explain._symptoms import answers
-from services.console.logs import audit_trail, stream
+from services.console.logs import _gaps, audit_trail, stream
 from services.console.logs.audit_trail import Wanted as Records
 from services.console.logs.lines import Wanted, moment
 from services.console.logs.viewer import Viewer
@@ -209,3 +209,18 @@ def test_a_follower_sees_a_new_line_within_two_seconds(
         await console.index.close()
 
     asyncio.run(follow())
+
+
+def test_a_late_line_and_a_backlog(console, index):
+    async def follow():
+        now = time.time()
+        follower = Viewer(console, Wanted(app_id="/shop/late"), NOW - 200)
+        report = line(NOW - now, "", app="", unit="log-canary.service", json={"unread_bytes": 1 << 30})
+        index.add([line(100, "late", app="/shop/late"), report])
+        try:
+            texts = [each["text"] for _ in range(2) for each in await follower.later(now, time.time() + 60)]
+            return texts, [await _gaps.reason(console, log, now) for log in ("access", "containers")]
+        finally:
+            await console.index.close()
+
+    assert asyncio.run(follow()) == (["late"], ["", "the log index is behind"])

@@ -14,7 +14,7 @@ from services.console.explain._symptoms.finding import LOGS, Finding, Json, adde
 from services.console.explain._visit import faults, visit
 from services.console.explain.problem import Problem
 from services.console.explain.why import Situation
-from services.console.logs import lines
+from services.console.logs import _gaps, lines
 from services.console.logs.lines import Line
 from services.console.phrases import age
 from services.console.platform import log_index
@@ -41,10 +41,10 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
         async with asyncio.timeout(max(_LEAST_SECONDS, _SECONDS - spent)):
             found += [] if found else await _of_crash(console, situation)
             found += await _findings(console, situation)
-    except (AwayError, TimeoutError):
+    except (AwayError, TimeoutError) as error:
         found += _of_visit(situation, _faults(situation.release), ())
         if console.index:
-            note = Problem("Its requests and its log were not checked, because the log index does not answer.")
+            note = Problem(f"Its requests and its log were not checked, because {_gaps.unanswered(error)}.")
             document = document | {"notes": [*document["notes"], note.document()]}
     with suppress(TimeoutError):
         found += await asyncio.wait_for(ending, _LEAST_SECONDS)

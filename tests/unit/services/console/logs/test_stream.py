@@ -202,7 +202,7 @@ def test_many_followers_cost_as_much_as_one(monkeypatch: pytest.MonkeyPatch) -> 
     async def body(lab: Lab) -> None:
         followers = [stream.documents(lab.console, CART, 5, follow=True) for _ in range(20)]
         waiting = asyncio.gather(*(anext(each) for each in followers))
-        while len(lab.index.searches) < 21:  # one each for the time before, then a common one
+        while len(lab.index.searches) < 22:  # one each for the time before, and two common ones
             await asyncio.sleep(0.01)
         lab.line(0, "new", **OLD)
         assert [text(each) for each in await waiting] == ["91ac new"] * 20
@@ -231,5 +231,53 @@ def test_grep_pages_back_or_says_where_it_ended(wanted: str, monkeypatch: pytest
         assert (await lab.shown(replace(CART, grep=wanted), None))[:-1] == [f"91ac {wanted}"]
         monkeypatch.setattr(viewer, "MOST_PAGES", 1)
         assert "UTC were not searched" in (await lab.shown(replace(CART, grep=wanted), None))[0]
+
+    run(body)
+
+
+def test_a_backlog_is_noted() -> None:
+    async def body(lab: Lab) -> None:
+        lab.line(90, "first", **OLD)
+        lab.index.canary(lab.now, waiting=280_000)
+        assert await lab.shown() == ["91ac first", "Lines may be missing: the log index is behind.", END]
+
+    run(body)
+
+
+@pytest.mark.parametrize(("kept", "late"), [(1000, ["800", "100", "50"]), (60, ["50"])])
+def test_late_lines_follow_once_within_the_bounds(kept: int, late: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(viewer, "_COUNT_SECONDS", 0)
+    monkeypatch.setattr(viewer, "_KEPT", kept)
+
+    async def body(lab: Lab) -> None:
+        for ago in range(200):
+            lab.line(ago, "in time", **OLD)
+        follower = viewer.Viewer(lab.console, CART, lab.now - 3600)
+        assert [len(page) async for page in follower.before(lab.now, 3600)] == [200]
+        for ago in (50, 100, 800, 1000):
+            lab.line(ago, str(ago), **OLD)
+        assert [each["text"] for each in await follower.later(lab.now, time.time())] == late
+        lab.index.searches.clear()
+        assert await follower.later(lab.now, time.time()) == []
+        assert len(lab.index.searches) <= 2  # no slice is read again
+
+    run(body)
+
+
+def test_a_search_that_fails_on_its_second_page_loses_no_line(monkeypatch: pytest.MonkeyPatch) -> None:
+    async def body(lab: Lab) -> None:
+        lab.console.shared._seconds = 0.0
+        for number in range(1500):
+            lab.line(number / 1000, str(number), **OLD)
+        follower, request = viewer.Viewer(lab.console, CART, lab.now - 5), lab.index.request
+
+        async def second_fails(*args: Any, **more: Any) -> Answer:
+            lab.index.slow = len(lab.index.searches) == 1
+            return await request(*args, **more)
+
+        monkeypatch.setattr(lab.index, "request", second_fails)
+        with pytest.raises(AwayError):
+            await follower.later(lab.now, lab.now)
+        assert len(await follower.later(lab.now, lab.now)) == 1500
 
     run(body)

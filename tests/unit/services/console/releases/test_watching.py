@@ -1,6 +1,7 @@
 """From "complete in Marathon" to the verdict. Each check of a watch starts from the store, as a new leader does."""
 
 import asyncio
+import time
 from dataclasses import replace
 
 import pytest
@@ -373,3 +374,20 @@ def test_why_has_the_cause_of_a_release_that_never_was_live():
 
     (note,) = asyncio.run(fail())["notes"]
     assert "the image has no such program" in str(note["facts"])
+
+
+@pytest.mark.parametrize("good", [0, 12])
+def test_the_verdict_gives_no_figure_during_a_backlog(good):
+    platform = Platform()
+    platform.console.index.canary(time.time(), waiting=280_000)
+    platform.requests(5, good, 0)
+    verdict = platform.at(30).verdict
+    assert verdict["text"].endswith("no crash, requests were not checked (the log index is behind).")
+    assert verdict["status"] == 0
+
+
+def test_a_backlog_does_not_excuse_failed_requests():
+    platform = Platform()
+    platform.console.index.canary(time.time(), waiting=280_000)
+    platform.requests(5, 0, 50)
+    assert platform.at(30).result == "failed"

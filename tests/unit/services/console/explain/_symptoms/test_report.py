@@ -206,11 +206,12 @@ def test_the_requests_of_the_visit_are_evidence():
     assert (len(found["problems"]), found["risks"]) == (1, [])
 
 
-def test_without_the_index_it_is_unknown():
+@pytest.mark.parametrize(("state", "text"), [("away", "does not answer"), ("slow", "did not answer in time")])
+def test_without_the_index_it_is_unknown(state, text):
     console = asyncio.run(platform())
-    console.index.away = True
+    setattr(console.index, state, True)
     found = asyncio.run(reports.explanation(console, "shop/cart"))
-    assert "were not checked, because the log index" in found["notes"][0]["text"]
+    assert f"were not checked, because the log index {text}." in found["notes"][0]["text"]
 
 
 @pytest.mark.parametrize("path", ["/apps/shop/cart", "/v1/apps/shop/cart/why"])

@@ -1,0 +1,62 @@
+"""Find out whether the log index lacks lines, from the counters in each node's test line (salt/log-canary)."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Mapping
+from typing import Any, Literal
+
+from services.console.errors import AwayError
+from services.console.platform import log_index
+from services.console.platform.context import Console
+
+Log = Literal["access", "containers"]
+_MANY_LINES, _MANY_BYTES = 1000, 1 << 20  # of one node. Less is on its way at any time
+_OLD_SECONDS = 180.0  # each node writes a test line every minute
+_GONE_SECONDS = 900.0  # the backlog of a node that is silent for so long does not count
+_KEPT_SECONDS = 4.0
+_NEWEST = {"@timestamp": {"order": "desc", "numeric_type": "date"}}  # milliseconds
+_QUERY = {
+    "size": 0,
+    "query": {
+        "bool": {"filter": [{"term": {"unit": "log-canary.service"}}, {"range": {"@timestamp": {"gte": "now-1h"}}}]}
+    },
+    "aggs": {
+        "nodes": {
+            "terms": {"field": "node", "size": 10_000},
+            "aggs": {"last": {"top_hits": {"size": 1, "sort": [_NEWEST], "_source": ["json"]}}},
+        }
+    },
+}
+
+
+async def reason(console: Console, log: Log, since: float, seconds: float = log_index.SECONDS) -> str:
+    """Return why lines of a log may be missing from a time on, or an empty text."""
+    try:
+        async with asyncio.timeout(seconds):
+            answer = await console.shared.get("log gaps", lambda: log_index.search(console, _QUERY), _KEPT_SECONDS)
+    except (AwayError, TimeoutError) as error:
+        return unanswered(error)
+    nodes = answer.get("aggregations", {}).get("nodes", {}).get("buckets", ())
+    hits = (hit for node in nodes for hit in node["last"]["hits"]["hits"])
+    reports = [(float(hit["sort"][0]) / 1000, hit["_source"].get("json", {})) for hit in hits]
+    if any(each.get("dropped", {}).get(log) and at - float(each["dropped_ago"]) >= since for at, each in reports):
+        return "the platform has dropped log lines"
+    now = time.time()
+    is_silent = bool(reports) and all(now - at > _OLD_SECONDS for at, _ in reports)
+    if is_silent or any(_waits(each, log) for at, each in reports if now - at < _GONE_SECONDS):
+        return "the log index is behind"
+    return ""
+
+
+def _waits(report: Mapping[str, Any], log: Log) -> bool:
+    if int(report.get("waiting", 0)) > _MANY_LINES:
+        return True
+    return bool(report.get("stuck")) if log == "access" else int(report.get("unread_bytes", 0)) > _MANY_BYTES
+
+
+def unanswered(error: Exception) -> str:
+    """Return the reason for a search that has failed."""
+    is_slow = isinstance(error, TimeoutError) or isinstance(error.__cause__, TimeoutError)
+    return "the log index did not answer in time" if is_slow else "the log index does not answer"
