@@ -12,6 +12,7 @@ from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.plugin import Selection
+from bootstrap.contracts.under_way import UnderWay
 from bootstrap.health import canary, log_index, logs
 from bootstrap.health.log_index import LogIndex
 from bootstrap.health.logs import Seen
@@ -68,6 +69,13 @@ def test_nothing_lost(node: Node, seen: dict[str, Seen]) -> None:
 def test_canary(cluster: Cluster, selection: Selection, canaries: dict[str, float]) -> None:
     """The line of a container on each agent is found"""
     assert set(canaries) == set(canary.agents(cluster)) & {node.name for node in selection.nodes(ROLE)}
+
+
+def test_access_log(begun: UnderWay) -> None:
+    """A request to each edge is found, unless its access log goes elsewhere"""
+    assert begun.requests
+    wrong = [f"{edge}: {problem}" for edge, problem in begun.requests.result().items() if problem]
+    assert not wrong, f"{'; '.join(wrong)}; see {paths.doc('operate/monitoring.md#missing-lines')}"
 
 
 def test_fields(node: Node, index: LogIndex, seen: dict[str, Seen]) -> None:

@@ -17,7 +17,7 @@ from testinfra.backend.base import CommandResult
 from testinfra.host import Host
 
 from bootstrap.base import many, paths
-from bootstrap.contracts import mesos_smoke, node_facts
+from bootstrap.contracts import _edge_canary, mesos_smoke, node_facts
 from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.mesos_smoke import Smoke
 from bootstrap.contracts.node_facts import Facts, Leaks
@@ -60,6 +60,7 @@ class UnderWay:
     canaries: Future[dict[str, float]] | None = None
     metrics: Future[PerNode[dict[str, Answer]]] | None = None
     proofs: Future[dict[str, str]] | None = None
+    requests: Future[PerNode[str]] | None = None
 
 
 @contextmanager
@@ -75,7 +76,7 @@ def start(
     chosen = {node.name for role in cluster.roles for node in selection.nodes(role)}
     base = component_settings.of(cluster, "base")
     command = node_facts.script([node.name for node in cluster.nodes], [*base["sysctl"], *base["sysctl_host"]])
-    with ThreadPoolExecutor(7) as pool:
+    with ThreadPoolExecutor(8) as pool:
         begun = UnderWay(pool.submit(at_once, chosen, lambda name: node_facts.gather(hosts(name), name, command)))
         if selection.nodes(BASE_ROLE):
             begun.hunts = pool.submit(_after, begun.facts, _hunt, cluster, chosen, sudo_of)
@@ -84,6 +85,7 @@ def start(
             begun.smoke = pool.submit(_smoke, cluster, agents, image)
         if selection.nodes(log_index.ROLE):
             begun.canaries = pool.submit(_after, begun.facts, _canaries, cluster, chosen, hosts, image)
+            begun.requests = pool.submit(_requests, cluster, chosen)
         if nodes := [node for node in selection.nodes(EXPORTER_ROLE) if made.node_pillar[node.name].get("monitoring")]:
             quiet = begun.smoke or begun.facts  # while tasks start, a slow engine has no time for its metrics
             begun.metrics = pool.submit(_after, quiet, _metrics, cluster, nodes, made)
@@ -164,6 +166,12 @@ def _canaries(cluster: Cluster, chosen: Collection[str], hosts: Callable[[str], 
     if found:
         canary.keep(cluster.env, found)
     return found
+
+
+def _requests(cluster: Cluster, chosen: Collection[str]) -> PerNode[str]:
+    index = log_index.of(cluster, Login("operator", Secrets(cluster.env).value(log_index.SECRET)))
+    edges = {name: address for name, address in _edge_canary.edges(cluster).items() if name in chosen}
+    return at_once(edges, lambda name: _edge_canary.problem(index, edges[name], cluster.port(INGRESS, "http")))
 
 
 def _metrics(cluster: Cluster, nodes: Sequence[Node], made: Plan) -> PerNode[dict[str, Answer]]:

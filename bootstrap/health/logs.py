@@ -16,6 +16,12 @@ OLD_SECONDS = 180.0  # every node writes at least one line per minute
 FULL = 0.95  # share of the buffer; the alert LogsFull has the same
 _RECENT_SECONDS = 3600  # so long, dropped lines make a node degraded
 _LOGS = {"access": "{} of the access log", "containers": "up to {} of containers", "journal": "up to {} of the journal"}
+_REMEDIES = {
+    "access": "unless access-log has hung or its disk is full, raise access-log.buffer_megabytes or access-log.sample",
+    "containers": "let the noisiest application log less, or raise log-canary.rescue_megabytes",
+    "journal": "let the noisiest service log less, or raise base.journal_max_use",
+}
+_ACCESS_UNITS = "access-log -u access-log-sender"
 _MOST_NODES = 10000
 _QUERY = {
     "size": 0,
@@ -106,8 +112,13 @@ def _judge(view: View, node: str, seen: Seen | None) -> Health:
     if seen.age > OLD_SECONDS or seen.full > FULL or seen.lost or seen.refused:
         return Health(ROLE, node, "degraded", text, journal)
     if seen.stuck:
-        return Health(ROLE, node, "degraded", text, view.journal(node, "access-log -u access-log-sender"))
-    if seen.error or (seen.dropped and seen.dropped_ago < _RECENT_SECONDS):
+        return Health(ROLE, node, "degraded", text, view.journal(node, _ACCESS_UNITS))
+    if seen.dropped and seen.dropped_ago < _RECENT_SECONDS:
+        remedies = "; ".join(_REMEDIES[log] for log, _ in seen.dropped)
+        units = {"access": _ACCESS_UNITS, "containers": view.unit(ROLE), "journal": "systemd-journald"}
+        causes = view.journal(node, " -u ".join(units[log] for log, _ in seen.dropped))
+        return Health(ROLE, node, "degraded", f"{text}; this ends an hour after the last drop; {remedies}", causes)
+    if seen.error:
         return Health(ROLE, node, "degraded", text, view.journal(node, "log-canary"))
     return Health(ROLE, node, "ok", text)
 

@@ -57,6 +57,11 @@ class Counters:
         self.waiting, self.sent = access.waiting, access.sent
         self.stuck = time.monotonic() - self.moved_at > _STUCK_SECONDS
 
+    def has_backlog(self, last: dict[str, Any]) -> bool:
+        """Return whether much waits now, or did in the last test line, which has the shipper's buffer too."""
+        waiting: int = max(self.waiting, last.get("waiting", 0))
+        return waiting > _BACKLOG
+
     def line(self, shipper: dict[str, Any]) -> dict[str, Any]:
         """Return the test line, from the shipper's own counters."""
         return shipper | {
@@ -68,14 +73,16 @@ class Counters:
         }
 
 
-def _write_line(counters: Counters, config: dict[str, Any]) -> None:
+def _write_line(counters: Counters, config: dict[str, Any]) -> dict[str, Any]:
     counters.drop("journal", canary_journal.rotated(Path("/var/log/journal"), Path(config["shipper"]), counters.marks))
     try:
         counters.drop("journal", canary_journal.suppressed(canary_journal.notices(), config["units"], counters.marks))
         shipper = json.loads(subprocess.check_output([_REPORT], timeout=20))
     except (OSError, ValueError, subprocess.SubprocessError) as error:  # an exit would close the logs
         shipper = {"canary": True, "error": str(error)}
-    print(json.dumps(counters.line(shipper), separators=(",", ":")))
+    line = counters.line(shipper)
+    print(json.dumps(line, separators=(",", ":")))
+    return line
 
 
 def main() -> None:
@@ -88,6 +95,7 @@ def main() -> None:
     rescue = Rescue(Path("/var/lib/log-canary/runs"), Path(config["shipper"]), config["rescue_megabytes"] << 20)
     check_at = written_at = -float("inf")
     unlinked: set[Path] = set()
+    last: dict[str, Any] = {}
     while True:
         now = time.monotonic()
         is_due = now >= written_at + config["seconds"]
@@ -96,11 +104,10 @@ def main() -> None:
             counters.unread_bytes = rescue.unread
             unlinked = canary_tasks.link(changed | unlinked, Path("/var/lib/log-canary/tasks/runs"))
         if now >= check_at:
-            check_at, waited = now + min(_CHECK_SECONDS, config["seconds"]), counters.waiting
+            check_at = now + min(_CHECK_SECONDS, config["seconds"])
             counters.take(canary_access.read() if config["edge"] else canary_access.Access())
-            if is_due or counters.dropped_at > written_at or max(waited, counters.waiting) > _BACKLOG:
-                _write_line(counters, config)
-                written_at = now
+            if is_due or counters.dropped_at > written_at or counters.has_backlog(last):
+                last, written_at = _write_line(counters, config), now
             draft = _COUNTERS.with_suffix(".new")
             draft.write_text(json.dumps(asdict(counters)))
             draft.replace(_COUNTERS)

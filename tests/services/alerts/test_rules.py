@@ -492,3 +492,21 @@ def test_the_advice_names_the_application_as_utopia_does(rules: list[dict[str, A
     test = promtool_test(rule["alert"], {f'utopia_app_crashes_total{{app="{app}"}}': growing(1)}, fires=True)
     test["alert_rule_test"] = [{"eval_time": "90m", "alertname": rule["alert"], "exp_alerts": [alert]}]
     expect(tmp_path, [(rule, [test])])
+
+
+def test_dropped_lines_get_the_advice_for_their_log(rules: list[dict[str, Any]], tmp_path: Path) -> None:
+    [rule] = (rule for rule in rules if rule["alert"] == "LogsDropped")
+    advice = re.split(r"{{.*?}}", rule["annotations"]["runbook"].replace("{{ $labels.node }}", "n"))[1:-1]
+    series = [f'utopia_log_lines_dropped_total{{node="n",log="{log}"}}' for log in ("access", "containers")]
+    series.append('haproxy_process_dropped_logs_total{node="n"}')
+    alerts = [
+        {
+            "exp_labels": {"node": "n", "log": log, "severity": "warning"},
+            "exp_annotations": {"summary": f"about 10 log lines of n were dropped ({log})", "runbook": text},
+        }
+        for log, text in zip(("access", "containers", "journal"), advice, strict=True)
+    ]
+    test = promtool_test(rule["alert"], dict.fromkeys(series, growing(1)), fires=True)
+    test["input_series"].append({"series": series[0].replace("access", "journal"), "values": "0x120"})
+    test["alert_rule_test"] = [{"eval_time": "90m", "alertname": rule["alert"], "exp_alerts": alerts}]
+    expect(tmp_path, [(rule, [test])])

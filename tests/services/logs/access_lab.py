@@ -44,8 +44,8 @@ class AccessLog:
         tls.load_cert_chain(self._folder / "index.pem")
         self._index.start(tls)
 
-    def start_receiver(self, megabytes: float = 64) -> None:
-        self._start("receiver", self.socket, str(megabytes))
+    def start_receiver(self, megabytes: float = 64, **env: str) -> None:
+        self._start("receiver", self.socket, str(megabytes), **env)
 
     def start_sender(self, **more: Any) -> None:
         index = {"members": ["localhost"], "port": self._index.port, "ca": str(self._folder / "ca.pem")}
@@ -55,8 +55,8 @@ class AccessLog:
         with (self._folder / "config").open() as file:
             self._start("sender", file)
 
-    def _start(self, name: str, stdin: Any, *arguments: str) -> None:
-        env = {"STATE_DIRECTORY": str(self.spool), "RUNTIME_DIRECTORY": str(self.runtime), "EDGE_LOG_KEY": KEY}
+    def _start(self, name: str, stdin: Any, *arguments: str, **env: str) -> None:
+        env |= {"STATE_DIRECTORY": str(self.spool), "RUNTIME_DIRECTORY": str(self.runtime), "EDGE_LOG_KEY": KEY}
         command = [sys.executable, "-BSu", str(PROGRAMS / f"access_{name}.py"), *arguments]
         self.processes[name] = subprocess.Popen(command, stdin=stdin, env=env)
 

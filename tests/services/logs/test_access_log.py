@@ -11,6 +11,7 @@ import socket
 import subprocess
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 import pytest
 from access_lab import KEY, SECONDS
@@ -19,6 +20,8 @@ from router_lab import Edge, Marathon
 from shipper_lab import HOST
 
 from bootstrap.base import engine, paths
+from bootstrap.contracts import _edge_canary
+from bootstrap.health import canary
 
 pytestmark = pytest.mark.services
 
@@ -92,6 +95,34 @@ def test_no_request_of_a_busy_edge_is_missing(access, index, edge, tmp_path):
     assert len({line["json"]["uri"] for line in index.lines.values()}) == 64000
     assert re.fullmatch(r".{19}\.\d{6}\+00:00", index.lines.popitem()[1]["@timestamp"])
     assert set(access.counters()) <= {"sent", "unsealed"}
+
+
+def test_verify_finds_its_request_with_sampling_but_not_behind_a_frozen_receiver(access, index, edge, monkeypatch):
+    def search(query):
+        uri = query["query"]["term"]["json.uri"]
+        return {"hits": {"hits": [line for line in list(index.lines.values()) if line["json"]["uri"] == uri]}}
+
+    access.start_receiver()
+    access.start_index()
+    access.start_sender(sample=1000)
+    assert not _edge_canary.problem(SimpleNamespace(search=search), HOST, edge.http)
+    assert {line["json"]["st"] for line in index.lines.values()} == {404}
+    monkeypatch.setattr(canary, "FOUND_SECONDS", 1)
+    access.processes["receiver"].send_signal(signal.SIGSTOP)
+    try:
+        assert "not found" in _edge_canary.problem(SimpleNamespace(search=search), HOST, edge.http)
+    finally:
+        access.processes["receiver"].kill()
+
+
+def test_an_idle_receiver_feeds_the_watchdog(access, tmp_path):
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.bind(str(tmp_path / "notify"))
+        systemd.settimeout(SECONDS)
+        access.start_receiver(NOTIFY_SOCKET=systemd.getsockname(), WATCHDOG_USEC="400000")
+        assert {systemd.recv(99) for _ in range(4)} == {b"WATCHDOG=1"}
+    access.request("/a")  # it also works while systemd does not listen
+    ship(access, 1)
 
 
 def test_documents(access, index):

@@ -103,6 +103,12 @@ def test_what_the_socket_drops_is_in_status_and_metrics(access, tmp_path, monkey
     assert f"lines_waiting {seen.waiting + 1}.0" in metrics.text().decode()
 
 
+def test_lines_come_sooner_until_one_has_reported_the_end_of_a_backlog():
+    idle = Counters()
+    assert [idle.has_backlog(idle.line({"waiting": lines})) for lines in (149988, 0)] == [True, False]
+    assert Counters(waiting=5000).has_backlog({})
+
+
 def test_suppressed_lines_of_our_units_count_once():
     entries = "\n".join(
         json.dumps({"MESSAGE": f"Suppressed 32977 messages from {unit}", "__MONOTONIC_TIMESTAMP": str(at)})

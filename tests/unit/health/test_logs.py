@@ -45,11 +45,6 @@ def found(view, monkeypatch, **seen):
         ),
         (Seen(3, unread_bytes=5 << 20), "ok", "newest line 3 s old, 5 MB of containers' logs are not read yet"),
         (
-            Seen(3, dropped=(("access", 32977),), dropped_ago=60),
-            "degraded",
-            "newest line 3 s old; dropped lines: 32977 of the access log (the last 1 min ago)",
-        ),
-        (
             Seen(3, dropped=(("journal", 9),), dropped_ago=7200),
             "ok",
             "newest line 3 s old; dropped lines: up to 9 of the journal (the last 120 min ago)",
@@ -63,6 +58,22 @@ def test_a_node(view, monkeypatch, seen, state, detail):
     health = found(view, monkeypatch, agent_1=seen)["agent-1"]
     assert (health.state, health.detail) == (state, detail)
     assert bool(health.next_step) == health.wrong
+
+
+@pytest.mark.parametrize(
+    ("log", "setting", "unit"),
+    [
+        ("access", "access-log.sample", "access-log-sender"),
+        ("containers", "log-canary.rescue_megabytes", "rsyslog"),
+        ("journal", "base.journal_max_use", "systemd-journald"),
+    ],
+)
+def test_advice_after_a_drop(view, monkeypatch, log, setting, unit):
+    health = found(view, monkeypatch, agent_1=Seen(3, dropped=((log, 7),), dropped_ago=60))["agent-1"]
+    assert health.state == "degraded"
+    assert "(the last 1 min ago); this ends an hour after the last drop" in health.detail
+    assert setting in health.detail
+    assert health.next_step.endswith(f"-u {unit}")
 
 
 def test_the_last_canary_is_reported(view, monkeypatch):

@@ -473,16 +473,17 @@ groups:
     for: 10s
     labels: {severity: warning}
     annotations:
-      summary: "about {{ printf \"%.0f\" $value }} log lines of {{ $labels.node }} were dropped"
-      runbook: "a program writes more than the log index takes: bootstrap status --env local names the log"
+      summary: "about {{ printf \"%.0f\" $value }} log lines of {{ $labels.node }} were dropped ({{ $labels.log }})"
+      runbook: "{{ if eq $labels.log \"access\" }}bootstrap ssh --env local {{ $labels.node }} -- journalctl -u access-log -u access-log-sender; unless access-log has hung or its disk is full, raise access-log.buffer_megabytes or access-log.sample{{ else if eq $labels.log \"containers\" }}bootstrap status --env local; if shipper and index work, let the noisiest application log less, or raise log-canary.rescue_megabytes{{ else }}bootstrap ssh --env local {{ $labels.node }} -- journalctl -u systemd-journald; let the noisiest service log less, or raise base.journal_max_use{{ end }}"
     expr: >-
-      sum by (node) (increase(utopia_log_lines_dropped_total[10m]) or increase(haproxy_process_dropped_logs_total[10m])) > 0
+      sum by (node, log) (increase(utopia_log_lines_dropped_total[10m]) > 0
+      or label_replace(increase(haproxy_process_dropped_logs_total[10m]), "log", "journal", "", "")) > 0
   - alert: AccessLogStuck
     for: 10s
     labels: {severity: critical}
     annotations:
       summary: "the access log of {{ $labels.node }} does not reach the log index"
-      runbook: "bootstrap ssh --env local {{ $labels.node }} -- systemctl status access-log.socket access-log access-log-sender"
+      runbook: "bootstrap ssh --env local {{ $labels.node }} -- journalctl -u access-log -u access-log-sender; if it shows no cause, restart both units"
       routine: an operation can cause this
     expr: >-
       (utopia_access_log_stuck == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1

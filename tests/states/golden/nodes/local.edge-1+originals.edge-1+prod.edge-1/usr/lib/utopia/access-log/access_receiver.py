@@ -26,6 +26,24 @@ _INFO = b"<134>1 "  # local0.info in RFC 5424. HAProxy sends more urgent lines t
 _APP = re.compile(rb'","(?:app|fe)":"([^"]*)')  # quotes in the values before it are escaped
 
 
+class Watchdog:
+    """systemd restarts this process if it makes no progress."""
+
+    def __init__(self) -> None:
+        self.seconds = int(os.environ.get("WATCHDOG_USEC", "0")) / 4e6 or None  # between two reports
+        self._due = 0.0
+
+    def feed(self) -> None:
+        """Report progress, if that is due."""
+        if self.seconds and time.monotonic() >= self._due:
+            self._due = time.monotonic() + self.seconds
+            try:
+                with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+                    systemd.sendto(b"WATCHDOG=1", socket.MSG_DONTWAIT, os.environ["NOTIFY_SOCKET"])
+            except OSError as error:
+                print(f"Cannot report to the watchdog of systemd: {error}")
+
+
 def receive(source: socket.socket) -> list[bytes]:
     """Return the datagrams that wait, up to a batch."""
     found = []
@@ -49,7 +67,7 @@ def by_app(datagrams: list[bytes], key: bytes, counters: segments.Counters) -> d
 
 
 def main() -> None:
-    """Run until SIGTERM. Without lines, the process sleeps."""
+    """Run until SIGTERM. Without lines, the process wakes only for the watchdog."""
     runtime, key = Path(os.environ["RUNTIME_DIRECTORY"]), os.environb[b"EDGE_LOG_KEY"]
     counters, bell = segments.Counters(runtime / "receiver.json"), segments.bell(runtime)
     spool = Spool(Path(os.environ["STATE_DIRECTORY"]), int(float(sys.argv[1]) * 2**20), counters)
@@ -59,11 +77,14 @@ def main() -> None:
     stop, stopper = os.pipe()
     signal.signal(signal.SIGTERM, lambda *_: os.write(stopper, b"."))
     offered, unsettled, stopping = 0.0, True, False
+    watchdog = Watchdog()
     while not stopping:
-        stopping = stop in select.select([0, stop], [], [], OFFER_SECONDS if unsettled else None)[0]
+        watchdog.feed()
+        stopping = stop in select.select([0, stop], [], [], OFFER_SECONDS if unsettled else watchdog.seconds)[0]
         datagrams = receive(source)
         for app, lines in by_app(datagrams, key, counters).items():
             spool.add(app, lines)
+            watchdog.feed()  # on a slow disk, each write is progress
         unsettled = True
         if stopping or time.monotonic() - offered >= OFFER_SECONDS:
             spool.offer()

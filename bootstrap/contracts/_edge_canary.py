@@ -1,0 +1,45 @@
+"""Send a request to an edge, and wait until the log index has its line."""
+
+from __future__ import annotations
+
+import secrets
+import time
+
+from bootstrap.contracts.node_facts import SECONDS
+from bootstrap.health import canary, log_index
+from bootstrap.health.net import UnansweredError, send
+from bootstrap.topology.model import Cluster
+from bootstrap.topology.sites import INGRESS
+
+_HOST = "nobody-has-this-name.invalid"  # it gets a 404, and sampling keeps every error
+_PROVIDERS = ("utopia-router", "bamboo")  # their templates write the access log
+
+
+def edges(cluster: Cluster) -> dict[str, str]:
+    """Return name -> address of the edges whose requests must be in our index."""
+    provider = cluster.roles[INGRESS].provider
+    router = cluster.settings.get(provider, {}).get("config", {})
+    external = cluster.settings.get(cluster.roles[log_index.ROLE].unit, {}).get("aggregators")
+    if provider not in _PROVIDERS or router.get("template") or "syslog_address" in router or external:
+        return {}
+    return {node.name: str(node.address) for node in cluster.with_role(INGRESS) if log_index.ROLE in node.roles}
+
+
+def problem(index: log_index.LogIndex, address: str, port: int) -> str:
+    """Return why a request was not found, or "" if it was."""
+    uri = f"/?canary={secrets.token_hex(8)}"
+    try:
+        send("GET", address, port, uri, headers={"Host": _HOST}, seconds=SECONDS)
+    except UnansweredError as error:
+        return f"the edge takes no request: {error}"
+    deadline = time.monotonic() + canary.FOUND_SECONDS
+    while True:
+        try:
+            if index.search({"query": {"term": {"json.uri": uri}}, "size": 1})["hits"]["hits"]:
+                return ""
+            why = f"not found within {canary.FOUND_SECONDS:g} s; restart access-log and access-log-sender there"
+        except UnansweredError as error:
+            why = f"the index cannot be queried: {error}"
+        if time.monotonic() >= deadline:
+            return why
+        time.sleep(canary.PAUSE_SECONDS)
