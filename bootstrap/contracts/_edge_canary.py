@@ -20,7 +20,7 @@ def edges(cluster: Cluster) -> dict[str, str]:
     provider = cluster.roles[INGRESS].provider
     router = cluster.settings.get(provider, {}).get("config", {})
     external = cluster.settings.get(cluster.roles[log_index.ROLE].unit, {}).get("aggregators")
-    if provider not in _PROVIDERS or router.get("template") or "syslog_address" in router or external:
+    if provider not in _PROVIDERS or router.get("template") or external:
         return {}
     return {node.name: str(node.address) for node in cluster.with_role(INGRESS) if log_index.ROLE in node.roles}
 

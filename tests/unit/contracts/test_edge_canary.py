@@ -21,7 +21,6 @@ from bootstrap.topology import config
     [
         ("local", {}, True),
         ("local", {"utopia-router": {"config": {"template": "/own.j2"}}}, False),
-        ("local", {"utopia-router": {"config": {"syslog_address": "/own"}}}, False),
         ("originals", {}, True),
         ("originals", {"fluentd": {"aggregators": ["logs.example:24224"]}}, False),
     ],
