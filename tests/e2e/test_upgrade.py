@@ -14,6 +14,7 @@ from labs.next_day import expect_no_alert
 from labs.older_release import OlderRelease
 from labs.upgrade_lab import UpgradeLab
 from labs.upgraded_database import UpgradedDatabase
+from labs.upgraded_trials import UpgradedTrials
 from releases.comparing import losses
 
 from bootstrap import __version__
@@ -102,6 +103,7 @@ def test_from_the_first_release_with_a_kill_half_way(lab):
 def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.publish_registry()
     database = UpgradedDatabase(lab, tmp_path) if lab.number >= 4 else None
+    trials = UpgradedTrials(lab, tmp_path) if lab.number >= 4 else None
     lab.set_up(tls=True)
     folder = tmp_path / "notes"
     folder.mkdir()
@@ -139,6 +141,8 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.on("agent-1", f"echo committed >{row}")
     if database:
         database.create()
+    if trials:
+        trials.create()
     before = stored()
     is_healthy(lab, lab.old.number)
 
@@ -148,6 +152,7 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
         lab.undisturbed(),
         steady_calls(lab, "notes.shop"),
         database.keeping_rows() if database else contextlib.nullcontext(),
+        trials.answering() if trials else contextlib.nullcontext(),
     ):
         lab.new("cluster").expect()
     assert list(losses(before, stored())) == []
@@ -162,8 +167,25 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
         the_old_program_changes_a_secret(lab, folder)
     if database:
         database.renew()
+    if trials:
+        trials.finish()
     expect_no_alert(began, str(lab.path))
     a_newer_environment_is_refused(lab)
+    if database:
+        the_old_backup_restores(lab, database)
+        assert list(losses(before, stored())) == []
+
+
+def the_old_backup_restores(lab, database):
+    """Routes, images, files, secrets and rows are those from before the upgrade."""
+    lab.restore_on_new_machines()
+    lab.await_page("ruled.example", "two ")
+    lab.await_page("notes.localhost", "Second text")
+    inside = f"docker exec $(docker ps -q --filter volume={NOTES})"
+    assert lab.on("agent-1", f"{inside} cat /data/row") == "committed"
+    assert lab.on("agent-1", f"{inside} printenv WORD") == "first"
+    assert database.ledger.rows() == database.saved
+    is_healthy(lab, __version__)
 
 
 def called_by_name(lab, name):

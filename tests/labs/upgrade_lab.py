@@ -1,6 +1,7 @@
 """An environment that an older release sets up: its applications, and what an upgrade must keep of them."""
 
 import contextlib
+import shutil
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -13,7 +14,7 @@ from bootstrap.base import paths
 from bootstrap.health import log_index
 from bootstrap.health.net import Login, send
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import config
+from bootstrap.topology import backup, config
 from labs.lab import Run, bootstrap, on_node, say, wait_for
 from labs.older_release import OlderRelease
 
@@ -79,6 +80,24 @@ class UpgradeLab:
         self.router.ask("POST", "/api/services", {"id": "/shop/ruled", "acl": "hdr(host) -i ruled.example"})
         self.deploy_talker("before")
         self.await_page("ruled.example", "two ")
+
+    def back_up(self) -> None:
+        """Let the old release take a backup of the platform. The topology needs a destination."""
+        [taken] = self.old.run("bootstrap", "backup", "--json", *self.env).expect().document["backups"]
+        self.backup = taken["name"]
+
+    def restore_on_new_machines(self) -> None:
+        """Lose the machines and the state folder, and let today's tool restore that backup."""
+        password = shutil.copy(Secrets(self.name).path(backup.PASSWORD), self.path.parents[1] / "password")
+        access = (
+            "--from",
+            self.topology["settings"][backup.COMPONENT]["destination"],
+            "--password-file",
+            str(password),
+        )
+        self.new("destroy", "--state").expect()
+        done = self.new("restore", self.backup, *access, "--yes", self.name).expect()
+        say(f"restored the backup of {self.old.number} in {done.seconds:.0f} s")
 
     def deploy_talker(self, name: str) -> None:
         """Deploy an application with labels. Wait until it answers, and until its lines are in the index."""

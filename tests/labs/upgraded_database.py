@@ -31,6 +31,7 @@ class UpgradedDatabase:
         self._old("deploy")
         self._old("database", "connect", "--", "-c", "CREATE TABLE t (n int PRIMARY KEY)")
         self._write()
+        self.lab.back_up()  # first, so that `renew` restores the database's own backup
         self._old("database", "backup")
         self.saved = self.ledger.rows()
 
