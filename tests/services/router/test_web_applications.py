@@ -46,7 +46,7 @@ def publish(made, *edges):
     for edge in edges:
 
         def is_known(edge=edge):
-            apps = edge.ask("/api/state").json()["Apps"]
+            apps = edge.ask("/api/state").json()["Apps"] or []  # null until the scheduler has answered
             found = [({task["Id"] for task in one["Tasks"]}, one["Labels"]) for one in apps if one["Id"] == made["id"]]
             return found == [({each["id"] for each in made["tasks"]}, made["labels"])]
 
