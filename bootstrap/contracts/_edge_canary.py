@@ -11,7 +11,7 @@ from bootstrap.health.net import UnansweredError, send
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.sites import INGRESS
 
-_HOST = "nobody-has-this-name.invalid"  # it gets a 404, and sampling keeps every error
+_HOST = "log-canary.invalid"  # salt/access-log never samples requests for this host
 _PROVIDERS = ("utopia-router", "bamboo")  # their templates write the access log
 
 

@@ -75,8 +75,8 @@ class AccessLog:
         line = f"<134>1 2026-01-02T01:00:00.000001+02:00 {key} haproxy 7 - - {text}\n"
         self.socket.sendto(line.encode(), (HOST, self.port))
 
-    def request(self, app: str, status: int = 200, uri: str = "/") -> None:
-        self.send(json.dumps({"uri": uri, "app": app, "st": status, "ts": "----"}, separators=(",", ":")))
+    def request(self, app: str, status: int = 200, uri: str = "/", **more: str) -> None:
+        self.send(json.dumps({"uri": uri, "app": app, "st": status, "ts": "----", **more}, separators=(",", ":")))
 
     def await_receiver(self) -> None:
         """Wait until the socket is empty."""

@@ -106,7 +106,7 @@ def test_verify_finds_its_request_with_sampling_but_not_behind_a_frozen_receiver
     access.start_index()
     access.start_sender(sample=1000)
     assert not _edge_canary.problem(SimpleNamespace(search=search), HOST, edge.http)
-    assert {line["json"]["st"] for line in index.lines.values()} == {404}
+    assert {line["json"]["host"] for line in index.lines.values()} == {_edge_canary._HOST}
     monkeypatch.setattr(canary, "FOUND_SECONDS", 1)
     access.processes["receiver"].send_signal(signal.SIGSTOP)
     try:
@@ -208,6 +208,16 @@ def test_sampling_keeps_all_errors_and_the_number_of_requests(access, index):
     ship(access, 30, sample=10)
     found = [(line["json"]["st"], line.get("_doc_count", 1)) for line in index.lines.values()]
     assert found == [(200, 10), (200, 10), (200, 5), (404, 1), (404, 1), (500, 1), (500, 1), (200, 1)]
+
+
+def test_sampling_keeps_the_request_of_verify_that_a_busy_catch_all_route_answers(access, index):
+    for number in range(60):
+        access.request("/a", uri=f"/{number}")
+    access.request("/a", uri="/?canary=1", host=_edge_canary._HOST)
+    access.start_receiver()
+    ship(access, 61, sample=100)
+    assert len(index.lines) < 61
+    assert "/?canary=1" in {line["json"]["uri"] for line in index.lines.values()}
 
 
 def test_our_plugin_of_fluentd_fetches_lines_for_aggregators(access):

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
 _ADDRESSES = 50  # of a segment that sampling keeps apart. The console looks for a success of an address that has failed
+_CANARY = "log-canary.invalid"  # `bootstrap verify` searches for its request, which a catch-all route may answer
 
 
 class Document(NamedTuple):
@@ -68,7 +69,8 @@ def _sampled(lines: Iterable[_Line], most: int) -> list[_Line]:
     addresses: set[str] = set()
     for line in lines:
         get = line.fields.get
-        if 200 <= get("st", 0) < 400 and get("ts", "").startswith("--"):  # an instance has answered completely
+        succeeded = 200 <= get("st", 0) < 400 and get("ts", "").startswith("--")  # an instance has answered completely
+        if succeeded and get("host") != _CANARY:
             if len(addresses) < _ADDRESSES:
                 addresses.add(get("uri", ""))
             kind = (line.time[:19], get("app"), get("method"), get("st"), get("uri") in addresses and get("uri"))
