@@ -54,10 +54,12 @@ def update(
     progress: Callable[[str, str], None],
     converged: Collection[str],
     fingerprints: Mapping[str, object] | None = None,
+    unchecked: Collection[str] = (),
 ) -> dict[str, int]:
     """Send the lists. Return the changes of the nodes that have put them in force; all others run their states.
 
     `fingerprints`: what each minion must report in the same job. The master's cost grows with the number of returns.
+    `unchecked`: nodes that have not answered in this run. Their minions may hang, so silence ends their job early.
     """
     nodes = () if context.left_out else context.present(converged)
     cluster, changes = context.cluster, dict[str, int]()
@@ -66,7 +68,8 @@ def update(
     for start in range(0, len(nodes), _NODES_PER_JOB):
         some = nodes[start : start + _NODES_PER_JOB]
         progress("", f"sending the new list of nodes to {amount(len(some), 'node')}")
-        answers = context.salt.ask(some, f"{_FINGERPRINT},{_UPDATE}", [], [{"packed": packed}], timeout=_SECONDS)
+        functions, patient = f"{_FINGERPRINT},{_UPDATE}", set(some).isdisjoint(unchecked)
+        answers = context.salt.ask(some, functions, [], [{"packed": packed}], timeout=_SECONDS, patient=patient)
         reasons = {**answers.failed, **dict.fromkeys(answers.silent, "it does not answer")}
         for node, results in answers.values.items():
             if fingerprints is None or results[_FINGERPRINT] == fingerprints[node]:

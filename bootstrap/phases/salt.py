@@ -111,7 +111,7 @@ class _Bootstrap:
         self._sync([node for node in nodes if prints[node]["modules"] != wanted.modules], wanted)
         if salt_files.PEERS in new:
             untouched = [node for node in converged if node not in wrong and not self.changes.get(node)]
-            self.changes |= peers.update(self.context, self.progress, untouched, _fingerprints(wanted))
+            self.changes |= peers.update(self.context, self.progress, untouched, _fingerprints(wanted), deferred)
             self._repair(sorted(deferred - self.context.spared), wanted)
         if self.context.applies_roles and self.context.has_few_nodes:
             self.progress("", f"checking all states of {brief(self.nodes)}")

@@ -130,11 +130,12 @@ class SaltApi:
             raise _silent(silent, f"states.apply {','.join(sls)}", returns, timeout, time.monotonic() - started)
         return returns
 
-    def ask(self, nodes: Sequence[str], function: str, *args: Any, timeout: float) -> Answers:
+    def ask(self, nodes: Sequence[str], function: str, *args: Any, timeout: float, patient: bool = True) -> Answers:
         """Run an execution function. Return failures and missing answers; do not raise them.
 
         Many nodes get more time than `timeout` while their answers keep coming.
         "a,b" runs both functions in one job. Each takes a list of `args`, and a value maps them to their results.
+        Without `patient`, a node is silent after one missed check, even if it is connected.
         """
         values: dict[str, Any] = {}
         failed: dict[str, str] = {}
@@ -146,7 +147,7 @@ class SaltApi:
                 values[node] = data.get("return")
 
         thorough = timeout > 2 * _QUIET_SECONDS
-        silent = self._job(nodes, function, list(args), {}, timeout=timeout, hear=hear, thorough=thorough)
+        silent = self._job(nodes, function, args, {}, timeout=timeout, hear=hear, thorough=thorough, patient=patient)
         return Answers(values, failed, tuple(silent))
 
     def call(self, nodes: Sequence[str], function: str, *args: Any, timeout: float = 120) -> dict[str, Any]:
@@ -192,6 +193,7 @@ class SaltApi:
         timeout: float,
         hear: Callable[[str, Mapping[str, Any]], None],
         thorough: bool,
+        patient: bool = True,
         on_wait: _OnWait | None = None,
     ) -> list[str]:
         """Submit a job, process its returns, and return the nodes that are silent.
@@ -213,9 +215,10 @@ class SaltApi:
         if not jid:
             return sorted(nodes)
         check = thorough and function not in (_WAITS, _CHECK, _SECOND_CHECK)  # a check is not checked itself
+        awaited = reached & set(nodes)
         try:
             missing = self._collect(
-                jid, reached & set(nodes), deadline, hear, thorough=thorough, check=check, on_wait=on_wait
+                jid, awaited, deadline, hear, thorough=thorough, check=check, patient=patient, on_wait=on_wait
             )
         finally:
             self._mailbox.forget(jid)
@@ -241,6 +244,7 @@ class SaltApi:
         *,
         thorough: bool,
         check: bool,
+        patient: bool,
         on_wait: _OnWait | None,
     ) -> set[str]:
         heard: set[str] = set()
@@ -267,7 +271,7 @@ class SaltApi:
                     checks, pause = checks + 1, _QUIET_SECONDS
                 else:
                     checks, pause = 0, min(2 * pause, _PATIENT_SECONDS)
-                if self._are_silent(awaited - heard, checks):
+                if (checks and not patient) or self._are_silent(awaited - heard, checks):
                     break
         if checks and awaited <= heard:  # the nodes that missed the last check were only slow
             self._learn(took)

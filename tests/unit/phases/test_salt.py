@@ -89,9 +89,11 @@ class FakeSalt:
         self.up = True
         self.synced: list[str] = []
         self.asked: list[str] = []
+        self.patient = True
 
-    def ask(self, nodes: Any, function: str, *_arguments: Any, **_options: Any) -> Any:
+    def ask(self, nodes: Any, function: str, *_arguments: Any, patient: bool = True, **_options: Any) -> Any:
         self.asked += nodes
+        self.patient &= patient
         if not self.up:
             self.up = True
             raise SaltError("no API yet")
@@ -213,12 +215,14 @@ def test_the_job_with_the_lists_finds_a_wrong_minion(grown: Any, fault: str) -> 
     assert grown.salt.prints == grown.right
     assert grown.context.spared == {"control-1"}
     assert ("agent-1" in grown.hosts.puts) == (fault != "modules")
+    assert not grown.salt.patient
 
 
 def test_all_minions_are_asked_before_the_master_gets_a_new_configuration(grown: Any) -> None:
     grown.hosts.inspected += "\n600 /etc/salt/master"
     run(grown)
     assert grown.salt.asked.count("agent-1") == 2
+    assert grown.salt.patient
 
 
 def test_without_new_lists_each_node_of_a_large_cluster_is_asked_once(grown: Any) -> None:

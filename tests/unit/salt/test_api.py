@@ -448,3 +448,26 @@ def test_a_job_with_two_functions_fails_if_one_does(server: Any, api: SaltApi) -
     answers = api.ask(list(server.minions), "a,b", [], ["x"], timeout=LONG)
     assert answers == salt_api.Answers({"control-1": {"a": 1, "b": 2}}, {"agent-1": "why"})
     assert (server.requests[0]["fun"], server.requests[0]["arg"]) == (["a", "b"], [[], ["x"]])
+
+
+@pytest.mark.parametrize(("patient", "hangs", "seconds"), [(True, True, 158), (False, True, 9), (False, False, 100)])
+def test_an_impatient_job_waits_only_for_a_minion_that_works(api: SaltApi, monkeypatch, patient, hangs, seconds):
+    passed = [0.0]
+
+    def wait(_jid, _known, limit):
+        passed.append(limit if hangs else min(limit, 100 - sum(passed)))
+        return {"agent-1": FINE} if not hangs and sum(passed) >= 100 else {}
+
+    def not_working(_jid, nodes, limit, _on_wait):
+        passed.append(limit if hangs else 0)
+        return nodes if hangs else set()
+
+    monkeypatch.undo()  # the real pauses, on a simulated clock
+    monkeypatch.setattr(salt_api, "time", SimpleNamespace(monotonic=lambda: sum(passed)))
+    monkeypatch.setattr(api._mailbox, "wait", wait)
+    monkeypatch.setattr(api, "_not_working", not_working)
+    monkeypatch.setattr(api, "_connections", SimpleNamespace(of=lambda nodes, _runner: nodes))
+    monkeypatch.setattr(api, "_submit", lambda nodes, *_: ("1", set(nodes)))
+    monkeypatch.setattr(api, "_look_up", lambda *_: None)
+    answers = api.ask(["agent-1"], "a,b", [], [], timeout=120, patient=patient)
+    assert (bool(answers.silent), sum(passed)) == (hangs, seconds)
