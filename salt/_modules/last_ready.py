@@ -19,12 +19,13 @@ FOLDER = Path("/var/lib/utopia/last-ready")
 # Files that show a program's version, and artifacts.
 _PROGRAM = re.compile(r"/var/lib/dpkg/.*|/opt/.*|/var/lib/utopia/.*-release|/var/cache/utopia/artifacts/.*")
 _CA = "/etc/utopia/ca.crt"  # phase salt writes it for all services, so no service takes it back
+_RUNTIME = "/run/"  # other units write these files, and would not know an earlier content
 _START = re.compile(rb"^ExecStart=(/opt/\S+)", re.MULTILINE)
 
 
 def watch(name, files, probe):
     """Record which files and which readiness probe belong to service `name`."""
-    own = [path for path in files if path != _CA and not _PROGRAM.fullmatch(path)]
+    own = [path for path in files if path != _CA and not path.startswith(_RUNTIME) and not _PROGRAM.fullmatch(path)]
     keys = [f"{path.removesuffix('.crt')}.key" for path in own if path.endswith(".crt")]  # they only work as a pair
     wanted = {"files": sorted({*own, *keys}), "probe": probe}
     if watched(name) != wanted:

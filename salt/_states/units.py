@@ -62,6 +62,21 @@ def retried(name):
     return _result(name, True, "had failed", {name: "started again"})
 
 
+def regenerated(name, file, pattern):
+    """Restart the unit `name` if the private `file` that it writes at its start is missing or damaged."""
+    path = Path(file)
+    if path.is_file() and not path.stat().st_mode & 0o077 and re.fullmatch(pattern.encode(), path.read_bytes()):
+        return _result(name, True, f"{file} is intact")
+    if __opts__["test"]:
+        return _result(name, None, f"would be restarted to write {file}")
+    if path.is_dir():
+        return _result(name, False, f"{file} is a folder: remove it")
+    path.unlink(missing_ok=True)
+    if (done := _systemctl("restart", name))["retcode"]:
+        return _result(name, False, f"systemd could not restart {name}: {done['stderr'] or done['stdout']}")
+    return _result(name, True, "restarted", {file: "written again"})
+
+
 def not_packaged(name):
     """Stop `name` if the package's unit runs. A boot starts that one if our file is missing."""
     unit = __salt__["units.show"](name)

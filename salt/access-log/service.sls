@@ -22,13 +22,22 @@ open the socket of the access log:
       - units: reload the units of the access log
     - watch:
       - file: write the unit access-log.socket
+
+# systemd restarts access-log with its socket. HAProxy gets the new key in its roll.
+repair the key of the access log:
+  units.regenerated:
+    - name: access-log.socket
+    - file: /run/utopia-access-log
+    - pattern: 'EDGE_LOG=127\.0\.0\.1:846\nEDGE_LOG_KEY=[0-9a-f]{32}\n'
+    - require:
+      - units: open the socket of the access log
 {%- for service in ['access-log', 'access-log-sender'] %}
 
 start {{ service }}:
   units.running:
     - name: {{ service }}
     - require:
-      - units: open the socket of the access log
+      - units: repair the key of the access log
     - watch:
       - file: write the unit {{ service }}.service
       - file: install the programs of the access log

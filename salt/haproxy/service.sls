@@ -24,7 +24,7 @@ mark haproxy for a restart when it runs with old files:
     - name: haproxy
     - files:
       - /etc/systemd/system/haproxy.service
-      - /etc/systemd/system/access-log.socket  # HAProxy reads its key only at a start
+      - /run/utopia-access-log  # HAProxy reads this key only at a start
       - /etc/haproxy/start.cfg
       - /var/lib/dpkg/info/haproxy.list
 

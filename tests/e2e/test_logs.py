@@ -15,13 +15,13 @@ from dataclasses import dataclass
 
 import pytest
 from clients.marathon_api import MarathonApi
-from labs.lab import on_node, say, wait_for
+from labs.lab import SPEC, bootstrap, healthy, on_node, say, wait_for
 
 from bootstrap.health import log_index
 from bootstrap.health.log_index import LogIndex
 from bootstrap.health.net import Login, UnansweredError
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology.model import Cluster
+from bootstrap.topology.model import Cluster, Node
 
 pytestmark = pytest.mark.e2e
 
@@ -184,9 +184,7 @@ def test_command_tasks_services_and_the_edge(index: LogIndex, local: Cluster, ma
     assert found[0]["task"] != "hello.1"
     assert str(found[0]["@timestamp"])[:19] != str(found[2]["@timestamp"])[:19], "not the times of the lines themselves"
     edge = local.with_role("ingress")[0]
-    path = f"/{secrets.token_hex(8)}"
-    on_node(edge.name, f"curl -s -o /dev/null -H 'Host: hello.localhost' http://{edge.address}{path}")
-    line = lines_of(index, {"bool": {"filter": [{"term": {"stream": "access"}}, {"term": {"json.uri": path}}]}}, 1)[0]
+    line = lines_of(index, _request(edge), 1)[0]
     assert (line["node"], line["app"]) == (edge.name, "/hello")
     assert lines_of(index, {"term": {"unit": "mesos-master.service"}}, 1)
 
@@ -218,6 +216,44 @@ def test_the_index_is_away_and_the_shippers_are_killed(
         finally:
             list(pool.map(lambda name: on_node(name, "systemctl start elasticsearch"), (first, *others)))
     each_once(index, writers)
+
+
+@pytest.mark.nightly
+def test_the_watchdog_restarts_a_frozen_access_log(index: LogIndex, local: Cluster) -> None:
+    """Meanwhile, the socket holds the line of a request."""
+    edge = local.with_role("ingress")[0]
+    show = "systemctl show --value access-log --property"
+    frozen, invocation = (on_node(edge.name, f"{show} {name}") for name in ("MainPID", "InvocationID"))
+    on_node(edge.name, "systemctl kill --signal=STOP access-log")
+    try:
+        query = _request(edge)
+        wait_for("a restart", lambda: on_node(edge.name, f"{show} MainPID") not in (frozen, "0"), within=120, every=2)
+    finally:
+        on_node(edge.name, "systemctl kill --signal=CONT access-log", check=False)
+    assert "watchdog" in on_node(edge.name, f"journalctl -o cat INVOCATION_ID={invocation}").lower()
+    assert len(lines_of(index, query, 1)) == 1
+
+
+@pytest.mark.nightly
+def test_a_run_replaces_the_deleted_key_of_the_access_log(index: LogIndex, local: Cluster) -> None:
+    """Without the file, access-log cannot start. HAProxy must get the new key too."""
+    edge = local.with_role("ingress")[0]
+    on_node(edge.name, "rm /run/utopia-access-log")
+    bootstrap("cluster", "--env", SPEC).expect()
+    assert lines_of(index, _request(edge), 1)
+    # Lines with the old key count as dropped, which later tests would see for an hour.
+    units, counters = "log-canary access-log.socket access-log", "/run/log-canary/counters.json /run/access-log/rec*"
+    on_node(edge.name, f"test -s /run/utopia-access-log && systemctl stop {units}")
+    on_node(edge.name, f"rm -f {counters} && systemctl start {units}")
+    assert lines_of(index, _request(edge), 1)
+    wait_for("a healthy cluster", healthy, within=180, every=5)
+
+
+def _request(edge: Node) -> dict[str, object]:
+    """Send a request, and return the query for its line."""
+    path = f"/{secrets.token_hex(8)}"
+    on_node(edge.name, f"curl -s -o /dev/null -H 'Host: hello.localhost' http://{edge.address}{path}")
+    return {"bool": {"filter": [{"term": {"stream": "access"}}, {"term": {"json.uri": path}}]}}
 
 
 def _waiting(node: str) -> int:

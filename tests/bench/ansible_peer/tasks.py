@@ -40,6 +40,7 @@ SPARED = {
     *("originals.kept", "engine.shared", "engine.connected"),  # keep an owner's files, repair a network
     *("restart.marked", "restart.joined", "restart.pending", "restart.performed", "restart.done", "restart.reloaded"),
     "units.not_packaged",  # repairs a lost unit
+    "units.regenerated",  # repairs a lost key
     "units.retried",  # repeats a job that has failed
     "packages.finished",  # after a power cut
     "packages.gathered",  # the image has the packages, and each role names its own

@@ -95,3 +95,8 @@ def test_a_folder_in_the_place_of_a_file_harms_neither_itself_nor_the_copy(copie
     path.rmdir()
     copies.restore("web", lambda: True)
     assert path.read_bytes() == b"good"
+
+
+def test_the_key_of_an_earlier_boot_never_comes_back(copies):
+    copies.watch("haproxy", ["/run/utopia-access-log", "/etc/own"], "haproxy")
+    assert copies.watched("haproxy")["files"] == ["/etc/own"]

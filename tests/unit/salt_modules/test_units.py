@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+import re
+import subprocess
+
 import pytest
+
+from bootstrap.base import paths
 
 WELL = {"ActiveState": "active", "LoadState": "loaded", "UnitFileState": "enabled", "NeedDaemonReload": "no"}
 
@@ -186,3 +191,23 @@ def test_only_the_unit_of_the_package_is_stopped(load, tmp_path, state, ours, st
         (tmp_path / "haproxy.service").touch()
     assert units.not_packaged("haproxy")["result"]
     assert did == [["stop", "haproxy"]] * stops
+
+
+@pytest.mark.parametrize("damage", ["rm key", ": >key", r"printf '\377' >>key", "chmod 644 key"])
+def test_the_socket_of_the_access_log_replaces_a_damaged_key(load, tmp_path, damage):
+    folder, key = paths.SALT / "access-log", tmp_path / "key"
+    pattern = re.search("pattern: '(.*)'", (folder / "service.sls").read_text())[1]
+    script = re.search("ExecStartPre=(.*)", (folder / "files/access-log.socket").read_text())[1]
+    script = script.replace("/run/utopia-access-log", "key").replace("$$(systemd-id128 new)", "0a" * 16)
+
+    def shell(command):
+        return {"retcode": subprocess.call(["sh", "-c", command], cwd=tmp_path)}
+
+    def state(*, test):
+        units = load("_states/units", salt={"cmd.run_all": lambda *_, **__: shell(script)})
+        units.__opts__ = {"test": test}
+        done = units.regenerated("access-log.socket", str(key), pattern)
+        return done["result"], bool(done["changes"])
+
+    shell(f"{script}; {damage}")
+    assert [state(test=test) for test in (True, False, False)] == [(None, False), (True, True), (True, False)]
