@@ -39,5 +39,6 @@ install the fetched mesos package:
     - name: dpkg --install /var/cache/utopia/artifacts/{{ artifact.file }}
     - mark: /var/lib/utopia/mesos-{{ artifact.sha256[:16] }}
     - makes: [/usr/lib/utopia-mesos, /usr/sbin/mesos-master, /usr/sbin/mesos-agent]
+    - done_by: install mesos
     - require:
       - pkg: install mesos

@@ -39,3 +39,13 @@ def test_damage_to_what_it_made_repeats_the_command(load, tmp_path):
     program.write_text("")
     assert state.run(*arguments)["comment"] == f"run again: {program} is damaged"
     assert not state.run(*arguments)["changes"]
+
+
+def test_work_that_another_state_has_just_done_is_only_marked(load, tmp_path):
+    run = []
+    state = load("_states/once", salt={"cmd.run_all": lambda command, **_: run.append(command) or {"retcode": 0}})
+    state.__running__ = {"a": {"__id__": "new", "changes": {"a": 1}}, "b": {"__id__": "old", "changes": {}}}
+    for other in ("new", "old"):
+        state.run(f"after {other}", str(tmp_path / other), done_by=other)
+        assert (tmp_path / other).exists()
+    assert run == ["after old"]
