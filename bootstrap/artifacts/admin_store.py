@@ -143,7 +143,7 @@ if (cd {self.wheels} && [ -e STAMP ] && sha256sum --check --status SHA256SUMS) 2
 cd {_CACHE}/store
 grep -rs . built || true
 find sha256 -type f -printf 'size %f %s\\n'
-find sha256 -type f -exec sha256sum {{}} +
+find sha256 -type f -print0 | xargs -0 -r -n 1 -P 4 sha256sum
 """
         return _Listing(self._here.entries, self._run(script, "the artifacts could not be listed").out)
 

@@ -26,6 +26,7 @@ from bootstrap.topology.catalogue import Entry, Source
 
 _WHY = "the files for the nodes are built with it"
 _UNUSED_SECONDS = 7 * 86400  # a younger file may belong to an upgrade that another operator prepares
+_SERVICE_WHEELS = "service-wheels"
 _printing = threading.Lock()
 
 
@@ -48,16 +49,23 @@ def main(order: Mapping[str, Any]) -> int:
 def _fill(store: Store, names: list[str]) -> None:
     """Start each build as soon as it has its tools. Those for images come first: they are small, and images slow."""
     _install({"update-ca-certificates": "ca-certificates"})
-    waiting = {name: store.programs([name]) for name in names}
+    waiting = {name: store.programs([name]) for name in names if name != _SERVICE_WHEELS}
     everything = store.programs(names)
     of_images = {program: package for program, package in everything.items() if program in debian_system.PROGRAMS}
     with Steps() as steps:
-        steps.start(partial(wheelhouse.ensure, _progress))
+        steps.start(partial(_fetch_wheels, store, names))
         for programs in ({}, of_images, everything):
             _install(programs)
             ready = [name for name, needed in waiting.items() if needed.keys() <= programs.keys()]
             steps.start(partial(store.ensure, ready, _progress))
             waiting = {name: needed for name, needed in waiting.items() if name not in ready}
+
+
+def _fetch_wheels(store: Store, names: list[str]) -> None:
+    """Fetch Salt's wheels first, because the services share most of theirs with it."""
+    wheelhouse.ensure(_progress)
+    if _SERVICE_WHEELS in names:
+        store.ensure([_SERVICE_WHEELS], _progress)
 
 
 def _install(programs: Mapping[str, str]) -> None:

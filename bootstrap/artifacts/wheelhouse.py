@@ -56,7 +56,8 @@ def ensure(progress: Progress, lock: Path = LOCK, pythons: Iterable[str] = debia
 
 def fill(folder: Path, lock: Path, stamp: str, pythons: Iterable[str] = debian.PYTHONS) -> None:
     """Write the packages of `lock` into `folder`, with checksums and the stamp. Raise ArtifactError."""
-    wanted = _requirements(lock)
+    pythons = tuple(pythons)
+    wanted = _copy_shared(_requirements(lock), place(LOCK, pythons), folder)
     for name in _SOURCE_ONLY & wanted.keys():
         _pip_locked("wheel", [wanted.pop(name)], folder)
         _require_universal(name, folder)
@@ -98,6 +99,24 @@ def _requirements(lock: Path) -> dict[str, str]:
 def _project(name: str) -> str:
     """Return the normalised name of a project, also from the name of its wheel."""
     return re.sub(r"[-_.]+", "-", re.split(r"-\d", name)[0]).lower()
+
+
+def _copy_shared(wanted: Mapping[str, str], house: Path, folder: Path) -> dict[str, str]:
+    """Copy the projects that another wheelhouse has with locked hashes, and return the remaining ones.
+
+    pip needs seconds to read their pages of the index, for each Python again.
+    """
+    rest, sums = dict(wanted), house / "SHA256SUMS"
+    listed = re.findall(r"(?m)^\w{64}  (\S+)$", sums.read_text("ascii", "replace")) if sums.exists() else []
+    if {*listed} != {wheel.name for wheel in house.glob("*.whl")}:
+        return rest
+    for project, lines in wanted.items():
+        wheels = {name: (house / name).read_bytes() for name in listed if _project(name) == project}
+        if wheels and all(f"--hash=sha256:{hashlib.sha256(each).hexdigest()}" in lines for each in wheels.values()):
+            for name, content in wheels.items():
+                (folder / name).write_bytes(content)
+            del rest[project]
+    return rest
 
 
 def _download(wanted: Mapping[str, str], folder: Path, python: str) -> None:

@@ -63,32 +63,36 @@ def compile_stub(stub: stubs.Library, target: Path, work: Path) -> None:
 
 def build_programs(root: Path, work: Path) -> None:
     """Compile the launchers into the tree at `root`, whose lib folder already has the library."""
-    library_folder = root / "usr/lib/utopia-mesos/lib"
     sources = sorted({source for *_, sources in PROGRAMS.values() for source in (ALWAYS, *sources)})
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         list(pool.map(lambda source: run(["g++", *COMPILE, "-c", str(SOURCES / source)], work), sources))
-    for name, (folder, origin, own) in PROGRAMS.items():
-        target = root / folder
-        target.mkdir(parents=True, exist_ok=True)
-        export = EXPORTS.get(name)
-        (work / "exports.map").write_text(f"{{ global: {export}; local: *; }};\n" if export else "{ local: *; };\n")
-        run(
-            [
-                *("g++", "-pie", "-Wl,--build-id=none", f"-Wl,--version-script={work / 'exports.map'}"),
-                *([f"-Wl,--export-dynamic-symbol={export}"] if export else []),
-                *("-o", str(target / name), *(f"{Path(source).stem}.o" for source in (ALWAYS, *own))),
-                # The library has no soname: its file name is recorded, not its path.
-                *(f"-L{library_folder}", f"-l:{LIBRARY}"),
-                *("-Wl,--no-as-needed", "-lpy2stub", "-Wl,--as-needed", "-pthread"),
-                # Unlike DT_RUNPATH, DT_RPATH also applies to the library's own needs: the replacements.
-                # The library's Debian packages are installed with our package, not on the build machine.
-                "-Wl,--allow-shlib-undefined",
-                *("-Wl,--disable-new-dtags", f"-Wl,-rpath,{origin}", f"-Wl,-rpath-link,{library_folder}"),
-            ],
-            work,
-        )
-        _require_debian_12(target / name, work)
+        list(pool.map(lambda name: _link(name, root, work), PROGRAMS))
     build_fork_clients(root / "usr/lib/utopia-mesos/libexec", work)
+
+
+def _link(name: str, root: Path, work: Path) -> None:
+    folder, origin, own = PROGRAMS[name]
+    library_folder = root / "usr/lib/utopia-mesos/lib"
+    target = root / folder
+    target.mkdir(parents=True, exist_ok=True)
+    export, exports = EXPORTS.get(name), work / f"{name}.map"
+    exports.write_text(f"{{ global: {export}; local: *; }};\n" if export else "{ local: *; };\n")
+    run(
+        [
+            *("g++", "-pie", "-Wl,--build-id=none", f"-Wl,--version-script={exports}"),
+            *([f"-Wl,--export-dynamic-symbol={export}"] if export else []),
+            *("-o", str(target / name), *(f"{Path(source).stem}.o" for source in (ALWAYS, *own))),
+            # The library has no soname: its file name is recorded, not its path.
+            *(f"-L{library_folder}", f"-l:{LIBRARY}"),
+            *("-Wl,--no-as-needed", "-lpy2stub", "-Wl,--as-needed", "-pthread"),
+            # Unlike DT_RUNPATH, DT_RPATH also applies to the library's own needs: the replacements.
+            # The library's Debian packages are installed with our package, not on the build machine.
+            "-Wl,--allow-shlib-undefined",
+            *("-Wl,--disable-new-dtags", f"-Wl,-rpath,{origin}", f"-Wl,-rpath-link,{library_folder}"),
+        ],
+        work,
+    )
+    _require_debian_12(target / name, work)
 
 
 def build_fork_clients(target: Path, work: Path, *options: str) -> None:

@@ -19,7 +19,8 @@ def extract_library(archive: Path, target: Path) -> None:
     try:
         _check(archive, ARCHIVE_SHA256, "the published archive of Mesos 1.11.0")
         with tarfile.open(archive) as files:
-            member = files.extractfile(MEMBER)
+            # A search by name would decompress the whole archive first.
+            member = next((files.extractfile(each) for each in files if each.name == MEMBER), None)
             if member is None:
                 raise BuildError(f"{archive}: {MEMBER} is no file")
             with member, target.open("wb") as out:

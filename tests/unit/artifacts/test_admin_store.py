@@ -129,6 +129,14 @@ def test_a_finished_installation_of_tools_is_no_longer_shown(node: Node, monkeyp
     assert shown == {"tools": READY}
 
 
+def test_the_wheels_of_the_services_follow_those_of_salt(node: Node, monkeypatch) -> None:
+    order: list[str] = []
+    monkeypatch.setattr(wheelhouse, "ensure", lambda _progress: order.append("salt"))
+    monkeypatch.setattr(Store, "ensure", lambda _store, names, _progress: order.extend(names))
+    on_admin._fill(Store(entries=catalogue.load()), ["service-wheels"])
+    assert order == ["salt", "service-wheels"]
+
+
 def test_only_old_and_unused_files_are_deleted(node: Node) -> None:
     used = Store().ensure([SUPPLIED], print)[SUPPLIED].path
     for name in ("served", "old", "young"):

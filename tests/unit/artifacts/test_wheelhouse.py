@@ -1,5 +1,6 @@
 """Test Salt's wheels: built once, completely or not at all, and verified before installation."""
 
+import hashlib
 import subprocess
 import sys
 from pathlib import Path
@@ -97,6 +98,19 @@ def test_what_would_be_compiled_for_this_machine_is_refused(lock, pip):
     pip.built = "only_source-3-cp311-cp311-linux_x86_64.whl"
     with pytest.raises(ArtifactError, match="published as source only"):
         wheelhouse.ensure(quiet, lock)
+
+
+@pytest.mark.parametrize("damage", [None, Path.unlink, lambda wheel: wheel.write_text("")])
+def test_salts_wheels_are_reused_if_they_have_the_locked_hashes(lock, pip, monkeypatch, damage):
+    monkeypatch.setattr(wheelhouse, "LOCK", lock)
+    salts = wheelhouse.ensure(quiet, lock)
+    if damage:
+        damage(next(salts.glob("native_tool-*")))
+    other, digest = lock.with_name("other.lock"), hashlib.sha256(b"native-tool").hexdigest()
+    other.write_text(f"native-tool==2 --hash=sha256:{digest}\ntool==1 --hash=sha256:00\n")
+    folder = wheelhouse.ensure(quiet, other)
+    assert pip.downloads["3.11"] == (["native-tool", "tool"] if damage else ["tool"])
+    assert [wheel.read_text() for wheel in folder.glob("native_tool-*")] == ["native-tool"] * 2
 
 
 def test_fetched_once(lock, pip):
