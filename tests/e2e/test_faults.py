@@ -66,7 +66,8 @@ def kill(node: str, unit: str) -> None:
 def unhealthy() -> str:
     """Return what `status` reports; empty when the cluster is healthy."""
     run = bootstrap("status", "--env", SPEC, "--json", timeout=180)
-    wrong = [row for row in run.document["found"] if row["state"] in ("failed", "degraded")]  # alerts end later
+    # Alerts end later.
+    wrong = [row for row in run.document["found"] if row["state"] in ("failed", "degraded", "unknown")]
     assert not wrong or run.status == ExitStatus.UNHEALTHY
     return run.out if wrong else ""
 

@@ -232,7 +232,8 @@ def images(lab):
 def is_healthy(lab, release):
     def healthy():
         found = lab.new("status", "--json").document
-        wrong = [each for each in found["found"] if each["state"] in ("failed", "degraded")]  # alerts end later
+        # Alerts end later.
+        wrong = [each for each in found["found"] if each["state"] in ("failed", "degraded", "unknown")]
         print(wrong)  # noqa: T201
         return not wrong and found
 

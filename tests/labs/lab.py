@@ -139,4 +139,4 @@ def in_phase(phase: str, seen: int, env: str = NAME) -> bool:
 def healthy(env: str = SPEC) -> bool:
     """Return whether `bootstrap status` finds no problem of a service. Alerts outlast a fault by up to ten minutes."""
     found = bootstrap("status", "--env", env, "--json", timeout=180).document.get("found")
-    return bool(found) and not any(row["state"] in ("failed", "degraded") for row in found)
+    return bool(found) and not any(row["state"] in ("failed", "degraded", "unknown") for row in found)
