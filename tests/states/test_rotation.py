@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 
 import pytest
 
 from bootstrap.base import paths
-from bootstrap.operations.rotation import table
+from bootstrap.operations.rotation import steps, table
+from bootstrap.state.rotation import Record
+from bootstrap.topology import config, plan
 
 NODES = ("admin-1", "control-1", "agent-1", "edge-1")
 # Node, file, the secret of which it needs both values.
@@ -60,3 +63,23 @@ def test_servers_with_one_password_per_user_get_a_second_user(offered):
     principals = [each["principal"] for each in json.loads(files["/etc/mesos/master-credentials.json"])["credentials"]]
     users = [line.partition(":")[0] for line in files["/etc/elasticsearch/users"].splitlines()]
     assert (principals[:2], users[-2:]) == (["agent", "agent-2"], ["shipper", "shipper-2"])
+
+
+def test_the_rotation_of_one_password_writes_every_file_that_has_it(rendered):
+    made = plan.make(config.load("local"))
+    holders = {
+        (name, node, chunk["__sls__"].partition(".")[0])
+        for node in NODES
+        for chunk in rendered[f"local/{node}"]["chunks"]
+        for name in re.findall(r"secret-of-([\w-]+)", f"{chunk}{rendered[f'local/{node}']['files'].get(chunk['name'])}")
+        if name in table.TABLE
+    }
+    applied = {
+        (name, node, component)
+        for name in table.groups(made)[table.PASSWORDS]
+        for phase in steps.phases(made, [name], Record())
+        for node in phase.nodes
+        for component in phase.components
+    }
+    assert ("elasticsearch-shipper", "edge-1", "access-log") in holders
+    assert holders - applied == set()

@@ -94,6 +94,8 @@ def _roles(plan: Plan, names: Sequence[str], stage: str) -> list[Phase]:
         if tls and (role.names or role.name == "logs"):
             return True
         secrets = table.secrets_of_role(cluster, role)
+        if role.name == "ingress":  # its access log uses the shipper's login
+            secrets += cluster.roles["logs"].secrets
         return bool(passwords if role.name == scraping.EXPORTER_ROLE else passwords & set(secrets))
 
     chosen = [phase.name for phase in plan.phases if phase.kind == "role" and changes(phase)]
