@@ -80,5 +80,10 @@ def is_lasting(line: str) -> bool:
     return is_gone or isinstance(explain("", [line]), errors.FullError | errors.NoRepositoryError)
 
 
+def is_abandoned_upload(line: str) -> bool:
+    """Return whether restic has given up storing data. Its command cannot succeed after that."""
+    return re.search(r"Save\(<data/\w+>\) failed: ", line) is not None
+
+
 def _short(line: str) -> str:
     return "".join(each for each in line if each.isprintable()).strip().removeprefix("Fatal: ")[:400]

@@ -27,6 +27,9 @@ _READ_RETRY_SECONDS = 5.0  # restic itself repeats a request for up to 15 minute
 _RETRY_SECONDS = 120.0
 _AT_ONCE = 1000  # snapshots on one command line
 _END_SECONDS = 10.0  # to remove its lock
+# restic waits forever if one of its last uploads fails for good. 0.18 reports that failure, but 0.14 says nothing.
+_LAST_UPLOADS_SECONDS = 2 * 3600.0
+_SLOWEST_UPLOAD = 20_000  # bytes a second
 _SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
 
@@ -58,6 +61,19 @@ class Run:
         self._listener = threading.Thread(target=self._listen, daemon=True)
         self._listener.start()
 
+    def output(self, seconds: float) -> bytes:
+        """Return what it prints until its end. Raise BackupError if it fails, or needs more time."""
+        assert self.process.stdout  # noqa: S101 - a pipe
+        limit = threading.Timer(seconds, self._give_up, [seconds])
+        limit.daemon = True
+        limit.start()
+        try:
+            printed = self.process.stdout.read()
+        finally:
+            limit.cancel()
+        self.finish()
+        return printed
+
     def finish(self) -> None:
         """Wait for its end. Raise BackupError if it failed."""
         status = self.process.wait()
@@ -76,6 +92,10 @@ class Run:
             self.process.kill()
             self.process.wait()
 
+    def _give_up(self, seconds: float) -> None:
+        self.messages.append(f"Fatal: its uploads did not end within {seconds / 60:.0f} minutes; check the free space")
+        self.stop()
+
     def _listen(self) -> None:
         assert self.process.stderr  # noqa: S101 - a pipe
         repetitions = _Repetitions()
@@ -84,7 +104,8 @@ class Run:
                 line = raw.decode(errors="replace").strip()
                 self.messages.append(line)
                 seconds = repetitions.note(line, time.monotonic())
-                if seconds is not None and (seconds > self._patience or failures.is_lasting(line)):
+                is_useless = seconds is not None and (seconds > self._patience or failures.is_lasting(line))
+                if is_useless or failures.is_abandoned_upload(line):
                     self.stop()
 
 
@@ -156,13 +177,12 @@ class Restic:
     def store(self, blocks: Iterable[bytes], tags: Sequence[str]) -> tuple[str, int]:
         """Store a stream. Return the start of its snapshot's id, and the new bytes. Errors of `blocks` pass."""
         with self.start(*_backup(tags), stdin=subprocess.PIPE) as run:
-            pipe, output = run.process.stdin, run.process.stdout
-            assert pipe and output  # noqa: S101 - pipes
+            pipe = run.process.stdin
+            assert pipe  # noqa: S101 - a pipe
             is_sent = all(_send(pipe, block) for block in blocks)
-            with contextlib.suppress(BrokenPipeError):  # `finish` reports why
+            with contextlib.suppress(BrokenPipeError):  # `output` reports why
                 pipe.close()
-            printed = output.read()
-            run.finish()
+            printed = run.output(_LAST_UPLOADS_SECONDS)
             if not is_sent:
                 raise BackupError("restic ended before it had read the whole stream")
         return _summary(printed)
@@ -177,7 +197,8 @@ class Restic:
         """Store all of an open file, or nothing."""
         file.flush()
         os.lseek(file.fileno(), 0, os.SEEK_SET)  # `seek` may only move within Python's buffer
-        self.run(*_backup(tags), *options, stdin=file)
+        with self.start(*_backup(tags), *options, stdin=file) as run:
+            run.output(_LAST_UPLOADS_SECONDS + os.fstat(file.fileno()).st_size / _SLOWEST_UPLOAD)
 
     def forget(self, snapshots: Sequence[str]) -> None:
         """Remove snapshots. Their data stays until a prune."""
