@@ -61,6 +61,8 @@ class Parsed:
 
     def matches(self, host: str, path: str) -> bool:
         """Return whether a GET of the path at the host matches. Rules about other things match nothing here."""
+        if self.what == "host" and self.how == "str":  # each preview has new hosts, and an expression takes 13 KiB
+            return host.lower() in map(str.lower, self.values) if self.ignore_case else host in self.values
         subject = {"host": host, "path": path, "url": path, "base": host + path}.get(self.what)
         return subject is not None and _expression(self).search(subject) is not None
 
@@ -93,7 +95,8 @@ def parse(text: str) -> Parsed:
     for word in words:
         _check_value(what, how, word)
     parsed = Parsed(" ".join(text.split()), what, how, ignore_case, tuple(words))
-    _check_expression(parsed)
+    if not parsed.hosts:
+        _check_expression(parsed)
     return parsed
 
 

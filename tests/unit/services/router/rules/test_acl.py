@@ -146,6 +146,11 @@ def test_expressions_are_matched_in_linear_time():
 @pytest.mark.parametrize(
     ("text", "host", "path", "matches"),
     [
+        ("hdr(host) -i b.x APP.x", "app.X", "/", True),
+        ("hdr(host) b.x APP.x", "APP.x", "/", True),
+        ("hdr(host) APP.x", "app.x", "/", False),
+        ("hdr(host) -i app.x", "app.xy", "/", False),
+        ("hdr(host) -i app.x:80", "app.x", "/", False),
         ("hdr_beg(host) -i APP.", "app.x", "/", True),
         ("hdr_beg(host) APP.", "app.x", "/", False),
         ("hdr_end(host) .x", "app.x", "/", True),
@@ -158,3 +163,9 @@ def test_expressions_are_matched_in_linear_time():
 )
 def test_matches(text, host, path, matches):
     assert acl.parse(text).matches(host, path) is matches
+
+
+def test_exact_hosts_need_no_expression(monkeypatch):
+    monkeypatch.delattr(acl.patterns, "compiled")
+    assert acl.captures(acl.parse("hdr(host) -i pr-1.example")) is None
+    assert "addresses of the edge" in acl.captures(acl.parse("hdr(host) -i pr-1.example 10.0.0.7"))
