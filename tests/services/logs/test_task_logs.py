@@ -1,11 +1,14 @@
 """rsyslog reads the logs of command tasks through the canary's links, and keeps no other sandbox open."""
 
 import shutil
+import time
 import uuid
 from contextlib import suppress
 from pathlib import Path
+from types import SimpleNamespace
 
 import canary_tasks
+import canary_watch
 import pytest
 from canary_watch import Watch
 from harness.waiting import eventually
@@ -69,3 +72,28 @@ def test_a_folder_waits_while_it_cannot_be_linked(tmp_path):
     links.unlink()
     assert not canary_tasks.link(waiting, links)
     assert (links / "container/log").readlink() == folder
+
+
+def test_old_sandboxes_have_no_watch_and_their_logs_are_found(tmp_path, monkeypatch):
+    clock = SimpleNamespace(monotonic=lambda: passed, time=lambda: time.time() + passed)
+    monkeypatch.setattr(canary_watch, "time", clock)
+
+    def watches():
+        return Path(f"/proc/self/fdinfo/{watch.descriptor}").read_text().count("inotify wd:")
+
+    passed, patterns = 0, [f"{tmp_path}/executors/*/runs/*/.log"]
+    (tmp_path / "executors").mkdir()
+    watch = Watch(patterns)
+    watch.changed()
+    before = watches()
+    for number in range(20):
+        (tmp_path / f"executors/{number}/runs/first").mkdir(parents=True)
+    assert (watch.changed(), watches()) == (set(), before + 60)
+    passed = 400
+    assert (watch.changed(), watches()) == (set(), before)
+
+    (late := tmp_path / "executors/3/runs/second/.log").mkdir(parents=True)
+    passed = 800
+    assert watch.changed() == {late}
+    watch = Watch(patterns)  # as after a restart
+    assert (watch.changed(), watches()) == ({late}, before + 1)
