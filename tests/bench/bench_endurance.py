@@ -8,7 +8,7 @@ of two instances, a preview with a new name and a release command, a manual run,
 Before the clock starts, the application gets the 100 releases that the console keeps; a short run gets fewer.
 The first third is the warm-up. In 15 minutes, it fills Mesos' lists of 200 ended tasks and 150 ended executors, and
 outlasts the 10 minutes for which stopped containers stay. So a shorter run shows growth. busy_host/growth.py has the
-tolerances, and the histories in ZooKeeper that may still fill up to their bounds.
+tolerances, and the histories in ZooKeeper and Mesos' agent that may still fill up to their bounds.
 Exit with 1 after growth, a restart, a failed request or a failed step. None of them ends the run.
 """
 

@@ -24,6 +24,7 @@ PASSING = {
     "warm-up": {"memory": lambda at: 30 + min(at, 15)},
     "peaks": {"memory": lambda at: 50 + 40 * (at == 45), "files": lambda at: 20 + at * (at % 2)},
     "a store": {"unit": "prometheus", "memory": lambda at: 50 + at},
+    "ended tasks": {"unit": "mesos-agent", "memory": lambda at: 50 + at * 0.32},
     "a run in progress": nodes("/marathon/utopia/runs/{}", lambda at: at > 43),
     "a history fills": nodes("/utopia/apps/a:b/releases/{}", lambda at: min(100, 3 * at)),
     "one history of runs for each preview": nodes("/marathon/utopia/histories/a_b-preview--{}:"),
@@ -31,6 +32,7 @@ PASSING = {
 FAILING = {
     "MiB: utopia-console": {"memory": lambda at: 50 + at / 10},
     "MiB: haproxy": {"unit": "haproxy", "memory": lambda at: 50 + at},
+    "MiB: mesos-agent": {"unit": "mesos-agent", "memory": lambda at: 50 + at / 2},
     "open files: utopia-console": {"files": lambda at: 20 + at // 5},
     "nodes: /utopia/turns": nodes("/utopia/turns/{}", lambda at: at > 30),
     "nodes: /utopia/apps": nodes("/utopia/apps/a:b-preview--{}"),

@@ -18,6 +18,8 @@ _OUR_UNITS = ("utopia-", "access-log", "log-canary", "edge-names", "node-proof")
 _OURS = {"memory": (1.0, 0.03), "files": (2, 0.05)}  # the log canary holds the logs of some 160 stopped containers
 _THIRD_PARTY = {"memory": (4.0, 0.10), "files": (4, 0.10)}  # Java and Go resize their heaps in large steps
 _STORES = ("elasticsearch", "prometheus", "systemd-journald")  # they fill for days, so only their restarts count
+# Mesos' agent remembers each ended task for two days (salt/mesos-agent/README.md). A round ends about five.
+_AGENT_MIB_PER_ROUND = 0.15
 # Histories, which may still fill after the warm-up, with the most nodes of each. The group names one history.
 _HISTORIES = {
     "releases of an application": (r"(/utopia/apps/[^/]+/(?:releases|events))/.+", 100),
@@ -123,6 +125,8 @@ def _units(first: Sequence[Sample], last: Sequence[Sample]) -> Iterator[Row]:
                 for part in (first, last)
             )
             amount, share = (_OURS if unit.startswith(_OUR_UNITS) else _THIRD_PARTY)[field]
+            if (unit, field) == ("mesos-agent", "memory"):
+                amount += _AGENT_MIB_PER_ROUND * (last[0].previews - first[0].previews)
             most = None if unit in _STORES else before + max(amount, share * before)
             yield Row(f"{title}: {unit}", before, after, most)
 
