@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 
 from services.backup.repository import errors
 
@@ -86,4 +88,7 @@ def is_abandoned_upload(line: str) -> bool:
 
 
 def _short(line: str) -> str:
+    if line.startswith('{"message_type":"exit_error"'):  # restic 0.18 with --json
+        with suppress(ValueError, KeyError):  # then the whole line is shown
+            line = " ".join(json.loads(line)["message"].split())
     return "".join(each for each in line if each.isprintable()).strip().removeprefix("Fatal: ")[:400]

@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from services.backup.repository import errors, restic
+from services.backup.repository import errors, failures, restic
 from services.backup.repository.destination import Access
 from services.backup.repository.restic import _Repetitions
 
@@ -52,3 +52,9 @@ def test_a_silent_hang_has_a_limit(store, monkeypatch):
     monkeypatch.setattr(restic, "_LAST_UPLOADS_SECONDS", 0.1)
     with pytest.raises(errors.BackupError, match="its uploads did not end within"):
         store("")
+
+
+def test_an_error_in_json_is_shown_as_text():
+    line = '{"message_type":"exit_error","code":1,"message":"Fatal: unable to create lock: permission denied"}'
+    assert str(failures.explain("/b", [line])) == "/b refuses access (unable to create lock: permission denied)"
+    assert line[:-1] in str(failures.explain("/b", [line[:-1]]))
