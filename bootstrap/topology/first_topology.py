@@ -29,8 +29,8 @@ _COMMENTS = {
     "edge": "Users reach the applications through these nodes.",
 }
 _LAB_SETTINGS = """\
-  # for hosts that share the memory and the limits of one kernel
   mesos-agent: {{exec: true}}  # allows `utopia exec`
+  # for hosts that share the memory and the limits of one kernel
   haproxy: {{max_connections: 4000}}
   elasticsearch: {{{heap}lab_pretend_open_files: true, config: {{node.store.allow_mmap: false}}}}"""
 _ALL_ROLES = "This host has all roles, and `compact` keeps them small. To grow, add a line for each new machine."

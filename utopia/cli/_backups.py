@@ -96,7 +96,7 @@ def _archive(app: str, archive: Json) -> list[str]:
     rows = [(kind, _times.text(start), _times.text(end)) for start, end, kind in sorted(spans, reverse=True)]
     lines = layout.table([("archive", "from", "until"), *rows]) if rows else []
     if archive["lag"] is not None:
-        lines.append(f"lag: {archive['lag']:.0f} s of writes are not saved yet{', which is LATE' * archive['late']}")
+        lines.append(f"lag: {archive['lag']:.0f} s of writes are not archived yet{', which is LATE' * archive['late']}")
     if archive["obstacle"]:
         lines.append(f"note: {archive['obstacle']}")
     return [*lines, *layout.steps("next: ", [f"utopia database restore {app} --at TIME --plan"] if rows else [])]

@@ -61,7 +61,8 @@ TABLE = _row(
     r"|Unknown column|UndefinedTable|PendingMigrationError",
     (400, 422, 500),
     "run its migrations in `release` of utopia.yaml, or the command for its tables that `utopia init` printed. "
-    "A SQLite file outside `data` does not keep them: use `databases`",
+    "A SQLite file outside `data` does not keep them: use `databases`. "
+    "If it was dropped, `utopia database backups` shows what you can restore",
 )
 SERVER = _row(
     "that it cannot reach its queue or database",
