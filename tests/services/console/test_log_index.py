@@ -214,9 +214,9 @@ def test_a_follower_sees_a_new_line_within_two_seconds(
 def test_a_late_line_and_a_backlog(console, index):
     async def follow():
         now = time.time()
-        follower = Viewer(console, Wanted(app_id="/shop/late"), NOW - 200)
+        follower = Viewer(console, Wanted(app_id="/shop/late"), now - 200)
         report = line(NOW - now, "", app="", unit="log-canary.service", json={"unread_bytes": 1 << 30})
-        index.add([line(100, "late", app="/shop/late"), report])
+        index.add([line(NOW - now + 100, "late", app="/shop/late"), report])
         try:
             texts = [each["text"] for _ in range(2) for each in await follower.later(now, time.time() + 60)]
             return texts, [await _gaps.reason(console, log, now) for log in ("access", "containers")]
