@@ -62,7 +62,7 @@ TABLE = _row(
     (400, 422, 500),
     "run its migrations in `release` of utopia.yaml, or the command for its tables that `utopia init` printed. "
     "A SQLite file outside `data` does not keep them: use `databases`. "
-    "If it was dropped, `utopia database backups` shows what you can restore",
+    "If a table was dropped, `utopia database backups` shows what you can restore",
 )
 SERVER = _row(
     "that it cannot reach its queue or database",
