@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import math
 import re
+import shlex
 import shutil
+import subprocess
+import sys
 import time
 
 import pytest
@@ -12,6 +15,7 @@ from labs import backup_lab, lab, restore_lab
 from labs.applications import Application
 from labs.ledger import Ledger
 
+from bootstrap.base import paths
 from bootstrap.drivers.docker_cli import docker
 from utopia.errors import Exit
 
@@ -103,6 +107,32 @@ def test_a_dropped_table_returns_beside_and_in_place(app, ledgers):
     assert app.utopia("database connect POSTGRES", "-Atc", "TABLE later") == "7\n"
     follow(app, shown)
     assert ledger.write_off(second) <= 0
+
+
+def test_the_manual_gets_one_table_or_column_back_and_keeps_later_rows(app):
+    def sql(text):
+        return app.utopia("database connect POSTGRES", "-qAtc", text).split()
+
+    def type_in(block):
+        block = block.replace("TEAM", NAME).replace("DATABASE_URL", "POSTGRES").replace(" -- ", f" -e {NAME} -- ")
+        script = f'utopia() {{ {shlex.quote(sys.executable)} -m utopia.cli "$@"; }}\n{block}'
+        subprocess.run(["sh", "-ec", script], cwd=app.folder, stdin=subprocess.DEVNULL, timeout=300, check=True)
+
+    section = (paths.CHECKOUT / "docs/develop/databases.md").read_text().split("### Get a table back\n")[1]
+    table, column, *_ = re.findall(r"^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
+    sql("CREATE TABLE items (id serial PRIMARY KEY, price int); CREATE TABLE sales (item int REFERENCES items)")
+    sql("INSERT INTO items (price) VALUES (10), (20)")
+    wait_until_saved(app, second := math.ceil(time.time()))
+    sql("DROP TABLE items CASCADE; INSERT INTO sales VALUES (2)")
+    app.utopia(f"database restore POSTGRES --at {second} --into old --yes")
+
+    type_in(table)
+    assert sql("SELECT price FROM sales JOIN items ON item = id") == ["20"]
+    assert sql("SELECT conname FROM pg_constraint WHERE confrelid = 'items'::regclass") == ["sales_item_fkey"]
+    sql("UPDATE items SET price = 0; INSERT INTO items (price) VALUES (30)")
+    type_in(column)
+    assert sql("TABLE items ORDER BY id") == ["1|10", "2|20", "3|30"]
+    app.utopia("database remove old --yes")
 
 
 @both
