@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import PurePosixPath
 from typing import Any
 
@@ -27,3 +28,15 @@ def test_every_unit_has_the_line_by_which_it_is_found(rendered: dict[str, Any]) 
     units = {path: text for path, text in files.items() if str(PurePosixPath(path).parent) == "/etc/systemd/system"}
     assert units
     assert [path for path, text in units.items() if not text.startswith("# managed by Salt - edit")] == []
+
+
+def test_all_units_of_the_packet_filter_stay(rendered, tmp_path):
+    for answer in rendered.values():
+        for path, text in answer["files"].items():
+            if PurePosixPath(path).match("/etc/systemd/system/*[!@].service"):
+                (tmp_path / PurePosixPath(path).name).write_text(text)
+    script = 'cd() { :; }; systemctl() { echo "$@"; }\n' + wiping._STOP_UNITS
+    disabled = subprocess.run(["sh", "-ec", script], cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+    of_filter = {unit for unit in tmp_path.iterdir() if "edit salt/firewall/" in unit.read_text()}
+    assert of_filter
+    assert {unit for unit in tmp_path.iterdir() if unit.name not in disabled.split()} == of_filter

@@ -31,7 +31,7 @@ _EVERYWHERE = (
 _STOP_UNITS = """\
 cd /etc/systemd/system
 for unit in *.timer *.socket *.path *.service; do
-    case $unit in *@.service | utopia-firewall.service) continue ;; esac
+    case $unit in *@.service | utopia-firewall.service | utopia-firewall-shut.service) continue ;; esac
     if [ -f "$unit" ] && head -n 1 "$unit" | grep -qi '^# managed by \\(Salt\\|bootstrap\\) - edit'; then
         systemctl --quiet disable --now "$unit"
     fi
