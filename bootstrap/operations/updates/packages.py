@@ -20,6 +20,8 @@ PLAIN = frozenset(
         *("ssh", "chrony", "cron", "nginx", "salt-master", "salt-api", "salt-minion"),
         *("systemd-journald", "systemd-timesyncd", "systemd-udevd", "unattended-upgrades"),
         "utopia-wireguard",  # its tunnel stays
+        *("access-log", "access-log-sender", "log-canary"),  # lines wait in the socket, or on disk
+        "node-proof",
         "edge-address-watch",  # another edge takes the address
     }
 )
