@@ -38,7 +38,8 @@ def main() -> None:
         state_folder,
     )
 
-    if declared.has("services.console.autoscaling"):
+    number = tuple(map(int, options.version.split(".")))
+    if number >= (0, 4):
         stored, seen = project.story()
         own = {group: sorted(found) for group, found in sorted(seen.items())}
         files.write(options.version, "project", {"stored": stored, "answers": project.answers(stored), "names": own})
@@ -46,7 +47,7 @@ def main() -> None:
         return
     accepted = settings.accepted()
     stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
-    if declared.has("services.console.releases.canary"):
+    if number >= (0, 4):
         stories["ongoing"] = ongoing
     names = declared.names() | commands.names(accepted["topologies"])
     for name, probe in stories.items():

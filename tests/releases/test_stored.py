@@ -43,6 +43,12 @@ def test_the_answers_are_the_same(version: str, name: str) -> None:
     _compare(version, record["answers"], PROBES[name].answers(record["stored"]))
 
 
+@pytest.mark.parametrize("name", sorted({file.stem for file in files.FOLDER.glob("*/*.json")}))
+def test_no_later_release_lacks_a_record(name):
+    recorded = files.versions(name)
+    assert recorded == files.versions()[-len(recorded) :]
+
+
 def test_instances_of_the_first_release_that_the_second_stored_again() -> None:
     record = files.read("0.1.0", "marathon")
     for path, data in record["stored"]["zookeeper"].items():
