@@ -40,9 +40,11 @@ def ensure(env: str, minions: Iterable[str]) -> tuple[KeyPair, Mapping[str, KeyP
 
 def renew(env: str, minions: Iterable[str]) -> None:
     """Replace all key pairs. The next phase `salt` copies them."""
-    for public in (paths.state_dir(env) / "salt").rglob("*.pub"):
+    folder = paths.state_dir(env) / "salt"
+    for public in folder.rglob("*.pub"):
         public.unlink()  # half a pair counts as none, so an interruption leaves no halves that differ
-    ensure(env, minions)
+    # `node remove` knows a node that was deleted from cluster.yaml by its pair.
+    ensure(env, {*minions, *(private.stem for private in folder.glob("minions/*.pem"))})
 
 
 def _pair(stem: Path) -> KeyPair:

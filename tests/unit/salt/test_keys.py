@@ -27,3 +27,10 @@ def test_keys_are_made_once_and_are_a_pair() -> None:
     for path in (paths.state_dir("e") / "salt").rglob("*.p*"):
         assert stat.S_IMODE(path.stat().st_mode) == 0o600
     assert b"PRIVATE" not in repr(master).encode()
+
+
+def test_a_rotation_also_replaces_the_pair_of_a_deleted_node():
+    salt_keys.ensure("e", ["a", "deleted"])
+    before = {path: path.read_bytes() for path in (paths.state_dir("e") / "salt").rglob("*.p*")}
+    salt_keys.renew("e", ["a"])
+    assert [path.read_bytes() == old for path, old in before.items()] == [False] * 6
