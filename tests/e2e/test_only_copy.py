@@ -131,7 +131,7 @@ def test_the_manual_gets_one_table_or_column_back_and_keeps_later_rows(app):
     assert sql("SELECT conname FROM pg_constraint WHERE confrelid = 'items'::regclass") == ["sales_item_fkey"]
     sql("UPDATE items SET price = 0; INSERT INTO items (price) VALUES (30)")
     type_in(column)
-    assert sql("TABLE items ORDER BY id") == ["1|10", "2|20", "3|30"]
+    assert sql("SELECT price FROM items ORDER BY id") == ["10", "20", "30"]  # a recovered sequence skips ids
     app.utopia("database remove old --yes")
 
 
