@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 UNITS = Path("/etc/systemd/system")
 ACCOUNTS = (Path("/etc/passwd"), Path("/etc/group"))
-SET_UP = Path("/etc/utopia/hosts")
+SET_UP = Path("/etc/systemd/journald.conf.d/60-utopia.conf")  # every release writes it, on every host
 _OURS = b"managed by Salt"
 _NO_TEXT = re.compile(rb"[\x00-\x08\x0e-\x1a\x1c-\x1f]")
 
