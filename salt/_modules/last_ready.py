@@ -87,7 +87,8 @@ def restore(name, accepts):
 def started_at(name, unit=None):
     """Return when the main process of service `name` started, as Unix time, or infinity if it does not run."""
     unit = unit or __salt__["units.show"](name)
-    if unit["ActiveState"] not in ("active", "reloading", "deactivating"):
+    starting = unit["ActiveState"] == "activating" and unit["MainPID"] != "0"  # it may have read its files already
+    if not starting and unit["ActiveState"] not in ("active", "reloading", "deactivating"):
         return float("inf")
     return time.time() - time.monotonic() + int(unit["ExecMainStartTimestampMonotonic"]) / 1e6
 

@@ -7,6 +7,7 @@ _AHEAD = "utopia_units"  # key in the context of a run
 _KEYS = (
     "ActiveState",
     "LoadState",
+    "MainPID",
     "FragmentPath",
     "UnitFileState",
     "NeedDaemonReload",

@@ -14,14 +14,15 @@ NOW = time.time()
 class Systemd:
     """Answers `units.show` for one unit, and records commands."""
 
-    def __init__(self, *, active="active", started=NOW - 100, reload="no", obeys=True):
+    def __init__(self, *, active="active", started=NOW - 100, reload="no", obeys=True, process=0):
         self.active, self.started, self.reload, self.obeys = active, started, reload, obeys
-        self.did = []
+        self.did, self.process = [], process
 
     def show(self, name):
         since_boot = int((self.started - (time.time() - time.monotonic())) * 1e6)
         return {
             "ActiveState": self.active,
+            "MainPID": str(self.process),
             "NeedDaemonReload": self.reload,
             "ExecMainStartTimestampMonotonic": str(since_boot),
             "StateChangeTimestampMonotonic": str(since_boot),
@@ -77,8 +78,9 @@ def config(tmp_path):
     return write
 
 
-def test_a_running_service_older_than_a_file_is_marked(make, config):
-    restart = make(Systemd())
+@pytest.mark.parametrize("active", ["active", "activating"])
+def test_a_running_service_older_than_a_file_is_marked(make, config, active):
+    restart = make(Systemd(active=active, process=7))
     path = config("zoo.cfg", NOW - 10)
     result = restart.marked("zookeeper", [config("old", NOW - 1000), path])
     assert result["result"] is True
@@ -93,6 +95,7 @@ def test_a_running_service_older_than_a_file_is_marked(make, config):
         (Systemd(), NOW - 1000),  # nothing new
         (Systemd(active="inactive", started=0), NOW - 10),  # its first start will read it
         (Systemd(active="activating"), NOW - 10),  # crashes and comes back by itself, with the new file
+        (Systemd(active="activating", started=NOW - 5, process=7), NOW - 10),
         (Systemd(active="failed"), NOW - 10),
         (Systemd(), NOW + 3600),  # a clock was wrong once: a restart would not help
     ],
