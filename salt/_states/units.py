@@ -17,7 +17,11 @@ def running(name):
         return _result(name, True, "runs, and starts at boot")
     if __opts__["test"]:
         return _result(name, None, "would be started")
+    # Salt skips `mod_watch` after a state with changes. But a unit that is already up may have read the old files.
+    outdated = "watch" in __low__ and __salt__["units.show"](name)["ActiveState"] in ("active", "activating")
     done = _start(name)
+    if outdated and not done["retcode"]:
+        done = _systemctl("restart", name)
     if done["retcode"]:
         why = done["stderr"] or done["stdout"]
         if re.search(rf"\b{re.escape(name)}(\.service)? is masked", why):  # someone chose that, so it is not undone

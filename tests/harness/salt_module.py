@@ -27,5 +27,5 @@ def load(
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
     vars(module).update(__salt__=salt or {}, __states__=states or {}, __pillar__=pillar or {})
-    vars(module).update(__opts__={"test": test}, __context__={})
+    vars(module).update(__opts__={"test": test}, __context__={}, __low__={})
     return module

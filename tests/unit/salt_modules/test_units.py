@@ -99,6 +99,29 @@ def test_a_unit_is_started_in_one_call_if_it_does_not_run(load, runs, test, stat
 
 
 @pytest.mark.parametrize(
+    ("state", "requisite", "last"),
+    [
+        ("active", "watch", "restart"),  # it was only disabled
+        ("activating", "watch", "restart"),
+        ("inactive", "watch", "enable"),
+        ("active", "require", "enable"),  # its restart belongs to a roll
+    ],
+)
+def test_a_unit_that_was_up_before_its_start_reads_the_files_that_it_watches(load, state, requisite, last):
+    did = []
+
+    def run(command, **_):
+        did.append(command[1])
+        return {"retcode": 0, "stdout": ""}
+
+    salt = {"units.runs": lambda _: False, "units.show": lambda _: {"ActiveState": state}, "cmd.run_all": run}
+    units = load("_states/units", salt=salt)
+    units.__low__ = {requisite: [{"file": "configure it"}]}
+    assert units.running("node-proof")["result"]
+    assert did[-1] == last
+
+
+@pytest.mark.parametrize(
     ("folder", "stale", "noticed", "calls"),
     [
         ("etc", "no", True, ["enable --quiet --root=/", "start"]),
