@@ -32,7 +32,17 @@ def check(view: View) -> list[Health]:
     whole = _ensemble(view, modes, len(members), _synced(answers))
     if "refuses connections" in answers.values():
         whole = replace(whole, detail=f"{whole.detail}. {WAY_OUT}")
-    return [*found, whole]
+    return [*found, whole, *(_differing(answers) if len(members) > 1 else [])]
+
+
+def _differing(answers: dict[str, dict[str, str] | str | None]) -> list[Health]:
+    """Warn of members whose checksum did not match a write's. ZooKeeper only counts that, and lets them serve."""
+    text = "ZooKeeper's data has differed from the leader's; see docs/operate/incidents.md#zookeepers-members-differ"
+    return [
+        Health(ROLE, name, "firing", text, severity="warning")
+        for name, answer in answers.items()
+        if isinstance(answer, dict) and float(answer.get("zk_digest_mismatches_count", 0))
+    ]
 
 
 def _member(node: Node, port: int, seconds: float) -> dict[str, str] | str:

@@ -20,6 +20,8 @@ from loads.steady_client import SteadyClient
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
+from bootstrap.contracts.zookeeper_session import session
+from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
@@ -114,6 +116,33 @@ def test_a_member_of_the_ensembles_gets_a_new_address(site, notes):
         move(site, MEMBERS[1], 33)
     client.expect_no_failure()
     expect_all_data(site, notes)
+
+
+def test_a_zookeeper_that_catches_up_and_then_leads_takes_no_write_from_the_others(site):
+    cluster, login = config.load(site.spec), f"super:{Secrets(NAME).value('zookeeper-super')}"
+    first, second, last = members = cluster.with_role("zookeeper")
+
+    def answer(member):
+        ask = f"exec 3<>/dev/tcp/{member.address}/2181; echo mntr >&3; cat <&3"
+        return site.on(member.name, f"bash -c '{ask}'", check=False)
+
+    def await_mode(member, mode=""):
+        eventually(lambda: f"zk_server_state\t{mode}" in answer(member), 120, lambda: answer(member))
+
+    site.on(last.name, "systemctl stop zookeeper")
+    eventually(lambda: "state\tleader" in answer(first) + answer(second), 120, "no leader")
+    leader = first if "state\tleader" in answer(first) else second
+    with session(cluster, login, member=leader) as client:
+        client.create("/missed")
+    site.on(last.name, "systemctl start zookeeper")
+    await_mode(last, "follower")
+    site.on(leader.name, "systemctl restart zookeeper")  # among equals, the highest id wins the election
+    for member in (leader, *members):
+        await_mode(member)
+        with session(cluster, login, member=member) as client:
+            assert client.exists("/missed"), member.name
+        assert "zk_digest_mismatches_count\t0" in answer(member)
+    await_health(site)
 
 
 def test_three_members_shrink_to_one(site, notes):

@@ -149,6 +149,14 @@ def test_ensemble(tmp_path: Path, serve: Any, answers: tuple[Any, ...], state: s
     assert (whole.state, words in whole.detail) == (state, True), whole
 
 
+def test_a_member_with_other_data_gets_a_warning(tmp_path, serve):
+    port = free_port()
+    for address, answer, count in zip(ADDRESSES, WHOLE, (0, 0, 7), strict=True):
+        serve(four_letters(address, port, f"{answer}zk_digest_mismatches_count\t{count}\n"))
+    found = zookeeper.check(view(make_cluster(tmp_path, zk=port), PATIENT))
+    assert [(entry.node, entry.severity) for entry in found if entry.state != "ok"] == [("control-3", "warning")]
+
+
 @pytest.mark.parametrize(
     ("answer", "words"),
     [
