@@ -113,8 +113,9 @@ def test_the_new_admin_node_continues_the_backups(site, orders):
     orders.utopia("database restore --yes")
     assert orders.items() == ["tea"]
     site.run("backup").expect()
-    first, second = site.run("backup", "--list", "--json").expect().document["backups"]
-    assert first["lineage"] == second["lineage"]
+    backups = site.run("backup", "--list", "--json").expect().document["backups"]
+    assert [each["role"] for each in backups].count("platform") == 2  # the others are bases of the archive
+    assert len({each["lineage"] for each in backups}) == 1
 
 
 def test_autoscaling_adds_instances_while_a_canary_waits(site, front):
