@@ -92,7 +92,7 @@ def run_part(part: str, before: Sequence[str] = ()) -> Result:
     began, code = time.monotonic(), results.fingerprint(CHECKOUT)
     results.write(LOGS, Result(part), code)  # an interrupted part has not passed
     with log.open("wb") as output:
-        command = ["make", "--no-print-directory", "--jobs=1", *before, part]
+        command = ["make", "--no-print-directory", "--jobs=1", "--no-keep-going", *before, part]
         status = subprocess.run(command, cwd=CHECKOUT, stdin=subprocess.DEVNULL, stdout=output, check=False).returncode
     text = log.read_text(errors="replace")
     with _printing:

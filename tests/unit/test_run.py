@@ -104,7 +104,8 @@ def test_a_release_needs_all_three_suites(suite) -> None:
     assert suite("test") == (0, ["quick"])
 
 
-def test_no_part_runs_beside_a_cluster_that_stays(suite, checkout: Path) -> None:
+def test_no_part_runs_beside_a_cluster_that_stays(suite, checkout: Path, monkeypatch) -> None:
+    monkeypatch.setenv("MAKEFLAGS", "k")  # as below `make -k`
     (checkout / "destroy-local.broken").touch()
     assert suite("test-nightly") == (1, ["destroy-local"] * 2)
 
