@@ -1,6 +1,6 @@
 """Repeat the checks of a state that settles by itself: an election, a new copy of an index, a route on its way.
 
-Checks of logins and of running units are never repeated. A service that crashes again and again would pass them.
+Checks of logins and of running units do not settle. A service that crashes again and again would pass them.
 """
 
 from __future__ import annotations

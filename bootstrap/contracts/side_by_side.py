@@ -6,13 +6,15 @@ pytest visits such a check twice: first to get its fixtures and start it, then t
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from itertools import pairwise
 from typing import TypeVar
 
 import pytest
 from _pytest.runner import runtestprotocol  # as in all plugins that run an item again
+
+from bootstrap.health import net
 
 _AT_ONCE = 8
 _Check = TypeVar("_Check", bound=Callable[..., None])
@@ -34,6 +36,7 @@ class SideBySide:
         self._pool = ThreadPoolExecutor(_AT_ONCE, "check")
         self._started: dict[pytest.Function, Future[None]] = {}
         self._is_starting = False
+        self._may_repeat = True
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtestloop(self, session: pytest.Session) -> Generator[None, object, object]:
@@ -54,10 +57,27 @@ class SideBySide:
     def pytest_pyfunc_call(self, pyfuncitem: pytest.Function) -> bool | None:
         """Start a check, or wait for a started one. Leave any other to pytest."""
         if self._is_starting:
-            fixtures = {name: pyfuncitem.funcargs[name] for name in inspect.signature(pyfuncitem.obj).parameters}
-            self._started[pyfuncitem] = self._pool.submit(pyfuncitem.obj, **fixtures)
+            self._started[pyfuncitem] = self._pool.submit(_call, pyfuncitem.obj, dict(pyfuncitem.funcargs))
         elif pyfuncitem in self._started:
-            self._started.pop(pyfuncitem).result()
+            self._finish(pyfuncitem)
         else:
             return None
         return True
+
+    def _finish(self, item: pytest.Function) -> None:
+        """Wait for a started check. If it timed out, run it again in its turn.
+
+        The log index yields the CPU to other work, so on a small host our own first checks can starve it.
+        """
+        try:
+            self._started.pop(item).result()
+        except net.UnansweredError as error:
+            if not self._may_repeat or str(error) != net.words(TimeoutError()):
+                raise
+            self._may_repeat = False  # stays so after a second failure, or each hung node would add a timeout
+            _call(item.obj, item.funcargs)
+            self._may_repeat = True
+
+
+def _call(check: Callable[..., None], fixtures: Mapping[str, object]) -> None:
+    check(**{name: fixtures[name] for name in inspect.signature(check).parameters})

@@ -81,7 +81,7 @@ def test_a_shipper_adds_and_reads_nothing(
         assert ask("GET", last, f"/{INDEX}/_search", keeper)[0] == 403, "who deletes old indices may read"
         assert ask("GET", last, f"/_cat/indices/{INDEX}?format=json", keeper)[0] == 200
     finally:
-        assert ask("DELETE", first, f"/{INDEX}", login)[0] == 200
+        assert ask("DELETE", first, f"/{INDEX}?ignore_unavailable=true", login)[0] == 200
 
 
 @settles

@@ -81,6 +81,26 @@ def test_asserts(cluster):
 def test_setup(needed):
     pass
 """
+STARVED = """
+from bootstrap.contracts.side_by_side import early
+from bootstrap.health import net
+
+def failing(*errors):
+    left = list(errors)
+
+    @early
+    def check(node):
+        if left:
+            raise net.UnansweredError(net.words(left.pop(0)))
+
+    return check
+
+test_starved = failing(TimeoutError())
+test_crashed = failing(ConnectionRefusedError(net.errno.ECONNREFUSED, ""))
+test_also_starved = failing(TimeoutError())
+test_hung = failing(TimeoutError(), TimeoutError())
+test_after_the_verdict_is_lost = failing(TimeoutError())
+"""
 FAILING = '''
 import pytest
 
@@ -291,6 +311,13 @@ def test_early_checks_run_once_and_together_and_fail_at_their_place(small: Clust
     verdict, _ = run(small, contracts(base=GOOD, marathon=EARLY), nodes=["control-1"])
     assert not verdict.broken
     assert [check.why for check in verdict.checks] == ["", "", "control-1 is open", "is wrong", "is away"]
+
+
+def test_early_checks_that_time_out_run_again_until_one_fails_twice(small, contracts):
+    verdict, _ = run(small, contracts(base=GOOD, marathon=STARVED), nodes=["control-1"])
+    late = "does not answer in time"
+    assert not verdict.broken
+    assert [check.why for check in verdict.checks] == ["", "", "refuses connections", "", late, late]
 
 
 @pytest.mark.parametrize("dies", [False, True])
