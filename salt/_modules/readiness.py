@@ -8,6 +8,7 @@ rejects our "login", or has an "expired" or otherwise unverified "certificate".
 import base64
 import http.client
 import json
+import os
 import re
 import socket
 import ssl
@@ -23,6 +24,7 @@ CA = "/etc/utopia/ca.crt"
 FLUENTD_MONITOR = 24220  # on loopback
 MASTER_CREDENTIALS = "/etc/mesos/master-credentials.json"
 AGENT_CREDENTIALS = "/etc/mesos/agent-http-credentials.json"
+_BACKGROUND = "utopia_background.slice"  # see base/priority.sls
 _EXPIRED = 10  # OpenSSL's X509_V_ERR_CERT_HAS_EXPIRED
 
 
@@ -50,6 +52,13 @@ def restarts(unit):
     """Return how often systemd has restarted a unit by itself."""
     command = ["systemctl", "show", "--property", "NRestarts", "--value", unit]
     return int(__salt__["cmd.run_stdout"](command, python_shell=False) or 0)
+
+
+def starved(unit: str) -> bool:
+    """Return whether a unit yields to other work, and processors were short in the last five minutes."""
+    command = ["systemctl", "show", "--property", "Slice", "--value", unit]
+    yields = __salt__["cmd.run_stdout"](command, python_shell=False) == _BACKGROUND
+    return bool(yields) and os.getloadavg()[1] > len(os.sched_getaffinity(0))
 
 
 def squatter(name, unit=None):

@@ -17,6 +17,7 @@ CRASHES = 8  # restarts by systemd during the wait; a few are normal while other
 CRASHES_IN_ROLL = 3  # all that it needs is running
 MARKED_SECONDS = 10  # for a process that waits for its restart: enough for an election
 UNMARKED_SECONDS = 60  # for another old process, before it is restarted as a repair
+STARVED_SECONDS = 600  # the longest extended wait; bootstrap gives all states of a role 900 s
 DEFERRED = "left to the roll"  # see bootstrap/salt/returns.py
 
 
@@ -25,7 +26,7 @@ def wait(name, timeout=300, unit=None):
 
     The limit suits busy hosts. The error comes sooner if another process uses the service's port, or if the service
     crashes again and again. It has the last result and the cause from the log of `unit` (default: `name`). Other state
-    runs continue on this node meanwhile.
+    runs continue on this node meanwhile. They can starve a service that yields to them, so that gets twice the time.
     """
     unit = unit or name
     answer = __salt__["readiness.probe"](name)
@@ -44,7 +45,7 @@ def _wait(name, answer, timeout, unit):
     began, pause, step = time.monotonic(), FIRST_PAUSE, __pillar__.get("step")
     restarts = __salt__["readiness.restarts"](unit)
     patience = _patience(unit, answer, timeout) if step == "apply" else float("inf")
-    look = 0
+    look, extended = 0, min(2 * timeout, STARVED_SECONDS)
     while not answer["ready"]:
         # The pillar may have another password than the previous files, or more members.
         if step == "undo" and ((problem := answer.get("problem")) or answer["mode"] == "standalone"):
@@ -57,7 +58,9 @@ def _wait(name, answer, timeout, unit):
         if waited >= patience:
             return _deferred(name, unit, answer)
         if waited + pause > timeout:
-            return _failure(name, f"was not ready within {timeout} s", answer, unit)
+            if timeout >= extended or not __salt__["readiness.starved"](unit):
+                return _failure(name, f"was not ready within {timeout} s", answer, unit)
+            timeout = extended
         __salt__["waits.note"](f"waiting for {unit}: {answer['detail']}")
         time.sleep(pause)
         pause = LONGEST_PAUSE if answer.get("problem") else min(FIRST_PAUSE + waited * PAUSE_SHARE, LONGEST_PAUSE)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import time
+from types import SimpleNamespace
 
 import pytest
 
@@ -36,6 +37,7 @@ class Turn:
         self.log = []
         self.notes = []
         self.salt = {
+            "readiness.starved": lambda _unit: False,
             "waits.note": self.notes.append,
             "states.step_aside": lambda: self.log.append("aside"),
             "states.step_back": lambda: self.log.append("back"),
@@ -72,6 +74,41 @@ def test_the_bound_ends_the_wait_with_the_journal(load):
     assert "not ready within 0.01 s: is looking" in result["comment"]
     assert "cause in the log of zookeeper-server" in result["comment"]
     assert turn.log == ["aside", "back"]
+
+
+@pytest.mark.parametrize(
+    ("starved", "timeout", "needs", "comment"),
+    [
+        (True, 300, 440, "started"),
+        (False, 300, 440, "not ready within 300 s"),
+        (True, 100, 440, "not ready within 200 s"),
+        (True, 400, 750, "not ready within 600 s"),
+        (True, 700, 750, "not ready within 700 s"),
+    ],
+)
+def test_a_starved_service_gets_twice_the_time_up_to_ten_minutes(load, starved, timeout, needs, comment):
+    pauses = []
+    salt = Turn().salt | {
+        "readiness.probe": lambda _: {"ready": sum(pauses) >= needs, "mode": "", "detail": "started"},
+        "readiness.squatter": nobody,
+        "readiness.restarts": never,
+        "readiness.starved": lambda _unit: starved,
+    }
+    state = load("_states/readiness", salt=salt)
+    state.time = SimpleNamespace(monotonic=lambda: sum(pauses), sleep=pauses.append)
+    result = state.wait("elasticsearch", timeout=timeout)
+    assert result["result"] is (comment == "started")
+    assert comment in result["comment"]
+
+
+@pytest.mark.parametrize(
+    ("group", "average", "starved"),
+    [("utopia_background.slice", 2.5, True), ("utopia_background.slice", 1.5, False), ("system.slice", 9, False)],
+)
+def test_only_background_work_on_a_busy_host_is_starved(load, group, average, starved):
+    module = load("_modules/readiness", salt={"cmd.run_stdout": lambda command, python_shell: group})
+    module.os = SimpleNamespace(getloadavg=lambda: (0, average, 0), sched_getaffinity=lambda _: {0, 1})
+    assert module.starved("elasticsearch") is starved
 
 
 @pytest.mark.parametrize(("ready", "result"), [(True, True), (False, None)])
