@@ -96,7 +96,7 @@ artifacts:
     sha256: null
     licence: Apache-2.0
     end_of_life: 2017-12-31
-    origin: build the tag 0.3.1 of github.com/QubitProducts/bamboo with Go 1.11 to 1.22, and pack the program `bamboo` at the top
+    origin: build the tag v0.3.1 of github.com/QubitProducts/bamboo with Go 1.11 to 1.22, and pack the program `bamboo` at the top
     sources:
       - mirror: bamboo/bamboo-0.3.1-linux-amd64.tar.gz
 
