@@ -17,7 +17,8 @@ FULL = 0.95  # share of the buffer; the alert LogsFull has the same
 _RECENT_SECONDS = 3600  # so long, dropped lines make a node degraded
 _LOGS = {"access": "{} of the access log", "containers": "up to {} of containers", "journal": "up to {} of the journal"}
 _REMEDIES = {
-    "access": "unless access-log has hung or its disk is full, raise access-log.buffer_megabytes or access-log.sample",
+    "access": "unless the host lost power, access-log has hung or its disk is full, "
+    "raise access-log.buffer_megabytes or access-log.sample",
     "containers": "let the noisiest application log less, or raise log-canary.rescue_megabytes",
     "journal": "let the noisiest service log less, or raise base.journal_max_use",
 }

@@ -5,13 +5,13 @@ from __future__ import annotations
 import hashlib
 import os
 import random
+import re
 import sys
 from pathlib import Path
 
 import pytest
 import yaml
 from clients.marathon_api import SERVER
-from labs import lab
 from labs.lab import bootstrap, wait_for
 from labs.power_loss import BACKUP, CLUSTER, NAME, SECONDS, SEED, bare_host, complete, interrupt
 from samples.busybox_image import BASE, base_image  # noqa: F401
@@ -27,6 +27,8 @@ SHOP = {
     **{"cpu": 0.5, "memory": 32, "update": {"watch": 0}},
     "command": ["sh", "-c", f"{START}; sha256sum /release >/www/sum; {SERVER}"],
 }
+# A cut can tear the newest files of the access log. Status reports their few lines for an hour.
+TORN = re.compile(r"newest line \d\d? s old; dropped lines: \d\d? of the access log \([^)]*\); this ends .* lost power")
 
 
 @pytest.fixture(scope="module")
@@ -40,11 +42,13 @@ def page(host, path):
     return wait_for(path, lambda: host.page(f"shop.{NAME}.internal", path), within=SECONDS, every=2).decode().split()
 
 
-def are_services_back():
-    """An interrupted backup stays a problem until the next one."""
-    found = bootstrap("status", "--env", NAME, "--json").document.get("found", [])
-    wrong = [row["detail"] for row in found if row["state"] in ("failed", "degraded", "unknown")]
-    return found and all("the backup was interrupted" in detail for detail in wrong)
+def await_health(*excused):
+    def is_healthy():
+        found = bootstrap("status", "--env", NAME, "--json").document.get("found", [])
+        wrong = [row["detail"] for row in found if row["state"] in ("failed", "degraded", "unknown")]
+        return found and all(any(re.search(each, detail) for each in (TORN, *excused)) for detail in wrong)
+
+    wait_for("status finds no problem", is_healthy, within=SECONDS, every=5)
 
 
 def interrupt_and_repeat(host, command, seconds, third):
@@ -52,9 +56,9 @@ def interrupt_and_repeat(host, command, seconds, third):
     starts = page(host, "/data/starts")
     interrupt(host, command, seconds * (third + random.Random(f"{SEED} {command[3]} {third}").random()) / 3)
     assert page(host, "/data/starts")[: len(starts)] == starts
-    wait_for("the services are back", are_services_back, within=SECONDS, every=5)
+    await_health("the backup was interrupted")  # that stays a problem until the next backup
     complete(command)
-    wait_for("status finds no problem", lambda: lab.healthy(NAME), within=SECONDS, every=5)
+    await_health()
 
 
 def new_release():

@@ -474,7 +474,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "about {{ printf \"%.0f\" $value }} log lines of {{ $labels.node }} were dropped ({{ $labels.log }})"
-      runbook: "{{ if eq $labels.log \"access\" }}bootstrap ssh --env prod {{ $labels.node }} -- journalctl -u access-log -u access-log-sender; unless access-log has hung or its disk is full, raise access-log.buffer_megabytes or access-log.sample{{ else if eq $labels.log \"containers\" }}bootstrap status --env prod; if shipper and index work, let the noisiest application log less, or raise log-canary.rescue_megabytes{{ else }}bootstrap ssh --env prod {{ $labels.node }} -- journalctl -u systemd-journald; let the noisiest service log less, or raise base.journal_max_use{{ end }}"
+      runbook: "{{ if eq $labels.log \"access\" }}bootstrap ssh --env prod {{ $labels.node }} -- journalctl -u access-log -u access-log-sender; unless the host lost power, access-log has hung or its disk is full, raise access-log.buffer_megabytes or access-log.sample{{ else if eq $labels.log \"containers\" }}bootstrap status --env prod; if shipper and index work, let the noisiest application log less, or raise log-canary.rescue_megabytes{{ else }}bootstrap ssh --env prod {{ $labels.node }} -- journalctl -u systemd-journald; let the noisiest service log less, or raise base.journal_max_use{{ end }}"
     expr: >-
       sum by (node, log) (increase(utopia_log_lines_dropped_total[10m]) > 0
       or label_replace(increase(haproxy_process_dropped_logs_total[10m]), "log", "journal", "", "")) > 0
