@@ -80,12 +80,14 @@ def test_requests_under_way_are_finished(edge, marathon, tasks):
     answers: list[str | None] = []
     client = threading.Thread(target=lambda: answers.append(edge.name("d.example", "/slow")))
     client.start()
-    until(lambda: tasks.waiting, "the old task does not have the request")
-    marathon.put(vhost("/d", "d.example", [{**old, "state": "TASK_KILLING"}, new]))
-    edge.served_by("d.example", {"new"}, requests=4)
-    assert edge.health()["draining"] == 1
-    tasks.finish()
-    client.join(START_SECONDS)
+    try:
+        until(lambda: tasks.waiting, "the old task does not have the request")
+        marathon.put(vhost("/d", "d.example", [{**old, "state": "TASK_KILLING"}, new]))
+        edge.served_by("d.example", {"new"}, requests=4)
+        until(lambda: edge.health()["draining"] == 1, edge.health)  # clients can see a change before the router does
+    finally:
+        tasks.finish()
+        client.join(START_SECONDS)
     assert answers == ["old"]
     edge.settled()
 
