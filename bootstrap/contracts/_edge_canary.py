@@ -7,6 +7,7 @@ import time
 
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.health import canary, log_index
+from bootstrap.health._own_load import OWN_LOAD, SEARCH_SECONDS
 from bootstrap.health.net import UnansweredError, send
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.sites import INGRESS
@@ -32,14 +33,14 @@ def problem(index: log_index.LogIndex, address: str, port: int) -> str:
         send("GET", address, port, uri, headers={"Host": _HOST}, seconds=SECONDS)
     except UnansweredError as error:
         return f"the edge takes no request: {error}"
-    deadline = time.monotonic() + canary.FOUND_SECONDS
+    sent = time.monotonic()
     while True:
         try:
-            if index.search({"query": {"term": {"json.uri": uri}}, "size": 1})["hits"]["hits"]:
+            if index.search({"query": {"term": {"json.uri": uri}}, "size": 1}, seconds=SEARCH_SECONDS)["hits"]["hits"]:
                 return ""
             why = f"not found within {canary.FOUND_SECONDS:g} s; restart access-log and access-log-sender there"
         except UnansweredError as error:
             why = f"the index cannot be queried: {error}"
-        if time.monotonic() >= deadline:
+        if OWN_LOAD.waited(sent) >= canary.FOUND_SECONDS:
             return why
         time.sleep(canary.PAUSE_SECONDS)

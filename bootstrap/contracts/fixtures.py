@@ -18,6 +18,7 @@ from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import SELECTION, Selection
 from bootstrap.contracts.under_way import IN_LIMITS, UnderWay, answered
 from bootstrap.health import status
+from bootstrap.health._own_load import OWN_LOAD
 from bootstrap.health.kept_connections import KEPT
 from bootstrap.health.net import Answer, Login
 from bootstrap.ssh import config as ssh_config
@@ -149,12 +150,14 @@ def container(
 def canaries(begun: UnderWay) -> dict[str, float]:
     """Return, by agent, the seconds until the line of a container there was found in the index."""
     assert begun.canaries
+    OWN_LOAD.end()
     return begun.canaries.result()
 
 
 @pytest.fixture
 def metrics_of_node(begun: UnderWay, node: Node) -> Mapping[str, Answer]:
     """Return the answers of the node's exporter by path; none if its provider has no exporter."""
+    OWN_LOAD.end()
     return answered(begun.metrics.result()[node.name]) if begun.metrics else {}
 
 

@@ -14,6 +14,7 @@ from bootstrap.contracts.older_calls import formerly
 from bootstrap.contracts.plugin import Selection
 from bootstrap.contracts.under_way import UnderWay
 from bootstrap.health import canary, log_index, logs
+from bootstrap.health._own_load import OWN_LOAD
 from bootstrap.health.log_index import LogIndex
 from bootstrap.health.logs import Seen
 from bootstrap.health.net import Login, UnansweredError
@@ -74,6 +75,7 @@ def test_canary(cluster: Cluster, selection: Selection, canaries: dict[str, floa
 def test_access_log(begun: UnderWay) -> None:
     """A request to each edge is found, unless its access log goes elsewhere"""
     assert begun.requests
+    OWN_LOAD.end()
     wrong = [f"{edge}: {problem}" for edge, problem in begun.requests.result().items() if problem]
     assert not wrong, f"{'; '.join(wrong)}; see {paths.doc('operate/monitoring.md#missing-lines')}"
 

@@ -23,6 +23,7 @@ from bootstrap.contracts.mesos_smoke import Smoke
 from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import Selection
 from bootstrap.health import canary, log_index, proof
+from bootstrap.health._own_load import OWN_LOAD
 from bootstrap.health.net import Answer, Login, get
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state.secrets import Secrets
@@ -76,7 +77,7 @@ def start(
     chosen = {node.name for role in cluster.roles for node in selection.nodes(role)}
     base = component_settings.of(cluster, "base")
     command = node_facts.script([node.name for node in cluster.nodes], [*base["sysctl"], *base["sysctl_host"]])
-    with ThreadPoolExecutor(8) as pool:
+    with ThreadPoolExecutor(8) as pool, OWN_LOAD.running():
         begun = UnderWay(pool.submit(at_once, chosen, lambda name: node_facts.gather(hosts(name), name, command)))
         if selection.nodes(BASE_ROLE):
             begun.hunts = pool.submit(_after, begun.facts, _hunt, cluster, chosen, sudo_of)
@@ -188,7 +189,7 @@ def _metrics(cluster: Cluster, nodes: Sequence[Node], made: Plan) -> PerNode[dic
             Each has 8 s for its metrics, and other checks keep the node busy. Elasticsearch's exporter needs 10 s to
             start. Until then, ours returns a 502 or lists the component as down.
             """
-            until = time.monotonic() + node_facts.SECONDS
+            began = time.monotonic()
             while True:
                 found = get(addresses[name], own["port"], path, login=login, ca=ca, seconds=node_facts.SECONDS)
                 late = found.status == http.HTTPStatus.BAD_GATEWAY or PART_DOWN.search(found.body)
@@ -197,7 +198,7 @@ def _metrics(cluster: Cluster, nodes: Sequence[Node], made: Plan) -> PerNode[dic
                 unread = path == "/metrics" and 0 < found.body.count(b"utopia_certificate_valid{") < len(
                     own["tls_ports"]
                 )
-                if not (late or empty or unread) or time.monotonic() > until:
+                if not (late or empty or unread) or OWN_LOAD.waited(began) > node_facts.SECONDS:
                     return found
                 time.sleep(0.5)
 

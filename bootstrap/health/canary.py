@@ -13,6 +13,7 @@ from typing import Any
 from bootstrap.base import many, paths
 from bootstrap.base.errors import NotReadyError
 from bootstrap.health import log_index
+from bootstrap.health._own_load import OWN_LOAD, SEARCH_SECONDS
 from bootstrap.health.log_index import LogIndex
 from bootstrap.health.mesos import AGENT
 from bootstrap.health.net import UnansweredError
@@ -44,10 +45,10 @@ def show(run: Callable[[str, str], object], index: LogIndex, agents: Iterable[st
     for result in many.each(commands, lambda agent: run(agent, commands[agent]), Exception, at_once=_AT_ONCE).values():
         if isinstance(result, Exception):
             raise result
-    deadline = time.monotonic() + FOUND_SECONDS
+    written = time.monotonic()
     found: dict[str, float] = {}
     for agent, name in awaited.items():  # one search at a time: the other lines arrive meanwhile
-        while not (line := _find(index, name)) and time.monotonic() < deadline:
+        while not (line := _find(index, name)) and OWN_LOAD.waited(written) < FOUND_SECONDS:
             time.sleep(PAUSE_SECONDS)
         if line:
             found[agent] = max(0.0, time.time() - datetime.fromisoformat(line["@timestamp"]).timestamp())
@@ -75,8 +76,9 @@ def _path(env: str) -> Path:
 
 
 def _find(index: LogIndex, name: str) -> dict[str, Any] | None:
+    query = {"query": {"match_phrase": {"message": name}}, "size": 1}
     try:
-        hits = index.search({"query": {"match_phrase": {"message": name}}, "size": 1})["hits"]["hits"]
+        hits = index.search(query, seconds=SEARCH_SECONDS)["hits"]["hits"]
     except UnansweredError:
         return None
     return dict(hits[0]["_source"]) if hits else None

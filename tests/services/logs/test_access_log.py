@@ -98,7 +98,7 @@ def test_no_request_of_a_busy_edge_is_missing(access, index, edge, tmp_path):
 
 
 def test_verify_finds_its_request_with_sampling_but_not_behind_a_frozen_receiver(access, index, edge, monkeypatch):
-    def search(query):
+    def search(query, **_):
         uri = query["query"]["term"]["json.uri"]
         return {"hits": {"hits": [line for line in list(index.lines.values()) if line["json"]["uri"] == uri]}}
 
