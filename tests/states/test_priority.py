@@ -19,3 +19,12 @@ def test_logs_yield_to_backups_and_monitoring_and_all_of_them_to_requests():
     assert max(logs) < found["utopia-backup"] < min(monitoring)
     assert found.keys().isdisjoint(("haproxy", "utopia-router", "utopia-links", "container-names", "mesos-tasks"))
     assert 10 * weight(SLICE) <= weight("haproxy.service")
+
+
+def test_systemd_waits_for_the_commands_of_a_service_that_yields():
+    def limits(awaited, key):
+        units = [text for text in UNITS.values() if f"Slice={SLICE}" in text and re.search(awaited, text)]
+        return [int((re.findall(rf"\n{key}=(\d+)\n", text) or [90])[-1]) for text in units]
+
+    assert min(limits(r"\n(ExecStartP|Type=notify)", "TimeoutStartSec")) >= 600
+    assert min(limits(r"\nExecStop", "TimeoutStopSec")) >= 60
