@@ -3,5 +3,6 @@ include:
   - docker.config
   - docker.tools
   - docker.layers
+  - docker.ports
   - docker.service
   - docker.images

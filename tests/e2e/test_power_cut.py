@@ -13,18 +13,18 @@ from contextlib import contextmanager
 import pytest
 from harness.waiting import eventually
 from labs import guest_disk
-from labs.bare_hosts import LABEL
-from labs.guest import Guest, Place
+from labs.guest import Guest
+from labs.guest_network import place
 from labs.lab import say
 from real_servers import databases
 
 from bootstrap.artifacts import apt_sources
-from bootstrap.drivers.docker_cli import attempt, docker
+from bootstrap.drivers.docker_cli import docker
 from utopia.definition.databases import ENGINES
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
-NETWORK, SUBNET, CUTS = "utopia-power", "172.30.158", 3
+CUTS = 3
 PLAIN = {"postgres": "-qAt --set=ON_ERROR_STOP=1", "mariadb": "-N --unbuffered"}
 MOUNT = """mount /dev/ubdb /mnt && mount --rbind /dev /mnt/dev && mount -t proc none /mnt/proc &&
 mount -t tmpfs -o uid=5000 none /mnt/run/database"""
@@ -67,10 +67,8 @@ class Host(Guest):
 @pytest.fixture(scope="module")
 def machine():
     disk = guest_disk.ensure(apt_sources.release(), lambda _node, text: say(text))
-    attempt("network", "rm", NETWORK)  # of a killed run
-    made = docker("network", "create", "--internal", f"--label={LABEL}=power", f"--subnet={SUBNET}.0/24", NETWORK)
-    yield disk, Place("power", f"{SUBNET}.10", f"{SUBNET}.1", f"br-{made[:12]}")
-    docker("network", "rm", NETWORK)
+    with place() as found:
+        yield disk, found
 
 
 @contextmanager

@@ -28,6 +28,7 @@ platform:
     - /var/log/utopia-updates.log
     - /var/tmp/utopia-salt.??????
     - /run/utopia{,-artifacts,-firewall.nft,-links,-salt-master,-salt-minion,-seals,-secrets,-states.unfinished,-waits}
+    - /run/utopia-docker-ports
     - /run/utopia-{packages,states.urgent}
   users: [elasticsearch-exporter, haproxy-admin, log-shipper, utopia-console, utopia-exporter, utopia-scheduler]
   data: [/var/lib/utopia-data]
