@@ -24,6 +24,7 @@ def test_requests_count_for_their_application_also_without_a_healthy_task(edge, 
     marathon.put(vhost("/shop/down", "down.example", []))
     edge.serves("new.example")
     until(lambda: edge.get("down.example").status == 503, "shop/down has no route")
+    edge.settled()
     spares = [line for line in edge.ask("/metrics").text.splitlines() if 'proxy="spare-' in line]
     assert sorted(line.split('"')[3] for line in spares) == ["/shop/down", "/shop/new"]
 

@@ -74,7 +74,7 @@ def test_a_task_is_idle_only_when_no_process_uses_it(make_edge, marathon, tasks,
             marathon.put(vhost("/new", "new.example", [task("new", tasks.start("new"))], HAPROXY_0_STICKY="y"))
             edge.serves("new.example")
         marathon.put(vhost("/ws", "ws.example", [busy, later]))
-        edge.served_by("ws.example", {"busy", "later"})
+        until(lambda: edge.name("ws.example") == "later", edge.problems)  # with leastconn, `busy` may get no request
         marathon.put(vhost("/ws", "ws.example", [each | {"state": "TASK_KILLING"} for each in (busy, later)]))
         assert until(lambda: marathon.reported.get("idle"), lambda: marathon.reported) == ["later"]
         assert answers(connection)
