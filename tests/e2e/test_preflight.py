@@ -47,6 +47,7 @@ WORDS = {"DOMAIN": DOMAIN, "CONTROL": f"{NET}.11", "EDGE": f"{NET}.31", "UNUSED"
 WORDS["NETWORK"] = TOPOLOGY["network"]
 SHELL = r"""
 set -e
+umount() { command umount --lazy "$@"; }  # systemd may be reading there
 keep() { cat "$1" >"/root/kept-$(basename "$1")"; }
 restore() { cat "/root/kept-$(basename "$1")" >"$1"; }
 hosts() { keep /etc/hosts; { echo "$1 $2"; cat /root/kept-hosts; } >/etc/hosts; }
