@@ -1,3 +1,3 @@
 """Deploy, watch and roll back applications: the developers' command line."""
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
