@@ -7,7 +7,6 @@ import secrets
 import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
-from functools import cached_property
 from typing import Any
 
 from utopia.cli import _run_input
@@ -48,28 +47,20 @@ class Runs:
         self._console.get("/v1/me")  # without a console, report at once that nothing was started
         needed = insists or offered == DATA
         # Input would cost a job its retries, so it gets only what is certainly meant for it.
-        if not detach and (needed or (offered and "command" in wanted)):
-            if self._takes_input:
+        if needed or (offered and not detach and "command" in wanted):
+            if sys.platform != "win32" and self._console.get("/v1/about").get("run_input"):
                 status = self._with_input(wanted, exec_messages.term() if offered == TERMINAL else "", needed=needed)
                 if status is not None:
                     return status
-            elif insists:
+            elif needed:
                 raise _no_input()
-        if offered == DATA:
-            why = "the run is detached" if detach else "that needs `exec` in this environment, and Linux or macOS"
-            self._screen.warn(f"the command does NOT get standard input: {why}. `--no-input` hides this warning")
-        elif offered == SILENT:
+        if offered == SILENT:
             self._say("This run gets no input. `--input` requires it, and `--no-input` hides this note.")
         status = self._without_input(wanted, detach=detach)
         if offered == SILENT and _run_input.offered(0) == DATA:
             self._screen.warn("input has arrived after the start, and the command did NOT get it")
-            if not detach and self._takes_input:  # earlier input would have reached it
-                return status or NO_STATUS
+            return status or NO_STATUS
         return status
-
-    @cached_property
-    def _takes_input(self) -> bool:
-        return sys.platform != "win32" and bool(self._console.get("/v1/about").get("run_input"))
 
     def _start(self, run_id: str, wanted: Mapping[str, Any]) -> Json:
         run = self._insist("POST", self._path(), {"id": run_id, **wanted}, run_id)

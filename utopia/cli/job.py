@@ -24,7 +24,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     start.add_argument("--detach", action="store_true", help="only start it")
     start.add_argument("--timeout", type=duration, metavar="1h", help="stop the command after this time; default: 1h")
     start.add_argument("--memory", type=int, metavar="MIB", help="default: that of the application")
-    text = "send standard input to the command, or leave it unread; default: send it where `exec` is on"
+    text = "send standard input to the command, or leave it unread; default: send it if there is any"
     start.add_argument("--input", action=argparse.BooleanOptionalAction, help=text)
     start.add_argument("--no-terminal", action="store_true", help="use no terminal, as when a stream is redirected")
     start.add_argument(
@@ -82,8 +82,9 @@ def _offered(args: argparse.Namespace) -> str:
         else offered(WAIT_SECONDS, terminal=not (args.json or args.no_terminal or args.name))
     )
     found = DATA if args.input and found != TERMINAL else found
-    if args.detach and args.input:
-        raise UsageError("a detached run cannot get input; nothing was started", "leave out --detach or --input")
+    if args.detach and (args.input or found == DATA):
+        steps = ("leave out --detach", "or add --no-input, if the input is not for this command")
+        raise UsageError("a detached run cannot get input; nothing was started", *steps)
     return found
 
 

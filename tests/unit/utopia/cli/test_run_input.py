@@ -3,6 +3,7 @@
 import os
 import sys
 from contextlib import contextmanager
+from pathlib import Path
 
 import pytest
 from unit.utopia.cli.test_job import ID, OUTPUT, RUNS, folder, run  # noqa: F401 - a fixture
@@ -50,36 +51,20 @@ def test_a_file_is_not_read_by_the_check(tmp_path, content, found):
 @pytest.mark.parametrize(
     ("words", "script", "status"),
     [
+        (["--", "psql"], [ME, OFF], Exit.NO_PERMISSION),
+        (["nightly"], [ME, OFF], Exit.NO_PERMISSION),
         (["--input", "--", "psql"], [ME, OFF], Exit.NO_PERMISSION),
         (["--", "sh"], [ME, OFF], Exit.NO_PERMISSION),
+        (["--detach", "--", "psql"], [], Exit.USAGE),
+        (["--detach", "nightly"], [], Exit.USAGE),
         (["--detach", "--input", "--", "psql"], [], Exit.USAGE),
         (["--no-input", "--", "psql"], [ME, *PLAIN], Exit.OK),
     ],
 )
-def test_required_input_is_never_left_out(console, job, words, script, status):
+def test_data_is_left_out_only_on_request(console, job, words, script, status):
     console.script = list(script)
     job.pipe.write(b"select 1")
     assert job(*words) == status
-
-
-@pytest.mark.parametrize(
-    ("words", "script", "warnings"),
-    [
-        (["--", "bill"], [ME, OFF, *PLAIN], 2),
-        (["nightly"], [ME, OFF, *PLAIN], 2),
-        (["--detach", "--", "bill"], [ME, PLAIN[0]], 2),
-        (["--no-input", "--", "bill"], [ME, *PLAIN], 0),
-    ],
-)
-def test_a_loop_keeps_its_own_input(console, tmp_path, capsys, *, words, script, warnings):
-    console.script = script * 2
-    (tmp_path / "ids").write_text("1\n2\n3\n")
-    with (tmp_path / "ids").open("rb", 0) as ids, as_input(ids):
-        for _ in range(2):
-            ids.readline()
-            assert cli.main(["job", "run", *words]) == Exit.OK
-        assert ids.read() == b"3\n"
-    assert capsys.readouterr().err.count("does NOT get standard input") == warnings
 
 
 def test_a_pipe_without_data_needs_no_permission(console, job):
@@ -89,11 +74,38 @@ def test_a_pipe_without_data_needs_no_permission(console, job):
     assert job("--", "true") == 0
 
 
-@pytest.mark.parametrize(("about", "status"), [(ON, _runs.NO_STATUS), (OFF, Exit.OK)])
-def test_late_input_is_a_failure_where_runs_take_input(console, job, monkeypatch, capsys, *, about, status):
-    console.script = [ME, *PLAIN, about]
+def test_a_loop_is_refused_until_it_keeps_its_own_input(console, tmp_path, capsys):
+    console.script = [ME, OFF, ME, *PLAIN]
+    (tmp_path / "ids").write_text("1\n2\n")
+    with (tmp_path / "ids").open("rb", 0) as ids, as_input(ids):
+        ids.readline()
+        assert cli.main(["job", "run", "--", "bill"]) == Exit.NO_PERMISSION
+        assert "add --no-input" in capsys.readouterr().err
+        assert cli.main(["job", "run", "--no-input", "--", "bill"]) == Exit.OK
+        assert ids.read() == b"2\n"
+
+
+@pytest.mark.parametrize("words", [["--", "psql"], ["nightly"], ["--detach", "--", "psql"]])
+@pytest.mark.parametrize("kind", ["null", "empty", "read", "closed"])
+def test_empty_input_stops_nothing(console, tmp_path, kind, words):
+    console.script = [ME, PLAIN[0]] if "--detach" in words else [ME, *PLAIN]
+    (tmp_path / "input").write_text("1\n" if kind == "read" else "")
+    with (Path(os.devnull) if kind == "null" else tmp_path / "input").open("rb", 0) as file, as_input(file):
+        file.read()
+        if kind == "closed":
+            os.close(0)
+        assert cli.main(["job", "run", *words]) == Exit.OK
+
+
+@pytest.mark.parametrize(
+    ("words", "script"),
+    [(["--", "psql"], [ME, OFF, *PLAIN]), (["nightly"], [ME, *PLAIN]), (["--detach", "--", "psql"], [ME, PLAIN[0]])],
+)
+def test_late_input_that_was_not_sent_is_a_failure(console, job, monkeypatch, capsys, *, words, script):
+    console.script = script * 2
+    assert job(*words) == Exit.OK  # the pipe stays silent
     monkeypatch.setattr(_runs, "_new_id", lambda: job.pipe.write(b"late") and ID)
-    assert job("nightly") == status
+    assert job(*words) == _runs.NO_STATUS
     assert "did NOT get it" in capsys.readouterr().err
 
 
