@@ -28,6 +28,7 @@ class Deployment:
     """A change of one application. `timeout` and `wait` are in seconds; 0 means no limit, and no waiting.
 
     `verdict`: wait for the end of the watch after the deployment. None: only without a terminal.
+    `yes`: ask nothing, as without a terminal.
     """
 
     screen: Screen
@@ -37,6 +38,7 @@ class Deployment:
     wait: float = 0.0
     detach: bool = False
     verdict: bool | None = False
+    yes: bool = False
     paused: int = field(default=0, init=False)  # the release whose canary waits
     sends_sets: bool = field(default=True, init=False)  # until the console proves too old
     turn: Turn | None = field(default=None, init=False)
@@ -133,7 +135,7 @@ class Deployment:
             while (plan := self.free_plan(request))["changed"] or plan.get("stops"):
                 if plan.get("databases"):
                     check_capacity(plan)
-                    confirm_loss(self.screen, [plan])
+                    confirm_loss(self.screen, [plan], yes=self.yes)
                     pinned = {**request, "image": plan["image"]}  # a tag may move until its turn
                     if self.sends_sets and (watch := _set_watch.submit([(self, pinned, plan)])):
                         return watch.alone(self, plan, detach=self.detach)
@@ -170,8 +172,8 @@ class Deployment:
                 self.screen.warn(f"--{option} has no effect, because this stops the deployment in progress")
         check_capacity(plan)
         self.screen.gap()
-        asked = question and (plan["production"] or plan.get("stops")) and self.screen.asks
-        if not agree and confirm_loss(self.screen, [plan]):
+        asked = question and (plan["production"] or plan.get("stops")) and self.screen.asks and not self.yes
+        if not agree and confirm_loss(self.screen, [plan], yes=self.yes):
             asked = False  # one question is enough
         if not (agree(plan) if agree else not asked or self.screen.confirm(question)):
             raise DeclinedError
@@ -286,7 +288,7 @@ class Deployment:
             next_steps=steps,
             more={"running": plan["running"]},
         )
-        if waits or not self.screen.asks:
+        if waits or self.yes or not self.screen.asks:
             raise busy
         self.screen.gap()
         question = "[w] wait, then show my plan again   [f] follow this deployment   [q] quit: "
@@ -309,13 +311,16 @@ class Deployment:
                 raise
 
 
-def confirm_loss(screen: Screen, plans: Sequence[Json]) -> bool:
+def confirm_loss(screen: Screen, plans: Sequence[Json], *, yes: bool = False) -> bool:
     """Ask a person before plans delete files outside `data`. Return whether one has agreed. Raise DeclinedError."""
     apps = [each["app"] for each in plans if each.get("deletes_files")]
     unchecked = [each["app"] for each in plans if each.get("may_delete_files")]
     losses = [f"the files of {', '.join(apps)} that the plan names"] if apps else []
     losses += [f"any files that {', '.join(unchecked)} wrote outside `data`"] if unchecked else []
     if not (losses and screen.asks):
+        return False
+    if yes or not screen.is_attended:
+        screen.warn(f"{'--yes is given' if yes else 'CI is set'}, so this goes on, and loses {', and '.join(losses)}")
         return False
     if not screen.confirm(f"Go on, and lose {', and '.join(losses)}?"):
         raise DeclinedError

@@ -75,6 +75,11 @@ def wait_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--wait", type=duration, default=0, metavar="10m", help="wait for earlier deployments to end")
 
 
+def yes_option(parser: argparse.ArgumentParser) -> None:
+    """Add `--yes`. Every command that can ask about the files of an instance needs it."""
+    parser.add_argument("--yes", action="store_true", help="do not ask, even if files outside `data` are lost")
+
+
 def tag(text: str) -> str:
     """Return the tag of an image, which may have a digest after it."""
     if not re.fullmatch(r"(\w[\w.-]{0,127}(@sha256:[0-9a-f]{64})?)?", text, re.ASCII):

@@ -80,17 +80,18 @@ class Checked:
 
     def deploy(self) -> int:
         """Build, plan and deploy the members."""
-        args, screen = self._args, self._screen
+        args, screen, yes = self._args, self._screen, getattr(self._args, "yes", False)
         self._check_owners()
         deployments = [
-            replace(each, timeout=args.timeout, wait=args.wait, verdict=args.verdict) for each in self.deployments()
+            replace(each, timeout=args.timeout, wait=args.wait, verdict=args.verdict, yes=yes)
+            for each in self.deployments()
         ]
         with ExitStack() as places:
             for each in deployments:  # before the builds: a faster build must not overtake
                 places.enter_context(each.queued("deploy"))
             steps = self.planned(deployments, {"why": args.why, "rollback": not args.no_rollback})
             screen.gap()
-            confirm_loss(screen, [step.plan for step in steps])
+            confirm_loss(screen, [step.plan for step in steps], yes=yes)
             for member in (each for each in self.members if each.app.id in self.secrets):
                 _set_secrets.copy_as_owner(screen, self.console, member.app, self.secrets[member.app.id])
             return _set_steps.run(screen, steps)

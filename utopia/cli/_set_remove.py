@@ -26,7 +26,7 @@ def remove(args: argparse.Namespace, screen: Screen) -> int:
     for member in _set.ordered(screen, list(members.values()), backwards=True):
         screen.gap()
         with errors.of(member.path, member.app.id):
-            deployment = Deployment(screen=screen, console=console, app=member.app.id, wait=args.wait)
+            deployment = Deployment(screen=screen, console=console, app=member.app.id, wait=args.wait, yes=args.yes)
             steps += _planned(member, deployment, list(members))
     errors.check()
     if not steps:

@@ -37,7 +37,7 @@ def agree(args: argparse.Namespace, screen: Screen, names: Names, environment: s
     """Raise UtopiaError unless the developer wants them there: values for a laptop may be too weak for production."""
     what = f"{environment} lacks secrets that this machine has"
     is_settled = args.command_name == "plan" or args.local_secrets
-    if not (is_settled or screen.asks):
+    if not (is_settled or (screen.asks and not getattr(args, "yes", False))):
         steps = ["utopia deploy --all --local-secrets    copies them"]
         steps.append("or set other values: utopia secret set NAME -a TEAM/NAME")
         raise UtopiaError(f"{what}; nothing was changed", Exit.INVALID, lines=_lines(names), next_steps=steps)
@@ -79,7 +79,8 @@ def for_one(args: argparse.Namespace, screen: Screen, console: Console, text: st
     if names := offered(console, app):
         _request.check_owner(console, app, about)
         what = f"{environment} lacks {', '.join(names)}, which this machine has."
-        if getattr(args, "local_secrets", False) or (screen.asks and screen.confirm(f"{what} Copy the values?")):
+        asks = screen.is_attended and not getattr(args, "yes", False)
+        if getattr(args, "local_secrets", False) or (asks and screen.confirm(f"{what} Copy the values?")):
             copy_as_owner(screen, console, app, names)
         else:
             screen.remark(f"{what} The option --local-secrets copies the values.")

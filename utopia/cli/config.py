@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from utopia.cli._parser import common, wait_option
+from utopia.cli._parser import common, wait_option, yes_option
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 from utopia.suggestions import nearest
@@ -50,6 +50,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         each.add_argument("--later", action="store_true", help="apply it with the next deployment")
         each.add_argument("--why", default="", metavar="TEXT", help="the reason, for the history")
         wait_option(each)
+        yes_option(each)
         text = "wait until the watch after the deployment is over; default: only without a terminal"
         each.add_argument("--verdict", action=argparse.BooleanOptionalAction, help=text)
 
@@ -214,7 +215,9 @@ def _change(args: argparse.Namespace, screen: Screen, edits: Mapping[str, str | 
     console, app = _context.console(args), _context.app(args)
     request = {"config": edits, "why": args.why, **_file(args)}
     wait = 0 if args.later else args.wait
-    deployment = Deployment(screen=screen, console=console, app=app, wait=wait, verdict=args.verdict)
+    deployment = Deployment(
+        screen=screen, console=console, app=app, wait=wait, verdict=args.verdict, yes=getattr(args, "yes", False)
+    )
     with deployment.queued("config"):
         deployment.wait_for_turn()  # an earlier client may change the same variables
         if not args.later and _read(args)["exists"]:

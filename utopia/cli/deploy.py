@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import all_option, duration, from_option, image_options, wait_option
+from utopia.cli._parser import all_option, duration, from_option, image_options, wait_option, yes_option
 from utopia.screen.output import Screen
 
 HELP = "Deploy, show the progress, and roll back on failure"
@@ -17,6 +17,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--plan", metavar="PLAN", help="deploy what `utopia plan --out PLAN` has shown, or nothing")
     wait_option(parser)
+    yes_option(parser)
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
     parser.add_argument("--detach", action="store_true", help="do not watch the deployment")
     parser.add_argument(
@@ -58,6 +59,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         wait=args.wait,
         detach=args.detach,
         verdict=args.verdict,
+        yes=getattr(args, "yes", False),
     )
     with deployment.queued("deploy"):  # before the build: a faster build must not overtake
         if not args.plan:

@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from utopia.cli._parser import all_option, duration, image_options, wait_option
+from utopia.cli._parser import all_option, duration, image_options, wait_option, yes_option
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
@@ -35,6 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     image_options(parser)
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     wait_option(parser)
+    yes_option(parser)
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
     text = "wait until the watch after the deployment is over; default: only without a terminal"
     parser.add_argument("--verdict", action=argparse.BooleanOptionalAction, help=text)

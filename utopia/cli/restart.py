@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 
 from utopia import renamed
-from utopia.cli._parser import wait_option
+from utopia.cli._parser import wait_option, yes_option
 from utopia.screen.output import Screen
 
 HELP = "Replace the instances, as a deployment does; changed secrets go live"
@@ -17,6 +17,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--process", default="", metavar="NAME", help="restart only this process, for example worker")
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for the audit trail and a new release")
     wait_option(parser)
+    yes_option(parser)
     text = "with changed secrets, wait until the watch is over; default: only without a terminal"
     parser.add_argument("--verdict", action=argparse.BooleanOptionalAction, help=text)
 
@@ -27,7 +28,12 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli._deployment import Deployment
 
     deployment = Deployment(
-        screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait, verdict=args.verdict
+        screen=screen,
+        console=_context.console(args),
+        app=_context.app(args),
+        wait=args.wait,
+        verdict=args.verdict,
+        yes=getattr(args, "yes", False),
     )
     given = {"process": args.process, "why": args.why}
     return deployment.run({"do": "restart", **{name: value for name, value in given.items() if value}})

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import re
 
-from utopia.cli._parser import duration, wait_option
+from utopia.cli._parser import duration, wait_option, yes_option
 from utopia.errors import UsageError
 from utopia.screen.output import Screen
 
@@ -21,6 +21,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--why", default="", metavar="TEXT", help="the reason, for `utopia releases`")
     parser.add_argument("--timeout", type=duration, default=0, metavar="10m", help="stop watching after this time")
     wait_option(parser)
+    yes_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -40,7 +41,13 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
             raise UsageError(what, "utopia rollback --help")
         return _set_watch.stop(screen, _context.console(args), name)
     request = {"do": "rollback", "release": args.release, "only": args.only or "", "why": args.why}
-    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), timeout=args.timeout)
+    deployment = Deployment(
+        screen=screen,
+        console=_context.console(args),
+        app=_context.app(args),
+        timeout=args.timeout,
+        yes=getattr(args, "yes", False),
+    )
     if (stopped := getattr(args, "stop", None)) is not None:
         if args.release is not None or args.only or not 0 <= stopped < 10**9:
             raise UsageError("--stop takes one release, and no --only; nothing was changed", "utopia rollback --help")

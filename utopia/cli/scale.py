@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import wait_option
+from utopia.cli._parser import wait_option, yes_option
 from utopia.errors import Exit, UsageError
 from utopia.screen.output import Screen
 
@@ -18,6 +18,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument("more", nargs="*", metavar="PROCESS=N", help="for processes, such as web=2 worker=3")
     wait_option(parser)
+    yes_option(parser)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -28,7 +29,13 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     wanted = [_wanted(word) for word in (args.instances, *args.more)]
     if len({process or "web" for process, _ in wanted}) < len(wanted):
         raise UsageError("a process has two numbers", "utopia scale N", "utopia scale PROCESS=N OTHER=N")
-    deployment = Deployment(screen=screen, console=_context.console(args), app=_context.app(args), wait=args.wait)
+    deployment = Deployment(
+        screen=screen,
+        console=_context.console(args),
+        app=_context.app(args),
+        wait=args.wait,
+        yes=getattr(args, "yes", False),
+    )
     for index, (process, instances) in enumerate(wanted):
         if index:
             screen.gap()

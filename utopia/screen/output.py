@@ -51,6 +51,11 @@ class Screen:
         return not self.as_json and sys.stdin.isatty() and sys.stdout.isatty()
 
     @property
+    def is_attended(self) -> bool:
+        """Return whether to ask a question that a script may skip. CI systems can have a terminal, but no person."""
+        return self.asks and os.environ.get("CI", "").lower() in ("", "0", "false", "no", "off")
+
+    @property
     def chosen(self) -> tuple[str, str]:
         """Return the application and the environment of the target."""
         return self.target.app, self.target.env

@@ -44,6 +44,7 @@ def settings(tmp_path, monkeypatch):
     """Return an empty folder for saved environments."""
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "settings"))
     monkeypatch.delenv("UTOPIA_TOKEN", raising=False)
+    monkeypatch.delenv("CI", raising=False)
     return tmp_path / "settings" / "utopia"
 
 

@@ -131,7 +131,7 @@ class Trier:
         if (new := databases.wanted(wants, settings, self._known())) is None:
             return None
         why = "the log asks for a database; the engine is a guess" if new.is_guess else "the log asks for it"
-        if self.screen.asks and not self.args.yes and not self.screen.confirm(f"Add {new.title} ({why})?"):
+        if self.screen.is_attended and not self.args.yes and not self.screen.confirm(f"Add {new.title} ({why})?"):
             return None
         self.screen.line(f"Trying again with {new.title} ({why}).")
         facts = (*attempt.facts, ("databases", f"{new.title} ({why})"))
