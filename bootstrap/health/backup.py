@@ -50,21 +50,23 @@ def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list
     gaps = [gap for gap in newest.get("missing", ()) if _is_only_old(gap, newest)]
     warnings = [f"the newest backup lacks {_some(gaps)}"] if gaps else []
     warnings += [f"old backups were not removed: {status['retention']}"] if status["retention"] else []
-    warnings += _of_archives(status.get("archives", {}))
-    return rows + [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
+    rows += [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
+    return [*rows, *_of_archives(view, node, status.get("archives", {}))]
 
 
-def _of_archives(archives: Mapping[str, Any]) -> Iterator[str]:
-    """Yield warnings, not problems: the cause may be one team's database."""
+def _of_archives(view: View, node: str, archives: Mapping[str, Any]) -> Iterator[Health]:
+    """Yield rows with the severities of the archive's alerts."""
     late = [
         f"{app} by {_age(each['lag'])} ({each['problem'] or _AT_WORK.get(each['state'], 'its WAL is being uploaded')})"
         for app, each in archives.items()
         if each["late"]
     ]
     if late:
-        yield f"the archive lags behind {_some(late)}"
+        text = _line(f"the archive lags behind {_some(late)}")
+        yield Health(ROLE, node, "firing", text, view.journal(node, COMPONENT), severity="critical")
     if gaps := [app for app, each in archives.items() if each["gap"]]:
-        yield f"WAL was lost in the last hour, so some times cannot be recovered: {_some(gaps)}"
+        text = _line(f"WAL was lost in the last hour, so some times cannot be recovered: {_some(gaps)}")
+        yield Health(ROLE, node, "firing", text, severity="warning")
 
 
 def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[tuple[str, str]]:

@@ -34,8 +34,8 @@ LATE = ARCHIVE | {"lag": 300, "late": True}
         ({"newest": NEWEST | dict.fromkeys(("missing", "without_copy"), ("data a/b: gone",))}, True, "lacks data a/b"),
         ({"retention": "locked"}, False, "old backups were not removed: locked"),
         ({"archives": {"a/b": ARCHIVE}}, False, "every 6h"),
-        ({"archives": {"a/b": LATE | {"problem": "no answer"}}}, False, "lags behind a/b by 5 minutes (no answer)"),
-        ({"archives": {"a/b": LATE | {"state": "waiting"}}}, False, "(a base is being taken)"),
+        ({"archives": {"a/b": LATE | {"problem": "no answer"}}}, True, "lags behind a/b by 5 minutes (no answer)"),
+        ({"archives": {"a/b": LATE | {"state": "waiting"}}}, True, "(a base is being taken)"),
         ({"archives": {"a/b": ARCHIVE | {"gap": True}}}, False, "some times cannot be recovered: a/b"),
     ],
 )
