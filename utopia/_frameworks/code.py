@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import cached_property
+from itertools import compress, count, product
 from typing import NamedTuple
 
-from utopia._frameworks import image, reads
+from utopia._frameworks import image, reads, sources
 from utopia.dockerfiles import python_managers
 from utopia.dockerfiles.project import Document, Project, UnclearError
 
@@ -26,8 +27,8 @@ _ASIDE = re.compile(
     r"_*tests?_*|e2e|cypress|docs?|examples?|build|coverage|generated"
 )  # unless the application is there
 _EXAMPLE = re.compile(r"\.?env[._-](\w+\.)?(example|sample|template|dist|defaults?)|\.?(example|sample|template)\.env")
-_COMMENT = re.compile(r"^[ \t]*(#|//|/\*|\* ).*", re.MULTILINE)
-_DEPTH, _MOST_FILES, _MOST_CHARACTERS, _LONGEST_LINE = 5, 2000, 200_000, 1000
+_ASSIGNS = r"^[ \t]*(?:(?:const|let|var) )?(\w+) *:?= *(.*)"
+_DEPTH, _MOST_WORDS = 5, 4
 
 
 class Line(NamedTuple):
@@ -54,10 +55,26 @@ class Code:
     def __init__(self, project: Project, language: str, dockerfile: str) -> None:
         self.project, self.language, self.dockerfile = project, language, dockerfile
         self.image = image.of(dockerfile)
+        self._first: dict[tuple[str, str], Line | None] = {}
+        self._values: dict[str, dict[str, list[str]]] = {}
 
-    @cached_property
+    @property
     def files(self) -> dict[str, str]:
         """Return the text of each source file, the shallowest first. Comments and generated lines are blank."""
+        return self._sources.texts
+
+    @property
+    def unread(self) -> list[str]:
+        """Return the source files that a limit has cut or left out."""
+        return self._sources.unread
+
+    @cached_property
+    def rows(self) -> dict[str, list[str]]:
+        """Return the lines of each source file."""
+        return {name: text.split("\n") for name, text in self.files.items()}
+
+    @cached_property
+    def _sources(self) -> sources.Sources:
         environments = tuple(name.removesuffix("pyvenv.cfg") for name in self.project.having("*/pyvenv.cfg"))
         names = [
             name
@@ -65,7 +82,7 @@ class Code:
             if name.endswith(_SUFFIXES[self.language])
             and not (_NOT_SERVING.search(name) or name.startswith(environments) or self._is_aside(name))
         ]
-        return {name: _plain(self.project.text(name)) for name in names[:_MOST_FILES]}
+        return sources.read(self.project, names, f"{self.dockerfile}\n{self.start}")
 
     def _is_aside(self, file: str) -> bool:
         """Return whether a file is in a folder of tests, examples or the like."""
@@ -114,7 +131,7 @@ class Code:
             return frozenset(name for each in (self.package, *self._members) for name in dependencies(each))
         if self.language == "Go":
             return frozenset(
-                re.findall(r"(?m)^(?:require)?[ \t]+(\S+?)(?:/v\d+)? v\S+", _plain(self.project.text("go.mod")))
+                re.findall(r"(?m)^(?:require)?[ \t]+(\S+?)(?:/v\d+)? v\S+", sources.plain(self.project.text("go.mod")))
             )
         if self.manager and self.manager.packages - {""}:
             return self.manager.packages
@@ -149,7 +166,7 @@ class Code:
         scripts = [
             file for name in sorted(names) if re.fullmatch(r"[\w.-]+", name) for file in self.project.below(name, 3)
         ]
-        return _plain(f"{text}\n{self.project.text(*scripts)}")
+        return sources.plain(f"{text}\n{self.project.text(*scripts)}")
 
     @property
     def is_site(self) -> bool:
@@ -161,22 +178,73 @@ class Code:
         """Return whether one of these is a dependency."""
         return not self.packages.isdisjoint(names)
 
-    def lines(self, pattern: str) -> Iterator[Line]:
-        """Yield the lines that match."""
-        compiled = re.compile(pattern, re.MULTILINE)
-        for name, text in self.files.items():
-            for number, line in enumerate(text.split("\n") if compiled.search(text) else (), 1):
-                if found := compiled.search(line):
-                    yield Line(name, number, line, found)
+    def lines(self, pattern: str, file: str = "", *, signs: tuple[str, ...] = ()) -> Iterator[Line]:
+        """Yield the lines that match, of one file or of all. `signs`: each match has one of them, which saves time."""
+        # A search of the whole text could run from each line to the end of the file.
+        search = re.compile(pattern).search
+        for name in [file] if file else self.rows:
+            if signs and not any(each in self.files[name] for each in signs):
+                continue
+            rows = self.rows[name]
+            for at in compress(count(), map(search, rows)):
+                if found := search(rows[at]):
+                    yield Line(name, at + 1, rows[at], found)
 
-    def first(self, pattern: str) -> Line | None:
-        """Return the first line that matches."""
-        return next(self.lines(pattern), None)
+    def first(self, pattern: str, file: str = "") -> Line | None:
+        """Return the first line that matches. Asking again costs nothing."""
+        if (pattern, file) not in self._first:
+            self._first[pattern, file] = next(self.lines(pattern, file), None)
+        return self._first[pattern, file]
+
+    def values(self, file: str, name: str) -> list[str]:
+        """Return the different expressions that a file assigns to a name."""
+        if file not in self._values:
+            found: dict[str, list[str]] = {}
+            for key, value in dict.fromkeys(line.match.groups() for line in self.lines(_ASSIGNS, file)):
+                found.setdefault(key, []).append(value)
+            self._values[file] = found
+        return self._values[file].get(name, [])
+
+    def is_imported(self, file: str) -> bool:
+        """Return whether another file seems to import this one."""
+        stem = posixpath.splitext(posixpath.basename(file))[0]
+        return any(each != file for each in self._importers.get("-".join(re.findall(r"\w+", stem)[:_MOST_WORDS]), ()))
+
+    @cached_property
+    def _importers(self) -> dict[str, set[str]]:
+        """Return the files that have a name in an import. A name may have several words, as in init-db."""
+        found: dict[str, set[str]] = {}
+        for line in self.lines(r"\b(?:import|require|from)\b(.*)|^\s+([\w.-]+),?$"):
+            for path in re.findall(r"[\w.@+-]+", line.match[1] or line.match[2] or ""):
+                words = re.findall(r"\w+", path)
+                spans = product(range(len(words)), range(1, _MOST_WORDS + 1)) if line.match[1] else [(0, _MOST_WORDS)]
+                for start, length in spans:
+                    found.setdefault("-".join(words[start : start + length]), set()).add(line.file)
+        return found
+
+    @cached_property
+    def code_folders(self) -> set[str]:
+        """Return the paths of the image that are code or migrations, and each folder above them."""
+        migrations = [] if self.language == "Go" else self.project.below("*.sql", 3)  # Go needs neither in the image
+        return _with_parents([self.image.workdir, *map(self.image.place, [*self.files, *self.unread, *migrations])])
+
+    @cached_property
+    def filled_folders(self) -> set[str]:
+        """Return the files that the image gets from the project, and each folder above them."""
+        return _with_parents(map(self.image.place, self.project.below("*.*", 3)))
+
+    def forget_reads(self, is_unused: Callable[[str], bool]) -> None:
+        """Leave out the variables of files that production does not load."""
+        self.reads[:] = [each for each in self.reads if not is_unused(each.file)]
+        vars(self).pop("_defaults", None)
+
+    @cached_property
+    def _defaults(self) -> dict[str, str]:
+        return {each.name: each.default for each in reversed(self.reads) if each.default}
 
     def default(self, name: str) -> str:
         """Return a usual value of a variable: its default in the code, or else its sample."""
-        found = (each.default for each in self.reads if each.name == name and each.default)
-        return next(found, "") or self.image.variables.get(name, "") or self.samples.get(name, "")
+        return self._defaults.get(name) or self.image.variables.get(name, "") or self.samples.get(name, "")
 
 
 def dependencies(package: Document) -> list[str]:
@@ -189,6 +257,6 @@ def _assigned(text: str) -> dict[str, str]:
     return {name: "".join(values).strip() for name, *values in found}
 
 
-def _plain(text: str) -> str:
-    lines = re.split(r"\r\n?|\n", text[:_MOST_CHARACTERS])
-    return _COMMENT.sub("", "\n".join(line if len(line) <= _LONGEST_LINE else "" for line in lines))
+def _with_parents(paths: Iterable[str]) -> set[str]:
+    split = (path.split("/") for path in paths)
+    return {"/".join(parts[:end]) or "/" for parts in split for end in range(1, len(parts) + 1)}

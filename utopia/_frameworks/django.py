@@ -30,7 +30,7 @@ def add(code: Code, proposal: Proposal) -> None:
     if not settings.file:
         proposal.note("cannot read Django's settings; check DEBUG, SECRET_KEY, ALLOWED_HOSTS, DATABASES and MEDIA_ROOT")
         return
-    code.reads[:] = [each for each in code.reads if not settings.is_unused(each.file)]
+    code.forget_reads(settings.is_unused)
     lines = _hosts(settings, proposal)
     if (not is_told or "corn" not in code.start) and not settings.has("SECURE_PROXY_SSL_HEADER"):
         lines.append('SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")')  # every edge replaces it

@@ -11,11 +11,11 @@ from typing import NamedTuple
 
 from utopia._frameworks import reads
 from utopia._frameworks.code import Code
+from utopia._frameworks.sources import SETTINGS_MODULE
 from utopia.dockerfiles.project import search
 
 SWITCH = "DJANGO_PRODUCTION"  # of the lines that we ask for
 ROOT = "/<project>"  # stands for the project's folder in a path
-_NAMED = r"""DJANGO_SETTINGS_MODULE["'\]]*\s*[,=]\s*["']([\w.]+)"""
 _DEEPEST = 8  # of names that refer to others
 
 
@@ -38,11 +38,13 @@ class Settings:
     def __init__(self, code: Code, manage: str, chosen: str, *, searches: bool) -> None:
         self._code, self._root = code, posixpath.dirname(manage)
         starters = [name for name in code.files if name.endswith(("/wsgi.py", "/asgi.py"))]
-        self.defaults = {found for name in (manage, *starters) if (found := search(_NAMED, code.files.get(name, "")))}
+        self.defaults = {
+            found for name in (manage, *starters) if (found := search(SETTINGS_MODULE, code.files.get(name, "")))
+        }
         modules = sorted(self.defaults, key=lambda each: ("prod" not in each, each))
         self.module = chosen or (self._for_production(modules) if searches else "") or next(iter(modules), "")
         self.file = self._file(self.module, self._root)
-        self._assignments: list[_Assignment] = []
+        self._assignments: dict[str, list[_Assignment]] = {}
         self._seen: set[str] = set()
         try:
             self._load(self.file)
@@ -114,7 +116,7 @@ class Settings:
 
     def _of(self, name: str) -> list[_Assignment]:
         """Return the assignments from the last one that certainly replaces the value."""
-        found = [each for each in self._assignments if each.name == name]
+        found = self._assignments.get(name, [])
         certain = [at for at, each in enumerate(found) if each.is_whole and not each.conditions]
         return found[certain[-1] if certain else 0 :]
 
@@ -159,4 +161,4 @@ class Settings:
                     is_all = ast.unparse(target) in (name, "DATABASES['default']")
                     is_new = not re.search(rf"\b{name}\b(?!['\"])", ast.unparse(value))
                     is_whole = is_all and is_new and isinstance(node, ast.Assign | ast.AnnAssign)
-                    self._assignments.append(_Assignment(name, file, value, is_whole, conditions))
+                    self._assignments.setdefault(name, []).append(_Assignment(name, file, value, is_whole, conditions))

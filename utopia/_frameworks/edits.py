@@ -78,12 +78,11 @@ def _in_dockerfile(code: Code, proposal: Proposal, line: str, why: str) -> None:
 
 
 def _imported(code: Code, proposal: Proposal, file: str, module: str) -> None:
-    lines = code.files[file].split("\n")
     if code.language == "Go":
         present, place, statement = rf'(import)?[ \t]*"{module}"\s*$', r"package ", f'import "{module}"'
     else:
         present, statement = rf"import (\w+, *)*{module}\b(?! as)", f"import {module}"
         place = r"import |from (?!__future__)\S+ import |class |def |\w+ *="
-    if not any(re.match(present, each) for each in lines):
-        number = next((at for at, each in enumerate(lines, 1) if re.match(place, each)), 1)
+    if not code.first(f"^{present}", file):
+        number = line.number if (line := code.first(f"^(?:{place})", file)) else 1
         proposal.change(Change(file, "for the change above", (statement,), number + (code.language == "Go")))

@@ -12,6 +12,7 @@ from utopia._frameworks.proposal import DATA, Proposal
 from utopia.dockerfiles.project import search
 
 WHAT = "uploads"
+_MOST_VALUES = 5  # of one name
 _RECEIVES = (
     r"request\.files|UploadFile|UploadSet|FileField|\bmulter\b|fileUpload\(|formidable|FormFile\(|\.formData\(\)"
 )
@@ -29,10 +30,7 @@ def can_be_data(code: Code, folder: str) -> bool:
     """Return whether `data` on this folder of the image hides no code."""
     layout = hidden.Layout(code.image.workdir, tuple(target for _, target in code.image.copies) or None)
     found = written.folders([written.File(f"{folder}/app.db")], image=layout)
-    places = [code.image.workdir, *map(code.image.place, code.files)]
-    if code.language != "Go":  # there, neither code nor migrations need be in the image
-        places += map(code.image.place, code.project.below("*.sql", 3))
-    return bool(found) and found[0].can_be_data and not any(hidden.is_inside(each, folder) for each in places)
+    return bool(found) and found[0].can_be_data and folder not in code.code_folders
 
 
 def flask_instance(code: Code) -> str:
@@ -57,9 +55,7 @@ def add_uploads(code: Code, proposal: Proposal) -> None:
     if not (receives := code.first(_RECEIVES)):
         return
     names = [
-        each.name
-        for each in code.reads
-        if re.fullmatch(r"\w*(UPLOAD|MEDIA)\w*_(DIR\w*|FOLDER|PATH|ROOT|DEST)", each.name)
+        each.name for each in code.reads if re.search(r"(UPLOAD|MEDIA)\w*_(DIR|(FOLDER|PATH|ROOT|DEST)$)", each.name)
     ]
     found = [folder for line in code.lines(_SAVES) if (folder := _folder(code, line))]
     found += [
@@ -83,7 +79,7 @@ def _among_static_files(code: Code) -> list[str]:
     return [
         posixpath.join(base_of(code, line), line.match[1])
         for line in lines
-        if re.search(r"\.(save|mv)\(|writeFile|copyfileobj", code.files[line.file])
+        if code.first(r"\.(save|mv)\(|writeFile|copyfileobj", line.file)
     ]
 
 
@@ -93,8 +89,8 @@ def _before_the_name(code: Code) -> list[str]:
     folder = r"""(?:f?["'`](?P<text>[\w./-]+)|f["']\{(?P<field>\w+)\}|(?P<name>\w+) *[,+])"""
     found = []
     for line in code.lines(rf"{saves}{folder}.*(?i:file_?name|\.name\b)"):
-        name, text = line.match["field"] or line.match["name"], code.files[line.file]
-        path = line.match["text"] or search(rf"""(?m)^(?:const |var )?{name} *= *["']([\w./-]+)["'];?\s*$""", text)
+        values = "\n".join(code.values(line.file, line.match["field"] or line.match["name"])[:_MOST_VALUES])
+        path = line.match["text"] or search(r"""^["']([\w./-]+)["'];?\s*$""", values)
         is_folder = not line.match["text"] or "/" in path or "oin(" in line.match[0]
         if path and is_folder and (not re.search(r"\bopen\(", line.text) or re.search(r"""["']w\+?b""", line.text)):
             found.append(posixpath.dirname(path) if "/" in path and re.search(r"[_-]$", path) else path)
@@ -108,7 +104,7 @@ def base_of(code: Code, line: Line) -> str:
     """Return the folder of the image from which a relative path in this line starts."""
     if not (beside := re.search(rf"\w{{0,40}}(?:{_BESIDE_CODE})\w{{0,40}}", line.text)):
         return code.image.workdir
-    value = search(rf"(?m)^{beside[0]} *= *(.*__file__.*)", code.files[line.file]) or line.text
+    value = next((each for each in code.values(line.file, beside[0])[:_MOST_VALUES] if "__file__" in each), line.text)
     levels = len(re.findall(r"\bdirname\(|\.parent\b", value)) if "__file__" in value else 1
     folder = code.image.place(posixpath.dirname(line.file) or ".")
     return posixpath.normpath(posixpath.join(folder, *[".."] * (levels - 1)))

@@ -40,13 +40,12 @@ def release(code: Code, proposal: Proposal, command: str) -> None:
 
 def _migrates_itself(code: Code) -> bool:
     """Return whether the code calls Alembic, and not only in a script or in a command of its own."""
-    for line in code.lines(r"^[ \t]+((flask_migrate|command)\.)?upgrade\("):
-        text = code.files[line.file]
-        before = "\n".join(text.split("\n")[: line.number])
-        block = re.split(r"\n\n+(?=\S)", before)[-1]  # the function, with its decorators
-        is_called = not (re.search(r"\.command\b|__main__", block) or tables.is_script(code, line.file))
-        if is_called and re.search(r"from (flask_migrate|alembic) import|import flask_migrate", text):
-            return True
+    imports = code.lines(r"from (flask_migrate|alembic) import|import flask_migrate")
+    for file in dict.fromkeys(line.file for line in imports):
+        for block in re.split(r"\n\n(?=\S)", code.files[file]):  # a function, with its decorators
+            call = re.search(r"(?m)^[ \t]+((flask_migrate|command)\.)?upgrade\(.*", block)
+            if call and not (re.search(r"\.command\b|__main__", block[: call.end()]) or tables.is_script(code, file)):
+                return True
     return False
 
 

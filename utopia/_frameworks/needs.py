@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Mapping
+from itertools import islice
 from typing import Any, NamedTuple
 
+from utopia import names
 from utopia._frameworks import (
     django,
     entry_point,
@@ -25,6 +27,7 @@ from utopia._frameworks import (
     required,
     secret_keys,
     servers,
+    sources,
     sqlite,
     tables,
     vite,
@@ -79,8 +82,14 @@ def of(
         entry_point.add(code, proposal)
     if not code.language:
         return proposal.result()
-    found = [each for each in _FRAMEWORKS if each.language == code.language and _is_used(code, each)]
-    found = found[:1] if code.language == "Python" else found
+    if code.unread:
+        proposal.note(
+            f"`init` reads {sources.MOST_OF_A_FILE // 1000} kB of a source file, "
+            f"and {sources.MOST_CHARACTERS // 10**6} MB in all, "
+            f"so it did not read all of {names.some(code.unread)}; check the variables and files used there"
+        )
+    used = (each for each in _FRAMEWORKS if each.language == code.language and _is_used(code, each))
+    found = list(islice(used, 1 if code.language == "Python" else None))
     proposal.found += [each.name for each in found]
     is_own_server = not (code.is_site or only_web)
     has_database = is_own_server and "Django" not in proposal.found and _storage(code, proposal)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import re
 from collections.abc import Collection, Mapping
+from itertools import chain
 from typing import Any
 
 from utopia import variables
@@ -40,9 +41,10 @@ class Proposal:
         self._fixed, self._original, self._passed = fixed, original, passed
         self._afterwards: list[tuple[str, str]] = []
         self._given = Needs(settings=given, generated=tuple(given.get("secrets", ()))).variables
+        self._added: set[str] = set()
         self._generated: list[str] = []
         self._facts: list[tuple[str, str]] = []
-        self._changes: list[Change] = []
+        self._changes: dict[tuple[str, int], list[Change]] = {}  # by file and line
         self._notes: list[str] = []
 
     @property
@@ -70,17 +72,19 @@ class Proposal:
 
     def has(self, name: str) -> bool:
         """Return whether a variable has a value already."""
-        return name in self._given or name in Needs(settings=self.settings, generated=(*self._generated,)).variables
+        return name in self._given or name in self._added
 
     def config(self, name: str, value: str, why: str, *, over_image: bool = False) -> None:
         """Set a variable. `over_image`: also if the Dockerfile sets it, because its value cannot work here."""
         if self._is_free(name) and (over_image or name not in self._fixed):
             self.settings["config"] = {**self.settings.get("config", {}), name: value}
+            self._added.add(name)
             self._facts.append(("config", f"{name} ({why})"))
 
     def secret(self, name: str) -> None:
         """Ask for a random value."""
         if self._is_free(name) and self._may("secrets", f"set a long random value: `utopia config set {name}=VALUE`"):
+            self._added.add(name)
             self._generated.append(name)
             self.settings["secrets"] = [*self.settings.get("secrets", ()), name]
             self._facts.append(("secrets", f"{name} (a random value, which is not in the file)"))
@@ -92,6 +96,7 @@ class Proposal:
         if self._is_free(name) and self._may("databases", f"run {engine} elsewhere, and set {name}"):
             database = {"engine": engine, **options} if options else engine
             self.settings["databases"] = {**self.settings.get("databases", {}), name: database}
+            self._added |= {name, *parts}
             self._facts.append(("databases", f"{engine} in {', '.join(parts or [name])} ({why})"))
 
     def release(self, command: str, why: str, *, without_entrypoint: bool = False) -> None:
@@ -161,13 +166,11 @@ class Proposal:
 
     def change(self, change: Change) -> None:
         """Ask for a change of the code. A line is replaced only once."""
-        taken = [(each.file, each.line) for each in self._changes if each.replaces]
-        if change.replaces and (change.file, change.line) in taken:
+        there = self._changes.setdefault((change.file, change.line), [])
+        if change.replaces and any(each.replaces for each in there):
             self.note(f"line {change.line} of {change.file} needs another change, {change.why}")
-        elif not any(
-            (each.file, each.line, each.lines) == (change.file, change.line, change.lines) for each in self._changes
-        ):
-            self._changes.append(change)
+        elif not any(each.lines == change.lines for each in there):
+            there.append(change)
 
     def afterwards(self, command: str, why: str) -> None:
         """Name a command that the developer runs after the first deployment."""
@@ -179,7 +182,9 @@ class Proposal:
 
     def result(self) -> Needs:
         """Return everything. The changes of a file go from its end to its top."""
-        changes = sorted(self._changes, key=lambda each: (each.file, each.line != 0, -each.line, not each.replaces))
+        changes = sorted(
+            chain(*self._changes.values()), key=lambda each: (each.file, each.line != 0, -each.line, not each.replaces)
+        )
         notes = tuple(dict.fromkeys(self._notes))
         return Needs(
             (*self.found,),

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Iterator
 from typing import NamedTuple
 
+# Each form below has one of these words. Most files have none, and a word is found much faster than a pattern.
+_SIGNS = ("env", "Env", "ENV", "config", "viper", "mapstructure", "BaseSettings", "Joi", "joi", "zod", "z.")
 _NAME = r"(?P<name>[A-Z][A-Z0-9_]*)"
 _QUOTED = rf"""["']{_NAME}["']"""
 _CALL = re.compile(
@@ -39,16 +42,20 @@ class Read(NamedTuple):
 
 def of(file: str, text: str) -> Iterator[Read]:
     """Yield the variables of a file."""
+    if not any(word in text for word in _SIGNS):
+        return
+    ends = [each.start() for each in re.finditer("\n", text)]
+    has_environ = text.startswith("from os import") or "\nfrom os import" in text
 
     def read(name: str, at: int, default: str = "", *, is_required: bool = False, is_bare: bool = False) -> Read:
-        return Read(name, file, text.count("\n", 0, at) + 1, default, is_required, not (is_required or is_bare))
+        return Read(name, file, bisect_left(ends, at) + 1, default, is_required, not (is_required or is_bare))
 
     for found in _CALL.finditer(text):
         rest = text[found.end() : found.end() + 300]
         is_item = found["bracket"] == "["
         if is_item and (found["call"].endswith("config") or re.match(r"\]\s*=(?!=)", rest)):
             continue
-        if found["call"] in ("environ", "request.environ") and not re.search(r"(?m)^from os import", text):
+        if found["call"] in ("environ", "request.environ") and not has_environ:
             continue  # of a WSGI request
         raises = is_item or bool(re.fullmatch(r"env(\.\w+)?|config", found["call"]) and re.match(r"\s*\)", rest))
         is_bare = not (re.match(r"\s*,(?!\s*cast)", rest) or _FALLBACK.match(rest))

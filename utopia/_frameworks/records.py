@@ -34,13 +34,15 @@ _KEPT = "lasting"  # the name of a new folder beside such a file
 def add(code: Code, proposal: Proposal) -> None:
     """Keep their folder, or single files through links. Name the others."""
     writers = [line for line in code.lines(_WRITES) if not tables.is_script(code, line.file)]
-    named = (line for line in code.lines(_OF_RECORDS) if not re.search(f"(?i){folders._IS_ROUTE}", line.text))
-    places = [_folder(code, proposal, line) for line in named if any(line.file == each.file for each in writers)]
+    lines = (line for file in dict.fromkeys(each.file for each in writers) for line in code.lines(_OF_RECORDS, file))
+    named = (line for line in lines if not re.search(f"(?i){folders._IS_ROUTE}", line.text))
+    places = {_folder(code, proposal, line) for line in named}
     paths = {line: _path(code, line) for line in writers}
     for path in dict.fromkeys(filter(None, paths.values())):
         if not (_PASSING.search(path) or any(hidden.is_inside(path, each) for each in places)):
             _link(code, proposal, path)
-    unknown = (each for each in writers if not any(paths[other] for other in writers if other.file == each.file))
+    known = {line.file for line, path in paths.items() if path}
+    unknown = (each for each in writers if each.file not in known)
     first = next((each for each in unknown if re.search(r"(?i)json|csv|\.txt", each.text)), None)
     if first and not places:
         proposal.note(f"{first} writes a file; each restart DELETES it, unless it is in a folder that `data` names")
@@ -52,13 +54,12 @@ def _folder(code: Code, proposal: Proposal, line: Line) -> str:
     folder = posixpath.normpath(posixpath.join(folders.base_of(code, line), *steps, line.match["path"]))
     if proposal.keeps(folder):
         return folder
-    has_files = any(hidden.is_inside(code.image.place(each), folder) for each in code.project.below("*.*", 3))
     if not folders.can_be_data(code, folder):
         proposal.note(
             f"each restart DELETES what {line.file} writes to {folder}. `data` would hide the code there, "
             "so let it write to a folder of its own, and name that in `data`"
         )
-    elif proposal.data(folder, _WHAT) and has_files:
+    elif proposal.data(folder, _WHAT) and folder in code.filled_folders:
         proposal.note(f"{folder} gets the image's files only once, so later changes of them in git have no effect")
     return folder
 
@@ -68,8 +69,8 @@ def _path(code: Code, line: Line) -> str:
     call = re.search(_TO_PATH, line.text)
     text = line.text[call.end() :] if call else ""
     if name := re.match(r"(\w+) *[,)]", text) or re.search(_ON_PATH, line.text):
-        values = re.findall(rf"(?m)^[ \t]*(?:(?:const|let|var) )?{name[1]} *:?= *(.*)", code.files[line.file])
-        text = values[0] if len(set(values)) == 1 else ""
+        values = code.values(line.file, name[1])
+        text = values[0] if len(values) == 1 else ""
     if not (found := _FIXED_FILE.match(text)):
         return ""
     steps = [*re.findall(r"[\w./-]+", found["steps"] or ""), found["name"]]

@@ -62,9 +62,10 @@ def name_defaults(code: Code, proposal: Proposal) -> None:
 def replace_literals(code: Code, proposal: Proposal) -> None:
     """Ask for a variable in the place of a key that is in the code, or that each process draws for itself."""
     has_sessions = code.uses("express-session", "cookie-session", "@fastify/session")
+    fields = {(each.file, each.line) for each in code.reads}
     for line in code.lines(_LITERAL):
-        is_field = any((each.file, each.line) == (line.file, line.number) for each in code.reads)
-        is_session = has_sessions and re.search(r"""(?i)session(["']\))?\(""", code.files[line.file])
+        is_field = (line.file, line.number) in fields
+        is_session = has_sessions and code.first(r"""(?i)session(["']\))?\(""", line.file)
         if is_field or (line.match[0].startswith("secret:") and not is_session):
             continue
         name = (

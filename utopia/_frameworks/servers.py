@@ -131,8 +131,8 @@ def _address(code: Code, proposal: Proposal, engine: str, named: dict[str, str])
 def _from_opening(code: Code, proposal: Proposal) -> list[str]:
     """Ask for DATABASE_URL where a Go program opens a connection that it puts together from fixed parts."""
     opening = r"""\b(?:(?:sqlx?|gorm)\.(?:Open|\w*Connect)\("(?:postgres|pgx|mysql)", *|(?:postgres|mysql)\.Open\()"""
-    fixed_host = re.compile(r'(?i)host *:?= *"[\w.-]+"')  # otherwise its own settings choose the store
-    lines = [line for line in code.lines(rf"{opening}(\w+)\)") if fixed_host.search(code.files[line.file])]
+    fixed_host = r'(?i)host *:?= *"[\w.-]+"'  # otherwise its own settings choose the store
+    lines = [line for line in code.lines(rf"{opening}(\w+)\)") if code.first(fixed_host, line.file)]
     for line in lines:
         value = edits.lookup(code, proposal, line.file, "DATABASE_URL", line.match[1])
         edits.replace(proposal, line, line.match.span(1), value, "to reach the platform's database")
@@ -141,8 +141,9 @@ def _from_opening(code: Code, proposal: Proposal) -> list[str]:
 
 def _set_switches(code: Code, proposal: Proposal, engine: str, names: list[str]) -> None:
     """Set variables such as DB_DIALECT, unless the code's own default names the engine."""
+    settled = {each.name for each in code.reads if engine_of(each.default) == engine}
     for name in names:
-        if not any(each.name == name and engine_of(each.default) == engine for each in code.reads):
+        if name not in settled:
             usual = code.default(name)
             proposal.config(
                 name, usual if engine_of(usual) == engine else _dialect(code, engine), "the kind of database"
@@ -277,7 +278,7 @@ def _from_keys(code: Code) -> dict[str, str]:
     """Return the variables in the options of a connection. The key says more than a name such as USER."""
     keys = _PARTS | {"name": "database|db|dbname"}
     for anchor in code.lines(rf"(?i)\b(?:{keys['name']}){_LOOKUP}"):
-        lines = code.files[anchor.file].split("\n")[max(anchor.number - 1 - _WINDOW, 0) : anchor.number + _WINDOW]
+        lines = code.rows[anchor.file][max(anchor.number - 1 - _WINDOW, 0) : anchor.number + _WINDOW]
         found = {
             name: part
             for part, key in keys.items()
@@ -300,7 +301,7 @@ def _from_literals(code: Code, proposal: Proposal, variables: dict[str, str]) ->
     found = dict(variables)
     for anchor in code.lines(r"""(?i)\b((mysql|db|pg)_)?host["'\]]*\s*[:=](?!=)(?!\s*["']0\.0\.0\.0)"""):
         start = max(anchor.number - 1 - _WINDOW, 0)
-        window = code.files[anchor.file].split("\n")[start : anchor.number + _WINDOW]
+        window = code.rows[anchor.file][start : anchor.number + _WINDOW]
         named = r"""(?i)(\b|_)(database|db|dbname|db_name)["'\]]*\s*[:=]\s*(["']|process|os)"""
         if code.language == "Go" or not re.search(f"{named}|{_BY_POSITION}", "\n".join(window)):
             continue

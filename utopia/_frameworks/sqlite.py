@@ -37,12 +37,12 @@ def add(code: Code, proposal: Proposal) -> bool:
             _by_variable(code, proposal, name, is_url=name in urls)
         return True
     lines = [(line, span) for line in code.lines(r"(?i)sqlite|\.db|database") if (span := _literal(line))]
-    files = list(dict.fromkeys(_file(line.text[slice(*span)]) for line, span in lines))
+    numbers: dict[str, int] = {}
     if len(lines) == 1 and (name := _replacing(code, *lines[0])):
         _by_variable(code, proposal, name, is_url=False)
         return True
     for line, span in lines:
-        number = files.index(_file(line.text[slice(*span)]))
+        number = numbers.setdefault(_file(line.text[slice(*span)]), len(numbers))
         _by_literal(code, proposal, line, span, f"{_VARIABLE}_{number + 1}" if number else _VARIABLE)
     if not lines and not code.first(":memory:"):
         proposal.note(
@@ -101,7 +101,7 @@ def _replacing(code: Code, line: Line, span: tuple[int, int]) -> str:
     holder = re.search(r"(\w+) *:?= *$", line.text[: span[0]])
     if not holder or not re.fullmatch(r"""["'][\w./-]+["'];?\s*""", line.text[span[0] :]):
         return ""
-    texts = code.files[line.file].split("\n")
+    texts = code.rows[line.file]
     for each in code.reads:
         if each.file == line.file and servers.in_production([each.name]) and each.name.endswith(("_DB", "_DATABASE")):
             near = "\n".join(texts[each.line - 1 : each.line + 1])

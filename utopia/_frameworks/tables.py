@@ -21,6 +21,7 @@ _CREATES = (
 _SERVES = r"\b(Flask|FastAPI|Starlette|Bottle|express|fastify|createServer)\(|\.listen\("
 _SETS_UP = r"(?i)(init|create|setup)[-_:]?(db|database|tables?|schema)|(db|database|schema)[-_:]?(init|create|setup)"
 _COMMAND = r"""^[ \t]*@(?:click|\w+\.cli)\.command\((?:name=)?(?:["']([\w-]+))?.*\n(?:[ \t]*@.*\n)*[ \t]*def (\w+)"""
+_FUNCTION = r"(?m)^def (\w+)\(\).*\n((?:[ \t].*\n?|\n|(?!def |class |@|if )[A-Z()].*\n)*)"
 _NOT_REPEATABLE = r"(?i)drop_all|drop +table|delete +from|\.(remove|unlink)\("
 _OF_URL = r"(?i)(url|uri\b|dsn|conn|create_engine|\b(Client|Pool|Sequelize|postgres)(?=\())"
 _WHY = "only once, also if that deployment failed: create the tables"
@@ -67,13 +68,15 @@ def _below_main(code: Code) -> str:
     module, app = _served(code)
     file = next((each for each in code.files if code.image.relative(each) == f"{module.replace('.', '/')}.py"), "")
     before, _, main = code.files.get(file, "").partition("\nif __name__")
-    for call, name in re.findall(r"(?m)^[ \t]+((?:\w+\.)?(\w+))\(\)\s*$", main):
-        definition = rf"(?m)^def {name}\(\).*\n((?:[ \t].*\n?|\n|(?!def |class |@|if )[A-Z()].*\n)*)"
-        body = search(definition, code.files[file]) or search(definition, "\n".join(code.files.values()))
+    calls = dict(re.findall(r"(?m)^[ \t]+((?:\w+\.)?(\w+))\(\)\s*$", main))
+    texts = [code.files[file], *code.files.values()] if calls else []
+    bodies = dict(reversed([each for text in texts for each in re.findall(_FUNCTION, text)]))  # the first one wins
+    for call, name in calls.items():
+        body = bodies.get(name, "")
         body += code.project.text(*_sql_files(code)) if ".sql" in body else ""
         is_safe = re.search(r"(?i)create_all|create table if not", body) and not re.search(_NOT_REPEATABLE, body)
-        is_reached = re.search(rf"(?m)^(def|from|import) .*\b{call.partition('.')[0]}\b", before)
-        if is_safe and is_reached and not re.search(rf"(?m)^[ \t]*{re.escape(call)}\(\)", before):
+        is_reached = is_safe and re.search(rf"(?m)^(def|from|import) .*\b{call.partition('.')[0]}\b", before)
+        if is_reached and not re.search(rf"(?m)^[ \t]*{re.escape(call)}\(\)", before):
             context = f"m.{app}.app_context().push(); " if code.uses("flask") else ""
             return f"python3 -c 'import {module} as m; {context}m.{call}()'"
     return ""
@@ -145,10 +148,9 @@ def is_script(code: Code, file: str) -> bool:
         or re.search(r"(^|/)(migrations|models|app/api)/", file)
     ):
         return False
-    if re.search(rf"\b{re.escape(stem)}\b", code.start) or re.search(_SERVES, code.files[file]):
+    if re.search(rf"\b{re.escape(stem)}\b", code.start) or code.first(_SERVES, file):
         return False
-    imports = rf"\b(import|require|from)\b.*\b{re.escape(stem)}\b|^\s+{re.escape(stem)},?$"
-    return all(line.file == file for line in code.lines(imports))
+    return not code.is_imported(file)
 
 
 def _started(code: Code, proposal: Proposal, file: str) -> str:
@@ -201,7 +203,7 @@ def _loading(code: Code, files: list[str], server: str) -> str:
     text, listed = code.project.text(*files), " ".join(files)
     if "+goose Down" in text:
         return f"awk 'FNR == 1 {{up = 1}} /[+]goose Down/ {{up = 0}} up' {listed} | utopia database connect {server}"
-    if re.search(r"(?im)^\s*((create|drop) +database|use |\\c)", text):
+    if re.search(r"(?im)^[ \t]*((create|drop) +database|use |\\c)", text):
         others = shlex.quote(r"^ *((create|drop) +database|use |\\c(onnect)? )")
         return f"grep -hviE {others} {listed} | utopia database connect {server}"
     return f"cat {listed} | utopia database connect {server}"

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import fnmatch
 import json
+import os
 import re
 import shlex
 import sys
@@ -102,12 +104,19 @@ class Project:
 
     def below(self, pattern: str, depth: int) -> list[str]:
         """Return the files in this folder and `depth` levels below it, without dependencies and hidden folders."""
-        found, level = [], [self.folder]
+        found: list[str] = []
+        level = [""]
         for _ in range(depth + 1):
-            found += [path for folder in level for path in sorted(folder.glob(pattern)) if path.is_file()]
-            inner = (path for folder in level for path in sorted(folder.glob("[!.]*")))
-            level = [path for path in inner if path.name not in _NOT_ITS_OWN and path.is_dir()]
-        return [name for path in found if is_plain(name := path.relative_to(self.folder).as_posix())]
+            inner = []
+            for start in level:
+                _, folders, files = next(os.walk(self.folder / start), ("", [], []))
+                names = (
+                    Project(self.folder / start).having(pattern) if "/" in pattern else fnmatch.filter(files, pattern)
+                )
+                found += [start + name for name in sorted(names)]
+                inner += [f"{start}{name}/" for name in sorted(folders) if name[0] != "." and name not in _NOT_ITS_OWN]
+            level = inner
+        return [name for name in found if is_plain(name) and os.path.isfile(f"{self.folder}/{name}")]  # noqa: PTH113 - faster
 
     def text(self, *names: str) -> str:
         """Return the text of those files that exist, to search in it. A huge file is cut."""

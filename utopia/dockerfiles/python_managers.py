@@ -143,4 +143,4 @@ def _declared(pyproject: Document) -> frozenset[str]:
 
 
 def _names(requirements: Iterable[str]) -> frozenset[str]:
-    return frozenset(re.sub(r"[_.]", "-", search(r"^\s*(\w[\w.-]*)", each).lower()) for each in requirements)
+    return frozenset(re.sub(r"[_.]", "-", search(r"^[ \t]*(\w[\w.-]*)", each).lower()) for each in requirements)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 import os
 import re
 from collections.abc import Iterator
@@ -21,7 +20,7 @@ _IS_KEY = re.compile(r".*\.(p12|pfx)|(master|secret\w*)\.key")
 _PRIVATE = re.compile(rb"-----BEGIN [A-Z ]*PRIVATE KEY|PuTTY-User-Key-File")
 _BY_PATTERN = re.compile(r".*\.(pem|key|db|sqlite3?)|.*-(wal|shm)")
 _SKIPPED = frozenset({".git", "vendor", "venv", ".venv", ".tox", "testdata", *written.SKIPPED})
-_MOST_FILES, _MOST_INDEX = 20_000, 32 * 1024 * 1024
+_MOST_INDEX = 32 * 1024 * 1024
 
 
 class Found(NamedTuple):
@@ -32,9 +31,9 @@ class Found(NamedTuple):
 
 
 def of(context: Path) -> Found:
-    """Return the paths in the context. In a huge one, only the first files are checked."""
+    """Return the paths in the context."""
     found, index = Found([], []), None
-    for name in itertools.islice(_files(context), _MOST_FILES):
+    for name in _files(context):
         base = name.rpartition("/")[2].lower()
         is_database = written.kind(written.File(f"/app/{name}")) == "database"
         if is_database and index is None:
@@ -50,8 +49,8 @@ def of(context: Path) -> Found:
 def _files(context: Path) -> Iterator[str]:
     for folder, inner, names in os.walk(context):
         inner[:] = sorted(set(inner) - _SKIPPED) if "pyvenv.cfg" not in names else []
-        start = Path(folder).relative_to(context)
-        yield from ((start / name).as_posix() for name in sorted(names))
+        start = f"{Path(folder).relative_to(context).as_posix()}/".removeprefix("./")
+        yield from (start + name for name in sorted(names))
 
 
 def _has_key(file: Path) -> bool:
