@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 import pytest
-from kazoo.exceptions import NoAuthError
+from kazoo.exceptions import NoAuthError, NodeExistsError
 from kazoo.security import make_digest_acl
 
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
@@ -19,6 +20,8 @@ from bootstrap.health.net import ask
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster, Node, Port
 from bootstrap.topology.plan import Plan
+
+_LOGIN = ("verify", "verify")  # no secret: it can only read the text of a check
 
 
 @pytest.fixture(scope="module")
@@ -115,9 +118,14 @@ def test_ensemble(cluster: Cluster, monitors: Sample[dict[str, dict[str, str]]])
 def test_written_here_read_there(cluster: Cluster, repair: str) -> None:
     """A write on one member can be read on all others with the password, and not without it"""
     writer, *others = cluster.with_role(ROLE)
-    path, text, login = f"/utopia-verify-{uuid.uuid4()}", b"written by a check", ("verify", str(uuid.uuid4()))
+    path, text, login = f"/utopia-verify-{uuid.uuid4()}", b"written by a check", _LOGIN
     with session(cluster, repair, member=writer) as client:
-        client.create(path, text, acl=[make_digest_acl(*login, all=True)], ephemeral=True)
+        acl = [make_digest_acl(*login, read=True)]
+        # A snapshot may not load if an ACL appears while it is written (ZOOKEEPER-4846).
+        # ZooKeeper forgets an ACL with its last node, so one empty node keeps ours.
+        with suppress(NodeExistsError):
+            client.create("/utopia-verify", acl=acl)
+        client.create(path, text, acl=acl, ephemeral=True)
         for member in others or [writer]:
             with session(cluster, member=member) as reader:
                 reader.sync(path)

@@ -11,6 +11,7 @@ from typing import Any
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 from kazoo.handlers.threading import SequentialThreadingHandler
+from kazoo.security import READ_ACL_UNSAFE
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
@@ -55,7 +56,7 @@ def may_write(client: KazooClient, path: str) -> bool:
     """Return whether the client may create nodes below `path`."""
     probe = f"{path.rstrip('/')}/utopia-verify-{uuid.uuid4()}"
     try:
-        client.create(probe, ephemeral=True)
+        client.create(probe, acl=READ_ACL_UNSAFE, ephemeral=True)  # the root has it; a new ACL can spoil a snapshot
     except NoAuthError:
         return False
     client.delete(probe)

@@ -21,6 +21,7 @@ from samples import self_signed
 from samples.more_topologies import with_originals
 
 from bootstrap.base import paths
+from bootstrap.contracts import test_zookeeper as contract
 from bootstrap.contracts.zookeeper_session import may_write
 from bootstrap.topology import config, trees
 from services.common.zookeeper.connection import ConnectError, Connection
@@ -196,3 +197,20 @@ def test_our_services_use_tls(server: ZooKeeper, znode: ModuleType, certificate:
     other.write_bytes(self_signed.certificate("other"))
     with pytest.raises(ConnectError):
         asyncio.run(use(str(other)))
+
+
+def test_a_second_verification_uses_only_acls_that_lasting_nodes_have(znode, connect, monkeypatch):
+    cluster, used, create = config.load("small"), [], KazooClient.create
+    apply(znode, {"/": "super"})
+    monkeypatch.setattr(contract, "session", lambda _cluster, login="", **_: connect(login))
+    contract.test_written_here_read_there(cluster, "super")
+
+    def noting(client, *args, **options):
+        used.append(client.get_acls(create(client, *args, **options))[0])
+
+    with connect("super") as client:
+        lasting = [client.get_acls(path)[0] for path in ("/", "/utopia-verify")]
+        monkeypatch.setattr(KazooClient, "create", noting)
+        assert may_write(client, "/")
+    contract.test_written_here_read_there(cluster, "super")
+    assert used == lasting
