@@ -35,12 +35,12 @@ OPTIONS = (
 )
 
 
-def serves(port: int) -> bool:
+def serves(port: int, mode: str = "") -> bool:
     """Return whether the server serves requests. It listens earlier, and then may never answer a new session."""
     try:
         with socket.create_connection((HOST, port), 5) as connection:
             connection.sendall(b"srvr")
-            return b"Mode:" in b"".join(iter(lambda: connection.recv(4096), b""))
+            return f"Mode: {mode}".encode() in b"".join(iter(lambda: connection.recv(4096), b""))
     except OSError:
         return False
 
@@ -59,7 +59,7 @@ class ZooKeeper:
     def address(self) -> str:
         return f"{HOST}:{self.port}"
 
-    def start(self) -> None:
+    def start(self, *, wait: bool = True) -> None:
         engine.install(packages(), lambda _node, _text: None, why="services are tested with a real ZooKeeper")
         main = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
         command = [
@@ -74,7 +74,8 @@ class ZooKeeper:
         ]
         with (self._folder / "log").open("ab") as log:
             self._process = subprocess.Popen(command, stdout=log, stderr=log)
-        eventually(lambda: serves(self.port), 120, (self._folder / "log").read_text)
+        if wait:
+            eventually(lambda: serves(self.port), 120, (self._folder / "log").read_text)
 
     def stop(self) -> None:
         if self._process is not None:
