@@ -17,7 +17,7 @@ from utopia.cli import _original_marathon, _source
 from utopia.cli._init import versions
 from utopia.cli._request import registry_of
 from utopia.compose import inspection, report
-from utopia.compose._naming import memory, origin
+from utopia.compose._naming import likeness, memory, origin
 from utopia.compose._naming.choice import Evidence
 from utopia.compose._naming.deployed import Deployed
 from utopia.compose._trying import changes as code_changes
@@ -112,7 +112,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         drafts = converted(seen=findings.seen(drafts, tried))
         findings.add_notes(drafts, tried)
     for draft in () if named.prefixed else drafts:
-        draft.settings["labels"] = {_projects.MARK: named.project}
+        draft.settings.setdefault("labels", {})[_projects.MARK] = named.project
     if is_original:
         for draft in drafts:
             _original_marathon.fit_service(draft)
@@ -235,7 +235,14 @@ def _named(args: argparse.Namespace, screen: Screen, saved: Environment, drafts:
     """Return the project with its names in the team. Raise UtopiaError if the user must choose them."""
     first, deployed = drafts[0], Deployed(saved)
     lasting = origin.lasting_name(first.project)
-    evidence = Evidence(drafts=drafts, origin=lasting, remembered=memory.read(first.team), deployed=deployed.holder)
+    fingerprint = likeness.Fingerprint() if lasting else likeness.of(drafts)
+    evidence = Evidence(
+        drafts=drafts,
+        origin=lasting,
+        fingerprint=fingerprint,
+        remembered=memory.read(first.team),
+        deployed=deployed.holder,
+    )
     project, prefixed, warning = evidence.choose(args.project, keeps=args.keep_names)
     if deployed.problem:
         screen.warn(f"cannot check whether these names are free: {deployed.problem}")
@@ -244,4 +251,6 @@ def _named(args: argparse.Namespace, screen: Screen, saved: Environment, drafts:
     if prefixed and deployed.is_old:
         screen.warn(f"{saved.name} refuses the setting `project` until an operator upgrades it")
     own = [_projects.member(project if prefixed else "", each.name) for each in drafts]
-    return memory.Converted(folder=str(first.folder), origin=lasting, project=project, prefixed=prefixed, names=own)
+    return memory.Converted(
+        folder=str(first.folder), origin=lasting, project=project, prefixed=prefixed, names=own, fingerprint=fingerprint
+    )

@@ -5,6 +5,7 @@ Neither guess is safe in doubt: the same names replace another project, and new 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import count
@@ -12,6 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from utopia import definition
+from utopia.compose._naming.likeness import Fingerprint
 from utopia.compose._naming.memory import Converted
 from utopia.compose._naming.origin import label
 from utopia.compose.conversion import converting
@@ -39,6 +41,7 @@ class Evidence:
 
     drafts: Sequence[Draft]
     origin: str
+    fingerprint: Fingerprint
     remembered: Sequence[Converted]
     deployed: Callable[[str], Application | None]
 
@@ -56,6 +59,8 @@ class Evidence:
         others = self._others(short)
         if keeps:
             return self._checked(short._replace(project=next(iter(others.values()), project)), is_sure=True)
+        if others and not (earlier or runs_short) and (moved := self._moved()) and not self._others(moved):
+            return self._checked(moved, is_sure=True)
         deployed = self._deployed_owners(short)
         may_run = runs_short or "" in deployed.values() or (earlier and not deployed)
         if not others or may_run:
@@ -71,6 +76,21 @@ class Evidence:
         """Return the last conversion in this folder. Since then, it may have got a name or a repository."""
         here = {each.origin: each for each in self.remembered if each.folder == str(self.drafts[0].folder)}
         return here.get(self.origin) or here.get("")
+
+    def _moved(self) -> Choice | None:
+        """Return the names of the one project that this clearly is, if all its folders are gone."""
+        same = {Choice(each.project, each.prefixed) for each in self.remembered if self._continues(each)}
+        if len(same) != 1:
+            return None
+        (found,) = same
+        is_in_use = any(Path(each.folder).is_dir() for each in self.remembered if each.project == found.project)
+        return None if is_in_use else found
+
+    def _continues(self, other: Converted) -> bool:
+        """Two projects from one template have similar code. So it counts only in a series, as build-1 and build-2."""
+        is_series = re.split(r"\d+", other.folder) == re.split(r"\d+", str(self.drafts[0].folder))
+        matches = self.fingerprint.resembles if is_series else self.fingerprint.is_copy_of
+        return other.origin == self.origin and matches(other.fingerprint)
 
     def _after_folder(self) -> str:
         """Return the folder's name, with a number if another folder has it. One that is gone may have moved here."""
@@ -122,7 +142,8 @@ class Evidence:
         for name, draft in self._names(choice).items():
             app = self._id(name)
             old = {} if earlier and name in earlier.names else secrets.read(app)
-            if changed := [key for key, value in draft.secrets.items() if value and old.get(key, value) != value]:
+            given = {key: value for key, value in draft.secrets.items() if value and key not in draft.generated}
+            if changed := [key for key, value in given.items() if old.get(key, value) != value]:
                 yield f"this machine has other values for {', '.join(changed)} of {app}"
             holder = self.deployed(app)
             if holder and not draft.is_refused and not (self.origin and _projects.of(holder)):

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import json
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from utopia import atomic
+from utopia.compose._naming.likeness import Fingerprint
 from utopia.console import environments
 from utopia.definition import storing
 from utopia.errors import Exit, UtopiaError
@@ -22,6 +23,7 @@ class Converted:
     project: str
     prefixed: bool
     names: list[str]
+    fingerprint: Fingerprint = field(default_factory=Fingerprint)  # 0.5.0 stored none
 
 
 def read(team: str) -> list[Converted]:
@@ -29,7 +31,9 @@ def read(team: str) -> list[Converted]:
     found = []
     for file in sorted(_folder().glob(f"{team}.*.json")):
         try:
-            found.append(storing.record(Converted, json.loads(file.read_bytes())))
+            document = json.loads(file.read_bytes())
+            fingerprint = Fingerprint(*document.get("fingerprint", ()))
+            found.append(storing.record(Converted, document | {"fingerprint": fingerprint}))
         except (ValueError, TypeError, AttributeError):
             raise UtopiaError(
                 f"{file} is damaged; nothing was changed", Exit.INVALID, next_steps=["delete it"]

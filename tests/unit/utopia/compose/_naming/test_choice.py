@@ -1,6 +1,8 @@
 """The names that `utopia init` gives to several Compose projects of one team."""
 
 import argparse
+import json
+import random
 import shutil
 import subprocess
 from dataclasses import replace
@@ -19,7 +21,8 @@ from utopia.machine import local, secrets
 COMPOSE = """
 services:
   web: {image: 'web:1', ports: ["80:80"], depends_on: [db]}
-  db: {image: 'postgres:16', volumes: [/rows], environment: {POSTGRES_PASSWORD: %s-Pass-123}}
+  db: {image: 'postgres:16', volumes: ["rows:/rows"], environment: {POSTGRES_PASSWORD: %s-Pass-123}}
+volumes: {rows: {}}
 """
 
 
@@ -28,12 +31,17 @@ def init(tmp_path, monkeypatch, settings):
     """Return a function that converts a project without its old files, and returns its db."""
     monkeypatch.setattr(inspection, "is_here", lambda _: False)
 
-    def run(folder, *options, name="", password="one", status=Exit.OK):
+    def run(folder, *options, name="", password="one", status=Exit.OK, code=""):
         (tmp_path / folder).mkdir(parents=True, exist_ok=True)
         monkeypatch.chdir(tmp_path / folder)
         for file in Path().glob("*.utopia.yaml"):
             file.unlink()
-        Path("compose.yaml").write_text((name and f"name: {name}") + COMPOSE % password)
+        text = COMPOSE.replace("image: 'web:1'", "build: .") if code else COMPOSE
+        Path("compose.yaml").write_text((name and f"name: {name}") + text % password)
+        if code:
+            Path("Dockerfile").write_text("FROM python\nCOPY . .\n")
+            Path("requirements.txt").write_text("flask\n")
+            Path("app.py").write_text(f"import os, flask\nkey = os.environ.get('SECRET_KEY', 'dev')\n{code}")
         assert main(["init", "--yes", "--team", "t", "--no-pull", "--no-trial", *options]) == status
         assert Path("db.utopia.yaml").exists() == (status == Exit.OK)
         return None if status else read("db")
@@ -77,6 +85,75 @@ def test_checkouts_of_one_repository_are_one_project(init, tmp_path):
         subprocess.run(["git", "init", "-q", tmp_path / folder], check=True)
         subprocess.run(["git", "-C", tmp_path / folder, "remote", "add", "origin", remote], check=True)
     assert [init(f"{each}/docker").name for each in "123"] == ["db", "db", "blog-docker--db"]
+
+
+def source(seed, lines=40):
+    numbers = random.Random(seed)
+    return "".join(f"a = {numbers.random()}\n" for _ in range(lines))
+
+
+@pytest.mark.parametrize("is_deployed", [False, True])
+@pytest.mark.parametrize("code", ["", source(1)], ids=["image", "build"])
+def test_a_project_keeps_its_names_when_its_folder_is_gone(init, deployed, tmp_path, code, is_deployed):
+    first, keys = init("build-1", code=code), secrets.read("t/web")
+    deployed.update({"t/db": first, "t/web": read("web")} if is_deployed else {})
+    shutil.rmtree(tmp_path / "build-1")
+    assert init("build-2", code=code) == first
+    (tmp_path / "build-2").rename(tmp_path / "shop")
+    assert (init("shop", code=code), secrets.read("t/web")) == (first, keys)
+    assert init("copy", code=code).name == "copy-db"
+
+
+@pytest.mark.parametrize("lines", [20, 300, 3000])
+def test_the_next_build_may_change_a_little(init, tmp_path, lines):
+    first = init("build-9", code=source(lines, lines))
+    shutil.rmtree(tmp_path / "build-9")
+    assert init("build-10", code=source(lines, lines - lines // 20) + source(0, lines // 20)) == first
+
+
+@pytest.mark.parametrize(
+    ("folder", "other"),
+    [
+        ("build-2", {"code": source(2)}),
+        ("build-2", {"password": "two"}),
+        ("build-2", {"name": "blog"}),
+        ("blog", {"code": source(1, 41)}),
+    ],
+)
+def test_equal_names_of_services_prove_nothing(init, tmp_path, capsys, folder, other):
+    init("build-1", code=source(1))
+    shutil.rmtree(tmp_path / "build-1")
+    assert init(folder, **{"code": source(1)} | other).name in ("build-2--db", "blog-db")
+    assert "`--keep-names`" in capsys.readouterr().err
+
+
+def test_a_second_project_moves_with_its_own_names(init, tmp_path):
+    init("shop")
+    blog = init("blog", password="two")
+    shutil.rmtree(tmp_path / "blog")
+    assert init("moved", password="two") == blog
+
+
+def test_of_two_equal_projects_neither_is_guessed(init, tmp_path):
+    assert [init(each).name for each in "ab"] == ["db", "b-db"]
+    for each in "ab":
+        shutil.rmtree(tmp_path / each)
+    assert [init(each).name for each in "cb"] == ["c-db", "b-db"]
+
+
+def test_names_stay_that_were_given_without_a_fingerprint(init, tmp_path, settings):
+    init("build-1")
+    second = init("build-2")
+    for file in settings.glob("projects/*"):
+        document = json.loads(file.read_text())
+        del document["fingerprint"]
+        file.write_text(json.dumps(document))
+    shutil.rmtree(tmp_path / "build-1")
+    assert (init("build-2"), second.name) == (second, "build-2--db")
+
+
+def test_a_generated_key_raises_no_doubt(init):
+    assert init("a", name="shop", code="pass") == init("b", name="shop", code="pass")
 
 
 def test_the_options(init):
