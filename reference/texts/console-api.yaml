@@ -20,6 +20,7 @@ heading rules: House rules
 heading runs: Runs and shells
 heading _sets: Deployments
 heading previews: Deployments
+heading _generated_secrets: Config and secrets
 heading secrets: Config and secrets
 heading waivers: House rules
 heading webhooks: Webhooks
@@ -123,6 +124,8 @@ body deployments.expected_secrets: "For the plan of `deploy`: secrets that you w
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
 body runs.entrypoint: "The words before `command`, instead of the image's `ENTRYPOINT`. Default: `entrypoint` of utopia.yaml"
 body runs.memory: "MiB for `command`. Default: the application's"
+body _generated_secrets.places: The secrets that get the same value, such as `web/SECRET_KEY`. One is of the application in the path.
+body _generated_secrets.previews: Set the value that previews get. The right to open a preview is enough.
 body secrets.names: The names of secrets.
 body secrets.set: The value of each secret by name, in base64.
 body secrets.unset: The names of secrets to remove.
@@ -133,7 +136,7 @@ body webhooks.url: The address that receives the messages.
 GET /health: "`OK`. A console that cannot serve answers 503."
 GET /v1/about: >-
   `{"environment", "domain", "production", "version", "wheel", "url", "apps_url", "registry", "scheduler",
-  "ingress", "company_login", "projects"}`.
+  "ingress", "company_login", "projects", "generates_secrets"}`.
 GET /utopia{version}.whl: >-
   The wheel of `utopia`. `/utopia.whl` and the names of older versions lead to it. The page `/install` shows its whole
   address.
@@ -242,6 +245,8 @@ GET /v1/apps/{team}/{name}/secrets/previews: "`secrets`, each with `name`, `revi
 PATCH /v1/apps/{team}/{name}/secrets/previews: The answer of `GET`, after the change.
 POST /v1/apps/{team}/{name}/secrets/forget: The list of secrets, after the deletion of former values.
 POST /v1/apps/{team}/{name}/secrets/revert: The list of secrets, after the deletion of values that are newer than the live ones.
+POST /v1/apps/{team}/{name}/secrets/generate: >-
+  `{"generated"}`, which is false if one of the secrets has a value. The right to deploy is enough.
 PATCH /v1/apps/{team}/{name}/secrets: The answer of `GET`, after the change.
 GET /v1/apps/{team}/{name}/runs:
   "`jobs` with `next` and `last`, and `runs`, the newest first. `reminders` warn of jobs that get a former value of a secret."

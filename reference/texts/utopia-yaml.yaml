@@ -43,7 +43,8 @@ config: >-
   Set `PATH`, `LD_...` and `OPENSSL_...` with `ENV` in the Dockerfile: here, programs outside the container would read them,
   too.
 labels: >-
-  Your own labels, such as `{cost-centre: "4711"}`.
+  Your own labels, such as `{cost-centre: "4711"}`. `utopia-generate` names the secrets to which `deploy` gives a random
+  value if the environment lacks them.
 environments: >-
   The differences of each environment, such as `{prod: {instances: 3}}`. Mappings are merged, and an empty value removes a
   setting. `name` and `team` cannot differ. Previews use only the entry `preview`.

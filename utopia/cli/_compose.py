@@ -144,7 +144,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
             more=document,
         )
     screen.json(document)
-    option = " --local-secrets" if any(each.secrets for each in drafts) else ""
+    option = " --local-secrets" if any(each.secrets.keys() - each.generated for each in drafts) else ""
     steps = ["paste the lines above"] if changes else []
     if tried and (unsettled := [*findings.open_problems(drafts, tried), *tried.skipped]):
         again = f"one fault can hide the next, so try again: `rm {shlex.join(files)}`, and repeat this `utopia init`"

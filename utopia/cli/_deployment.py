@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from utopia._target import releases
-from utopia.cli import _database_creation, _set_watch
+from utopia.cli import _database_creation, _missing_keys, _set_watch
 from utopia.cli._busy import ASK_SECONDS, waited
 from utopia.cli._follower import Follower
 from utopia.console import _answers, saved_rules
@@ -28,7 +28,7 @@ class Deployment:
     """A change of one application. `timeout` and `wait` are in seconds; 0 means no limit, and no waiting.
 
     `verdict`: wait for the end of the watch after the deployment. None: only without a terminal.
-    `yes`: ask nothing, as without a terminal.
+    `yes`: ask nothing, as without a terminal. `keys`: the secrets to generate when the plan is accepted.
     """
 
     screen: Screen
@@ -39,6 +39,7 @@ class Deployment:
     detach: bool = False
     verdict: bool | None = False
     yes: bool = False
+    keys: Sequence[_missing_keys.Missing] = ()
     paused: int = field(default=0, init=False)  # the release whose canary waits
     sends_sets: bool = field(default=True, init=False)  # until the console proves too old
     turn: Turn | None = field(default=None, init=False)
@@ -136,6 +137,7 @@ class Deployment:
                 if plan.get("databases"):
                     check_capacity(plan)
                     confirm_loss(self.screen, [plan], yes=self.yes)
+                    self._generate_keys()
                     pinned = {**request, "image": plan["image"]}  # a tag may move until its turn
                     if self.sends_sets and (watch := _set_watch.submit([(self, pinned, plan)])):
                         return watch.alone(self, plan, detach=self.detach)
@@ -144,7 +146,9 @@ class Deployment:
                         return status
                     continue
                 try:
-                    started = self.started(self._agreed(request, plan, question, agree))
+                    agreed = self._agreed(request, plan, question, agree)
+                    self._generate_keys()
+                    started = self.started(agreed)
                 except UtopiaError as error:
                     if not (_answers.is_late(error) and self._may_wait()):
                         raise
@@ -153,7 +157,12 @@ class Deployment:
                     self._leave()
                     return self.followed(started)
             self._leave()
+        self._generate_keys()
         return self.unchanged(plan)
+
+    def _generate_keys(self) -> None:
+        _missing_keys.generate(self.screen, self.keys)
+        self.keys = ()
 
     def unchanged(self, plan: Json) -> int:
         """Return the exit status for a release that is live already. Its watch may still fail."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -24,16 +24,20 @@ _SINCE_0_5 = ("sticky", "compress", "strict_headers", "maintenance", "maintenanc
 
 
 def deploy(
-    args: argparse.Namespace, screen: Screen, console: Console, text: str | None = None
+    args: argparse.Namespace, screen: Screen, console: Console, text: str | None = None, expected: Sequence[str] = ()
 ) -> tuple[dict[str, Any], Application]:
-    """Return the request and the application of the file. `text`: its content, if it was read already."""
+    """Return the request and the application of the file. `text`: its content, if it was read already.
+
+    `expected`: the secrets that count as set.
+    """
     text = _context.text(args) if text is None else text
     about = console.get("/v1/about")
     app = _context.checked(args, screen, text, about["environment"])
     _context.check_app(args, args.file, app.id)
     if is_built_here(app, _image.folder_of(args)):
         check_owner(console, app, about)
-    return completed(args, screen, console, app, about=about, start={"file": text}), app
+    start = {"file": text, **({"expected_secrets": expected} if expected else {})}
+    return completed(args, screen, console, app, about=about, start=start), app
 
 
 def completed(

@@ -8,7 +8,7 @@ from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 
-from utopia.cli import _context, _image, _request, _set, _set_secrets, _set_steps
+from utopia.cli import _context, _image, _missing_keys, _request, _set, _set_secrets, _set_steps
 from utopia.cli._deployment import Deployment, check_capacity, confirm_loss
 from utopia.cli._set import Member
 from utopia.cli._set_steps import Json, Step
@@ -21,6 +21,7 @@ def plan(args: argparse.Namespace, screen: Screen) -> int:
     """Show all plans. Raise UtopiaError if one does not pass."""
     found = Checked(args, screen)
     steps = found.planned(found.deployments())
+    _missing_keys.announce(screen, found.keys)
     changing = [step.deployment.app for step in steps if step.plan["changed"]]
     screen.gap()
     screen.line(f"`deploy --all` would change {', '.join(changing)}." if changing else "Nothing to change.")
@@ -33,7 +34,7 @@ def deploy(args: argparse.Namespace, screen: Screen) -> int:
 
 
 class Checked:
-    """The members, after all checks that need no build. `secrets`: those that come from this machine."""
+    """The members, after all checks that need no build. `secrets` come from this machine; `keys` are generated."""
 
     def __init__(self, args: argparse.Namespace, screen: Screen) -> None:
         self._preview = getattr(args, "preview", "")
@@ -42,7 +43,10 @@ class Checked:
         self.console = _context.console(args)
         self._about = self.console.get("/v1/about")
         self.members = self._read(files)
+        self.keys = self._keys()
         self.secrets = {} if self._preview else self._secrets()
+        copied = {(app, name) for app, names in self.secrets.items() for name in names}
+        self.keys = [each for each in self.keys if copied.isdisjoint(each.key)]
 
     def _read(self, files: Sequence[argparse.Namespace]) -> list[Member]:
         members, environment = [], previews.ENVIRONMENT if self._preview else self._about["environment"]
@@ -58,13 +62,25 @@ class Checked:
     def _id(self, app: str) -> str:
         return previews.member(app, self._preview) if self._preview else app
 
+    def _keys(self) -> list[_missing_keys.Missing]:
+        found, is_preview = [], bool(self._preview)
+        for each in self.members:
+            with self._errors.of(each.path, each.app.id):
+                found += _missing_keys.find(self._screen, self.console, each.text, each.path, for_previews=is_preview)
+        self._errors.check()
+        return found
+
+    def _generated(self, app: str) -> list[str]:
+        return _missing_keys.names([each for each in self.keys if each.app == app])
+
     def _secrets(self) -> dict[str, list[str]]:
         found, environment = {}, self._about["environment"]
         for each in self.members:
             with self._errors.of(each.path, each.app.id):
-                if names := _set_secrets.offered(self.console, each.app):
+                generated = self._generated(each.app.id)
+                if names := _set_secrets.offered(self._args, self.console, each.app, generated):
                     found[each.app.id] = names
-                _request.check_secrets(self.console, each.app, environment, names)
+                _request.check_secrets(self.console, each.app, environment, [*names, *generated])
         self._errors.check()
         if found:
             _set_secrets.agree(self._args, self._screen, found, environment)
@@ -82,6 +98,9 @@ class Checked:
         """Build, plan and deploy the members."""
         args, screen, yes = self._args, self._screen, getattr(self._args, "yes", False)
         self._check_owners()
+        if self._preview:  # its plan leaves out each secret that has no value
+            _missing_keys.generate(screen, self.keys)
+            self.keys = []
         deployments = [
             replace(each, timeout=args.timeout, wait=args.wait, verdict=args.verdict, yes=yes)
             for each in self.deployments()
@@ -94,6 +113,7 @@ class Checked:
             confirm_loss(screen, [step.plan for step in steps], yes=yes)
             for member in (each for each in self.members if each.app.id in self.secrets):
                 _set_secrets.copy_as_owner(screen, self.console, member.app, self.secrets[member.app.id])
+            _missing_keys.generate(screen, self.keys)
             return _set_steps.run(screen, steps)
 
     def deployments(self) -> list[Deployment]:
@@ -139,7 +159,7 @@ class Checked:
             expected = {
                 "expected_apps": sorted(map(self._id, sets.used(each.app) & names)),
                 "preview": self._preview,
-                "expected_secrets": self.secrets.get(each.app.id),
+                "expected_secrets": [*self.secrets.get(each.app.id, ()), *self._generated(each.app.id)],
             }
             with self._errors.of(each.path, self._id(each.app.id)):
                 start = {"file": each.text, **{key: value for key, value in expected.items() if value}}

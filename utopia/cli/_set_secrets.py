@@ -19,9 +19,10 @@ from utopia.screen.output import Screen
 Names = Mapping[str, Sequence[str]]  # by TEAM/NAME
 
 
-def offered(console: Console, app: Application) -> list[str]:
-    """Return the secrets of the file that only this machine has."""
-    return _lacking(console, app.id, sorted(app.secrets.keys() & secrets.read(app.id).keys())) if app.secrets else []
+def offered(args: argparse.Namespace, console: Console, app: Application, generated: Sequence[str]) -> list[str]:
+    """Return the secrets of the file that only this machine has. Only `--local-secrets` copies a `generated` one."""
+    wanted = app.secrets.keys() - (() if getattr(args, "local_secrets", False) else generated)
+    return _lacking(console, app.id, sorted(wanted & secrets.read(app.id).keys())) if wanted else []
 
 
 def _lacking(console: Console, app: str, names: Sequence[str]) -> list[str]:
@@ -66,21 +67,24 @@ def copy_as_owner(screen: Screen, console: Console, app: Application, names: Seq
     copy(screen, Console(console.environment, headers=claim), {app.id: names})
 
 
-def for_one(args: argparse.Namespace, screen: Screen, console: Console, text: str) -> None:
-    """Before the deployment of one file, copy the missing secrets if the developer wants that."""
+def for_one(
+    args: argparse.Namespace, screen: Screen, console: Console, text: str, generated: Sequence[str]
+) -> list[str]:
+    """Before the deployment of one file, copy the missing secrets if the developer wants that. Return their names."""
     try:
         if not secrets.read(definition.identity(text, args.file)):
-            return
+            return []
         about = console.get("/v1/about")
         environment = about["environment"]
         app = definition.read(text, args.file, environment)
     except definition.DefinitionError:
-        return  # the deployment reports all its findings
-    if names := offered(console, app):
+        return []  # the deployment reports all its findings
+    if names := offered(args, console, app, generated):
         _request.check_owner(console, app, about)
         what = f"{environment} lacks {', '.join(names)}, which this machine has."
         asks = screen.is_attended and not getattr(args, "yes", False)
         if getattr(args, "local_secrets", False) or (asks and screen.confirm(f"{what} Copy the values?")):
             copy_as_owner(screen, console, app, names)
-        else:
-            screen.remark(f"{what} The option --local-secrets copies the values.")
+            return names
+        screen.remark(f"{what} The option --local-secrets copies the values.")
+    return []

@@ -33,7 +33,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the deployment."""
-    from utopia.cli import _context, _from_environment, _plan_file, _request, _set_secrets
+    from utopia.cli import _context, _from_environment, _missing_keys, _plan_file, _request, _set_secrets
     from utopia.cli._deployment import Deployment
 
     _from_environment.check(args)
@@ -47,9 +47,12 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         _context.check_app(args, args.plan, app)
         screen.file = args.file = request.get("path", args.file)
         _context.aim(args, screen, app)
+        keys = _missing_keys.find(screen, console, str(request.get("file", "")), args.file)
     else:
         text = _context.text(args)
-        _set_secrets.for_one(args, screen, console, text)
+        keys = _missing_keys.find(screen, console, text, args.file)
+        copied = _set_secrets.for_one(args, screen, console, text, _missing_keys.names(keys))
+        keys = [each for each in keys if not any((each.app, name) in each.key for name in copied)]
         app = _context.identity(text, args.file) if args.wait else ""
     deployment = Deployment(
         screen=screen,
@@ -60,9 +63,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         detach=args.detach,
         verdict=args.verdict,
         yes=getattr(args, "yes", False),
+        keys=keys,
     )
     with deployment.queued("deploy"):  # before the build: a faster build must not overtake
         if not args.plan:
-            request, application = _request.deploy(args, screen, console, text)
+            request, application = _request.deploy(args, screen, console, text, _missing_keys.names(keys))
             deployment.app = application.id
         return deployment.run({**request, "why": args.why, "rollback": not args.no_rollback})

@@ -23,7 +23,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return NO_CAPACITY if it does not fit."""
-    from utopia.cli import _context, _from_environment, _plan_file, _request
+    from utopia.cli import _context, _from_environment, _missing_keys, _plan_file, _request
     from utopia.cli._deployment import Deployment, check_capacity
 
     _from_environment.check(args)
@@ -32,9 +32,12 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
         return _set_deploy.plan(args, screen)
     console = _context.console(args)
-    request, app = _request.deploy(args, screen, console)
+    text = _context.text(args)
+    keys = _missing_keys.find(screen, console, text, args.file)
+    request, app = _request.deploy(args, screen, console, text, _missing_keys.names(keys))
     deployment = Deployment(screen=screen, console=console, app=app.id)
     plan = deployment.plan(request)
+    _missing_keys.announce(screen, keys)
     if plan["running"]:
         screen.line(f"{plan['running']['by']} is deploying release {plan['running']['release']}.")
     elif not plan["changed"]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from utopia.definition import (
+    _generated_secrets,
     _projects,
     conflicts,
     processes,
@@ -144,6 +145,7 @@ def _read(document: Item, environment: str) -> tuple[Application, list[Finding]]
     _check_together(application, top)
     reading_canary.check(application, top)
     reading_container.check(application, top)
+    _generated_secrets.check_label(application, top)
     _projects.check_label(application, project, top, document)
     return _projects.placed(reading_calls.checked(application, top), project, application), findings
 

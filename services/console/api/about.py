@@ -40,6 +40,7 @@ async def about(request: web.Request) -> web.Response:
             "ingress": settings.ingress,
             "company_login": settings.login is not None,
             "projects": True,
+            "generates_secrets": True,
             "run_input": settings.exec,
         }
     )

@@ -266,3 +266,11 @@ def test_a_preview_gets_the_server_of_its_parent(lab, utopia):
     assert [own[name] for name in ("VERSION", "SORT", "FURTHER")] == ["17", "de", "queue"]
     utopia("database password shop/parent-preview--after --yes")
     accepted(lab, "shop/parent-preview--after", "shop/n-preview--after")
+
+
+def test_a_key_is_generated_before_the_set(utopia, lab, app, monkeypatch):
+    monkeypatch.setattr(_database_image, "pushed", lambda *_: f"{REGISTRY}/shop/databases/postgres:15")
+    more = {"databases": "{DATABASE_URL: postgres}", "secrets": "[KEY]", "labels": "{utopia-generate: KEY}"}
+    Path("utopia.yaml").write_text(utopia_yaml(app, instances=1, **more))
+    assert "Generated a random value for KEY" in utopia("deploy --no-verdict")
+    assert [len(each["KEY"]) for each in variables(lab, app).values()] == [64]

@@ -16,7 +16,7 @@ from utopia.cli import _context, _original_marathon, _source, _variables
 from utopia.cli._init import conclusions, databases, file_stores, identity, meant_folders, problems, trying
 from utopia.cli._init.outcome import Outcome
 from utopia.console.environments import Environment
-from utopia.definition import Application, DefinitionError, procfile
+from utopia.definition import Application, DefinitionError, _generated_secrets, procfile
 from utopia.errors import Exit, UsageError, UtopiaError
 from utopia.machine import recipe
 from utopia.rules.of_safety import looks_secret
@@ -80,8 +80,9 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         if not is_original  # it has no secrets
     }
     listed = dict.fromkeys([*settings.get("secrets", ()), *(name for each in secret.values() for name in each)])
+    labels = {_generated_secrets.LABEL: " ".join(needs.generated)} if needs.generated else {}
     return Outcome(
-        text=definition.file_text({**settings, "secrets": list(listed)}),
+        text=definition.file_text({**settings, "secrets": list(listed), "labels": labels}),
         needs=_without_settled(needs, settings),
         trial=attempt.trial,
         open=problems.of(attempt, needs, build.text),

@@ -91,10 +91,8 @@ def _steps(saved: Environment, outcome: Outcome) -> list[str]:
         option = f" --except {' '.join(left_out)}" if left_out else ""
         steps[f"utopia config import {file}{option}"] = "give its variables to the platform"
     target = f" to {saved.name}" if saved.name else ""
-    if generated := outcome.needs.generated:
-        steps["utopia deploy --local-secrets"] = f"deploy it{target}, with the generated {', '.join(generated)}"
-    else:
-        steps["utopia deploy"] = f"deploy it{target}"
+    generated = ", ".join(outcome.needs.generated)
+    steps["utopia deploy"] = f"deploy it{target}" + (generated and f", and generate {generated} there")
     width = max(map(len, steps))
     steps |= dict(outcome.needs.afterwards)
     first = ["make the changes to your code that are printed above"] if outcome.needs.changes else []

@@ -85,7 +85,7 @@ def _for_tables(needs: Needs, *, is_answering: bool) -> tuple[str, ...]:
         return (f"deploy it, then create them: {command}",)
     if (script := command.removeprefix("utopia job run -- ")) != command:  # a job needs a live release
         return (f"for the first deployment only, add `release: {json.dumps(script)}`. Then REMOVE that line",)
-    return ("utopia deploy --local-secrets   it creates the database, and fails", command, "then deploy again")
+    return ("utopia deploy   it creates the database, and fails", command, "then deploy again")
 
 
 def _named(process: Observed, needs: Needs) -> list[str]:

@@ -12,6 +12,7 @@ from utopia._frameworks.reads import Read
 from utopia.compose.conversion import images
 from utopia.compose.conversion.draft import CHECK, Draft
 from utopia.compose.reading import values
+from utopia.definition import _generated_secrets
 from utopia.dockerfiles.project import Project
 from utopia.errors import UtopiaError
 
@@ -27,6 +28,21 @@ def generate(drafts: Sequence[Draft]) -> None:
                 draft.generated.append(read.name)
                 text = f"{read.name} gets a random value in place of its default in {read.file}:{read.line}"
                 draft.note(CHECK, "secrets", f"{text}; data that was encrypted with the default needs the old one")
+
+
+def mark(drafts: Sequence[Draft]) -> None:
+    """Let a deployment generate these secrets. Each file names the other services that need the same value."""
+    places = [(each, name) for each in drafts for name in each.generated]
+
+    def word(draft: Draft, name: str) -> str:
+        same = [(each, key) for each, key in places if each.secrets[key] == draft.secrets[name]]
+        if all(each is draft for each, _ in same):
+            return name
+        return "+".join([name, *(f"{each.name}/{key}" for each, key in same if (each, key) != (draft, name))])
+
+    for draft in drafts:
+        if words := [word(draft, name) for name in draft.generated]:
+            draft.settings.setdefault("labels", {})[_generated_secrets.LABEL] = " ".join(words)
 
 
 def _defaults(draft: Draft) -> Iterator[Read]:

@@ -94,6 +94,7 @@ def convert(
     mounts.check_sharing(drafts)
     if not original:
         _network.join(drafts)
+    _keys.mark(drafts)
     for draft in drafts:
         draft.settings["uses"] = list(dict.fromkeys(each.name for each in draft.uses))
         _check(draft)

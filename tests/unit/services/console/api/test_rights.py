@@ -31,6 +31,7 @@ TOKENS = {
 }
 PEOPLE = {"member": {}, "stranger": {"teams": ("pay",)}, "chief": {"teams": (), "operator": True}}
 APP, PAGE = "/v1/apps/{team}/{name}", "/apps/{team}/{name}"
+PLACES = [f"{each}/KEY" for each in (LIVE, PREVIEW, ALIKE)]
 WAIVER = {"until": "2999-01-01", "why": "because"}
 SET, PREVIEW_SET = "/v1/sets/{set}", f"/v1/sets/{'1' * 16}"
 
@@ -53,6 +54,8 @@ ROUTES = [
     ("PATCH", f"{APP}/config", "config", {"config": {"A": "1"}}),
     *(("PATCH", f"{APP}/secrets{end}", "secret", {"unset": ["A"]}) for end in ("", "/previews")),
     *(("POST", f"{APP}/secrets/{end}", "secret", {"names": ["A"]}) for end in ("forget", "revert")),
+    ("POST", f"{APP}/secrets/generate", "deploy", {"places": PLACES}),
+    ("POST", f"{APP}/secrets/generate", "preview", {"places": PLACES, "previews": True}),
     ("GET", f"{APP}/exec", "exec", {"command": ["true"]}),
     ("GET", f"{APP}/forward", "exec", {"port": 80}),
     ("POST", f"{APP}/runs", "job", {"id": "manual-0123abcd", "command": ["true"]}),
@@ -106,6 +109,7 @@ def is_allowed(kind, right, path, name):
     if right in ("team", "preview") or kind == "member" or (right == "deploy" and "turns" in path and name == PREVIEW):
         return True
     affects_previews = (PAGE in path and name == PREVIEW) or path.endswith(("/secrets/previews", PREVIEW_SET))
+    affects_previews &= not path.endswith("/generate")  # its body can name any application
     actions = (*TOKENS[kind].get("actions", ACTIONS), *TOKENS[kind].get("also", ()))
     return right in actions and (affects_previews or not kind.startswith("previews"))
 

@@ -111,7 +111,7 @@ def test_the_framework_is_tried_and_the_steps_deploy_its_secret(init, monkeypatc
     assert app.edge.strict_headers
     assert tried[0].secrets == secrets.read("shop/cart")
     assert "utopia config import .env --except SECRET_KEY DATABASE_URL" in shown
-    assert "utopia deploy --local-secrets" in shown
+    assert (app.labels, "--local-secrets" in shown) == ({"utopia-generate": "SECRET_KEY"}, False)
 
 
 @pytest.mark.parametrize(

@@ -15,6 +15,7 @@ def test_a_server_and_its_worker_get_one_random_key(convert):
     web, work = convert(case)
     assert web.secrets == work.secrets != convert(case)[0].secrets
     assert (web.settings["secrets"], len(web.secrets["SECRET_KEY"])) == (["SECRET_KEY"], 64)
+    assert web.settings["labels"] == {"utopia-generate": "SECRET_KEY+work/SECRET_KEY"}
     assert "keeps its default" not in str(web.notes)
 
 
