@@ -272,5 +272,7 @@ def test_a_key_is_generated_before_the_set(utopia, lab, app, monkeypatch):
     monkeypatch.setattr(_database_image, "pushed", lambda *_: f"{REGISTRY}/shop/databases/postgres:15")
     more = {"databases": "{DATABASE_URL: postgres}", "secrets": "[KEY]", "labels": "{utopia-generate: KEY}"}
     Path("utopia.yaml").write_text(utopia_yaml(app, instances=1, **more))
-    assert "Generated a random value for KEY" in utopia("deploy --no-verdict")
+    shown = utopia("deploy --no-verdict --json")
+    assert json.loads(shown.splitlines()[0])["plan"]["app"] == app
+    assert "Generated a random value for KEY" in shown
     assert [len(each["KEY"]) for each in variables(lab, app).values()] == [64]
