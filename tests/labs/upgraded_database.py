@@ -1,4 +1,4 @@
-"""A database that release 0.4.0 creates and backs up, before today's tool upgrades its platform."""
+"""A database that an older release creates and backs up, before today's tool upgrades its platform."""
 
 import shutil
 import time
@@ -22,6 +22,7 @@ class UpgradedDatabase:
         self.lab, self.app = lab, Application(lab.name, shutil.copytree(SOURCES / "ledger", folder / "ledger"))
         self.app.write(databases={"POSTGRES": POSTGRES["DATABASE_URL"]})
         self.ledger = Ledger(lab.edge, f"ledger.{lab.name}.utopia", "postgres")
+        self.had_archive = lab.number >= 5
         (folder / "destination").mkdir()
         lab.topology["settings"][backup.COMPONENT] = {"destination": str(folder / "destination"), "every": "never"}
         lab.write()
@@ -30,7 +31,10 @@ class UpgradedDatabase:
     def create(self):
         self._old("deploy")
         self._old("database", "connect", "--", "-c", "CREATE TABLE t (n int PRIMARY KEY)")
+        if self.had_archive:
+            self._await_archive()
         self._write()
+        self.saved_at = int(time.time()) + 1
         self.lab.back_up()  # first, so that `renew` restores the database's own backup
         self._old("database", "backup")
         self.saved = self.ledger.rows()
@@ -47,15 +51,22 @@ class UpgradedDatabase:
         self._old("restart", "-a", DATABASE)
         assert "1 of 1 healthy" in self._old("status", "-a", DATABASE)
         step = f"database upgrade {DATABASE} --to 15"
-        wait_for("the advice", lambda: step in self.app.utopia("database backups"), within=180, every=5)
+        if not self.had_archive:
+            wait_for("the advice", lambda: step in self.app.utopia("database backups"), within=180, every=5)
         self.app.utopia(f"{step} --yes")
-        wait_for("an archive", lambda: self.app.document("database backups")["archive"]["periods"], within=180, every=5)
+        self._await_archive()
         self._write()
         second = int(time.time()) + 1
         self._old("database", "restore", "--yes")
         assert self.ledger.rows() == self.saved
         self.app.utopia(f"database restore --at {second} --yes")
         assert not self.ledger.missing()
+        if self.had_archive:
+            self.app.utopia(f"database restore --at {self.saved_at} --yes")
+            assert self.ledger.rows() == self.saved
+
+    def _await_archive(self):
+        wait_for("an archive", lambda: self.app.document("database backups")["archive"]["periods"], within=180, every=5)
 
     def _write(self):
         with self.ledger.writing():

@@ -1,4 +1,4 @@
-"""A preview and a waiting canary that release 0.4.0 creates, before today's tool upgrades their platform."""
+"""A preview and a waiting canary that an older release creates, before today's tool upgrades their platform."""
 
 import json
 import shutil
