@@ -7,3 +7,4 @@ hard_stop_after: 600  # seconds for a replaced process's connections; utopia-rou
 stats_port: 8404  # port of the statistics, on loopback
 certificates: /etc/haproxy/tls  # each *.pem there is used for the host names in it; edge.pem is written by Salt
 ipv6: true  # also answer on the edge's IPv6 addresses, at the ports of HTTP and HTTPS
+trusted_proxies: []  # addresses or networks of HTTP load balancers whose X-Forwarded-For, -Proto and -Port count

@@ -10,6 +10,7 @@ from typing import Any
 from services.common import rights, settings
 from services.common.rights import Rights
 from services.common.settings import SettingsError
+from services.router.haproxy._proxies import proxy_problem
 from services.router.haproxy.model import HOST
 from services.router.tls.names import is_domain
 
@@ -123,6 +124,7 @@ class Settings:
     internal_port: int | None = None  # like http_port, for consoles and for containers of older releases
     closed: bool = False  # NAME.TEAM leads to its application only at internal_port
     public_names: tuple[str, ...] = ()  # public host names that equal NAME.TEAM of their application
+    trusted_proxies: tuple[str, ...] = ()  # addresses or networks whose forwarding headers count
 
     @property
     def api_address(self) -> tuple[str, int]:
@@ -225,5 +227,6 @@ def _rules(made: Settings) -> list[str]:
         if not group.startswith("/"):
             errors.append(f"domains.{domain}: must be a group of applications like /shop, found {group!r}")
     errors += _acme_rules(made)
+    errors += [f"trusted_proxies: {one!r} {problem}" for one in made.trusted_proxies if (problem := proxy_problem(one))]
     least = {"spare_slots": made.spare_slots, "old_processes_megabytes": made.old_processes_megabytes}
     return errors + [f"{key}: at least 1" for key, value in least.items() if value is not None and value < 1]

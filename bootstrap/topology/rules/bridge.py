@@ -35,6 +35,12 @@ def overlap(draft: Draft) -> Iterator[FileFinding]:
         yield draft.finding(_KEYS, given, f"overlaps the network {draft.network}", f"use a free range, such as {free}")
 
 
+def network(draft: Draft) -> IPv4Network:
+    """Return the network of containers."""
+    bridge = _interface(_given(draft))
+    return bridge.network if bridge else _DEFAULT
+
+
 def _given(draft: Draft) -> object:
     value: object = draft.settings
     for key in _KEYS[1:]:

@@ -44,6 +44,7 @@ DERIVED: Mapping[str, str] = {
     "utopia-router.config.api_credentials_file": _FILE,
     "utopia-router.config.api_certificate": _FILE,
     "utopia-router.config.api_key": _FILE,
+    "utopia-router.config.trusted_proxies": "the setting trusted_proxies of haproxy is for both providers",
     "utopia-router.config.acme": "write acme next to config",
     "utopia-router.config.topology_certificates_dir": _FILE,
     "utopia-router.config.marathon_ca_file": _FILE,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
 import os
@@ -15,6 +16,7 @@ from typing import Any
 
 import jinja2
 import pytest
+from clients.balancer import CHAINS, CLIENT, ORIGINS, PROXY, SECURE, TRUSTED, Balancer, addresses
 from harness.free_ports import free_port, listens
 from harness.waiting import eventually
 from samples import self_signed
@@ -39,6 +41,9 @@ class Task(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.send_response(200)
         self.end_headers()
+        headers = {name.lower(): text for name, text in self.headers.items()}
+        with contextlib.suppress(ConnectionError):  # a health check reads no body
+            self.wfile.write(json.dumps({"headers": headers}).encode())
 
     def log_message(self, *args: object) -> None:
         """Log nothing."""
@@ -50,6 +55,7 @@ class Edge:
     ports: dict[str, int]
     live: str
     journal: str
+    log: Path
 
     def status(self, host: str, path: str = "/", *, port: str = "http", source: str = HOST, method: str = "GET") -> int:
         connection = http.client.HTTPConnection(HOST, self.ports[port], timeout=60, source_address=(source, 0))
@@ -103,36 +109,47 @@ def applications(task: int, ports: dict[str, int]) -> dict[str, Any]:
     return {"Apps": listed, "Services": rules | {"/t/wrong-rule": {"Acl": f"nonsense(x) 1{injected}"}}}
 
 
-def template(folder: Path, ports: dict[str, int]) -> Path:
+def template(folder: Path, ports: dict[str, int], proxies: list[str]) -> Path:
     """Write the template as Salt does, with our ports and folders."""
     (folder / "edge.pem").write_bytes(self_signed.certificate("edge"))
     haproxy = {"certificates": folder / "edge.pem", "stats_port": free_port(), "max_connections": 100}
     own = {name: ports[name] for name in ("http", "https")}
+    fixed = {"hosts": ["console"], "servers": {}, "ca": folder / "edge.pem", "health": "/", "url": "https://console"}
     jinja = jinja2.Environment(undefined=jinja2.StrictUndefined, keep_trailing_newline=True)
     jinja.filters["json"] = json.dumps
     text = jinja.from_string((FILES / "haproxy.cfg.tmpl").read_text()).render(
         bamboo=SETTINGS,
-        haproxy=component_settings.defaults("haproxy") | haproxy,
+        haproxy=component_settings.defaults("haproxy") | haproxy | {"trusted_proxies": proxies},
         pillar={
-            "node": {"roles": []},
+            "node": {"roles": ["logs"]},
             "secrets": {"haproxy-stats": "x"},
-            "ingress": {"ports": own, "fixed_routes": {}},
+            "ingress": {"ports": own, "fixed_routes": {"console": fixed}},
         },
     )
+    text = text.replace("global\n", "global\n    nbthread 1\n", 1)  # threads drop log lines that they write at once
     text = text.replace("/run/haproxy", str(folder)).replace("    user haproxy\n    group haproxy\n", "")
-    (folder / "template").write_text(text.replace("bind :", f"bind {HOST}:"))
+    (folder / "template").write_text(text.replace("bind :", f"bind {HOST}:").replace("/dev/log", "stdout"))
     return folder / "template"
 
 
 @pytest.fixture(scope="module")
 def edge(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Edge]:
+    yield from running(tmp_path_factory, [])
+
+
+@pytest.fixture(scope="module")
+def trusting(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Edge]:
+    yield from running(tmp_path_factory, TRUSTED)
+
+
+def running(tmp_path_factory: pytest.TempPathFactory, proxies: list[str]) -> Iterator[Edge]:
     wanted = {"haproxy": "haproxy", "go": "golang-go", "ss": "iproute2"}
     engine.install(wanted, lambda _node, _text: None, why="Bamboo's template is tested with real programs")
     folder, ports = tmp_path_factory.mktemp("bamboo"), {name: free_port() for name in ("http", "https", "private")}
     with ThreadingHTTPServer((HOST, 0), Task) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         state = applications(server.server_port, ports)
-        command = ["go", "run", str(Path(__file__).with_name("render.go")), str(template(folder, ports))]
+        command = ["go", "run", str(Path(__file__).with_name("render.go")), str(template(folder, ports, proxies))]
         (folder / "haproxy.cfg").write_bytes(subprocess.check_output(command, input=json.dumps(state).encode()))
         (folder / "systemctl").symlink_to("/bin/true")
         script = (FILES / "bamboo-reload").read_text()
@@ -140,10 +157,13 @@ def edge(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Edge]:
         env = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}
         done = subprocess.run(["sh", "-c", script], env=env, capture_output=True, text=True, check=False, timeout=300)
         assert done.returncode == 0, done.stderr
-        with subprocess.Popen(["haproxy", "-db", "-f", str(folder / "edge.cfg")]) as haproxy:
+        with (
+            (folder / "log").open("w") as log,
+            subprocess.Popen(["haproxy", "-db", "-f", str(folder / "edge.cfg")], stdout=log) as haproxy,
+        ):
             try:
                 eventually(lambda: all(map(listens, ports.values())), 60, "HAProxy does not listen")
-                yield Edge(state, ports, (folder / "edge.cfg").read_text(), done.stderr)
+                yield Edge(state, ports, (folder / "edge.cfg").read_text(), done.stderr, folder / "log")
             finally:
                 haproxy.terminate()
                 server.shutdown()
@@ -220,3 +240,41 @@ def test_a_stopping_task_is_not_listed(edge: Edge) -> None:
     backend = edge.live.partition("backend ::t::states-cluster\n")[2].partition("# end")[0]
     servers = [line.split()[2:] for line in backend.splitlines() if line.startswith("    server ")]
     assert servers == [[f"{HOST}:3", "check"], [f"{HOST}:4", "backup", "check"]]
+
+
+@pytest.mark.parametrize("host", ["secure", "console"])
+def test_redirects_keep_the_whole_address(edge: Edge, host: str) -> None:
+    with Balancer(edge.ports["http"]) as client:
+        for address in addresses():
+            for form, method in ((address, "GET"), (f"http://{host}{address}", "POST")):
+                assert client.send(host, {}, form, method)[1] == f"https://{host}{address}"
+
+
+@pytest.mark.parametrize("host", ["plain", "web"])
+def test_a_trusted_proxy_names_client_scheme_and_port(trusting: Edge, host: str) -> None:
+    with Balancer(trusting.ports["http"]) as proxy:
+        for lines, client in CHAINS:
+            assert proxy.seen(host, {"for": lines})[0] == client, lines
+        for end, forwarded, scheme, port in ORIGINS:
+            assert proxy.seen(host + end, forwarded) == (PROXY, scheme, port), forwarded
+    with Balancer(trusting.ports["http"], HOST) as other:
+        assert other.seen(host, SECURE) == (HOST, "http", None)
+
+
+def test_redirects_and_address_rules_believe_only_a_trusted_proxy(edge: Edge, trusting: Edge) -> None:
+    def statuses(one: Edge, source: str) -> list[int]:
+        with Balancer(one.ports["http"], source) as sender:
+            return [sender.send(host, SECURE)[0] for host in ("secure", "console", "private")]
+
+    assert statuses(trusting, PROXY) == [200, 503, 200]
+    assert statuses(trusting, HOST) == statuses(edge, PROXY) == [301, 308, 403]
+
+
+def test_the_log_has_the_client_and_no_invitation(trusting: Edge) -> None:
+    with Balancer(trusting.ports["http"]) as proxy:
+        for path in ("/welcome/a", "/v1/welcome/a", "/logged"):
+            proxy.send("console", {"for": [CLIENT]}, path)
+    (line,) = eventually(
+        lambda: [each for each in trusting.log.read_text().splitlines() if "/logged" in each], 60, "no line"
+    )
+    assert (f'"client":"{CLIENT}"' in line, "welcome" in trusting.log.read_text()) == (True, False)

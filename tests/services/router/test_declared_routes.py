@@ -13,6 +13,7 @@ from pathlib import Path
 from threading import Thread
 
 import pytest
+from clients.balancer import ORIGINS, PROXY, SECURE, Balancer, addresses
 from router_lab import HOST, START_SECONDS, app, call, free_port, listens, task, until, vhost
 from samples.self_signed import certificate
 
@@ -37,6 +38,7 @@ def settings(tmp_path_factory, zookeeper):
         "https_port": free_port(),
         "redirect_ports": {"10080": 10443},
         "service_ports": True,
+        "trusted_proxies": [PROXY],
         "zookeeper_hosts": [zookeeper.address],
         "zookeeper_path": "/declared/state",
     }
@@ -152,6 +154,16 @@ def test_tcp_beside_routes_to_a_second_port(edge, deploy, tasks):
     assert edge.get("mq.example", "/m.q/a").json()["path"] == "/m.q/a"
     found = asyncio.run(probing.probe_application([f"{HOST}:{edge.http}"], "mq.example", read))
     assert (len(found.serving), found.failing, edge.problems()) == (1, {}, [])
+
+
+def test_redirects_behind_a_proxy(edge, deploy, tasks):
+    deploy("shop/new", tasks.start("new"), routes=["new.example", {"route": "old.example", "redirect": "new.example"}])
+    with Balancer(edge.http) as proxy, Balancer(edge.http, HOST) as client:
+        for end, forwarded, scheme, port in ORIGINS:
+            suffix = "" if port in ("80", "443") else f":{port}"
+            assert proxy.send(f"old.example{end}", forwarded) == (301, f"{scheme}://new.example{suffix}/")
+        for address in addresses():
+            assert client.send("old.example", SECURE, address) == (301, f"http://new.example{address}")
 
 
 def test_redirects(edge, deploy, tasks, marathon, settings):

@@ -42,7 +42,7 @@ fluentd: >-
 fluentd-aggregator: >-
   buffer_megabytes overflow_action chunk_megabytes flush_seconds flush_threads memory
 haproxy: >-
-  packages open_files max_connections hard_stop_after stats_port ipv6
+  packages open_files max_connections hard_stop_after stats_port ipv6 trusted_proxies
 java: >-
   package
 log-canary: >-
