@@ -117,6 +117,7 @@ class Router:
                     self.reporter.run,
                     self.certificates.store.run,
                     self.certificates.renewal.run,
+                    self.certificates.renewal.follow_advice,
                 ):
                     tasks.create_task(_forever(work))
         finally:

@@ -23,7 +23,7 @@ _REPLACES: dict[str, dict[str, tuple[str, ...]]] = {  # command -> option -> tho
     "secret": {"later": ("wait", "verdict")},
     "data": {"plan": ("yes",)},
     "database": {"plan": ("yes",)},
-    "certificate": {"team": ("app", "file")},
+    "certificate": {"team": ("app", "file"), "all": ("app", "file")},
     "webhook": {"team": ("app", "file")},
     "calls": {"all": ("app", "file")},
     "status": {"app": ("all",), "all": ("file",)},

@@ -1,21 +1,21 @@
-"""Add, list and remove the certificates for a team's host names. No message has a part of a key."""
+"""Add, list, renew and remove the certificates for host names. No message has a part of a key."""
 
 from __future__ import annotations
 
 import argparse
 
 from utopia.cli._parser import common
-from utopia.errors import DeclinedError, Exit, UsageError
+from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.screen.output import Screen
 
-HELP = "Add, list or remove certificates for your host names"
+HELP = "Add, list, renew or remove certificates for your host names"
 
 _MOST_BYTES = 64 * 1024
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add the actions: `add`, `list` and `remove`."""
-    actions = parser.add_subparsers(required=True, metavar="add|list|remove")
+    """Add the actions: `add`, `list`, `renew` and `remove`."""
+    actions = parser.add_subparsers(required=True, metavar="add|list|renew|remove")
     adding = actions.add_parser("add", help="serve a certificate; it replaces one with the same first name")
     adding.add_argument("files", nargs="+", metavar="FILE", help="the certificate and its chain, in PEM format")
     adding.add_argument("--key", metavar="FILE", help="the private key, if those files lack it; - for standard input")
@@ -28,6 +28,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         default = "all" if each is listing else "that of the application"
         each.add_argument("--team", default="", metavar="NAME", help=f"default: {default}")
         each.set_defaults(action=action)
+    renewing = actions.add_parser("renew", help="let the edges replace a certificate of ACME early; for operators")
+    which = renewing.add_mutually_exclusive_group(required=True)
+    which.add_argument("name", nargs="?", metavar="NAME", help="as `list` shows it")
+    which.add_argument("--all", action="store_true", help="every certificate of ACME that is in use")
+    common(renewing, below=True)
+    renewing.set_defaults(action=_renew)
 
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
@@ -83,6 +89,27 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
     removed = console.delete(f"/v1/certificates/{team}/{quote(args.name, safe='')}")
     screen.json(removed)
     screen.line(f"Removed the certificate {removed['name']} of team {team} on {removed['environment']}.")
+    return Exit.OK
+
+
+def _renew(args: argparse.Namespace, screen: Screen) -> int:
+    from urllib.parse import quote
+
+    from utopia.cli import _context
+
+    console, names, renewals = _context.console(args), [args.name], []
+    if args.all:
+        document = console.get("/v1/certificates")
+        names = [each["name"] for each in document["certificates"] if each["source"] == "acme" and each["serves"]]
+        if not names:
+            raise UtopiaError(f"{document['environment']} serves no certificate of ACME", Exit.INVALID)
+    for name in names:
+        renewals.append(answer := console.post(f"/v1/renewals/{quote(name.lower(), safe='')}", {}))
+        screen.line(f"Requested a new certificate for {name} on {answer['environment']}.")
+        if answer["failure"]:
+            screen.warn(f"the order for {name} waits, because the last one failed: {answer['failure']['error']}")
+    screen.json({"renewals": renewals})
+    screen.line("next: utopia certificate list")
     return Exit.OK
 
 

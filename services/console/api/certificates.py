@@ -1,4 +1,4 @@
-"""List the certificates of the edges, and add and remove those of a team."""
+"""List the certificates of the edges, add and remove those of a team, and renew those of ACME."""
 
 from __future__ import annotations
 
@@ -30,14 +30,28 @@ async def add(request: web.Request) -> web.Response:
 
 async def remove(request: web.Request) -> web.Response:
     """Remove a certificate by its name."""
-    team, name = request.match_info["team"], request.match_info["host"]
-    if not NAME.fullmatch(name):
-        raise ConsoleError(f"{name!r} is not a host name", status=Exit.USAGE, http=404)
+    team, name = request.match_info["team"], _host(request)
     with audited(request, "remove certificate", team=team) as facts:
         facts["name"] = name
         permit(request, ACTION, team)
         await certificates.remove(request.app[CONSOLE].router, team, name)
     return with_environment(request, {"name": name, "team": team})
+
+
+async def renew(request: web.Request) -> web.Response:
+    """Let the edges replace a certificate of ACME early. Only operators may: all teams share the CA's limits."""
+    name = _host(request)
+    with audited(request, "renew certificate") as facts:
+        facts["name"] = name
+        permit(request, ACTION)
+        failure = await certificates.renew(request.app[CONSOLE].router, name)
+    return with_environment(request, {"name": name, "failure": failure})
+
+
+def _host(request: web.Request) -> str:
+    if not NAME.fullmatch(name := request.match_info["host"]):
+        raise ConsoleError(f"{name!r} is not a host name", status=Exit.USAGE, http=404)
+    return name
 
 
 def _pem(data: bytes) -> str:
@@ -57,4 +71,5 @@ ROUTES = (
     web.get("/v1/certificates", listed),
     web.post("/v1/certificates/{team}", add),
     web.delete("/v1/certificates/{team}/{host}", remove),
+    web.post("/v1/renewals/{host}", renew),
 )

@@ -32,6 +32,14 @@ async def remove(router: Service, team: str, name: str) -> None:
         raise unchanged(f"team {team} has no certificate {name}", 404, "utopia certificate list")
 
 
+async def renew(router: Service, host: str) -> Json | None:
+    """Request a new certificate by ACME. Return the failure that delays its order. Raise ConsoleError."""
+    document = _document(router, await router.request("POST", f"/api/renewals/{quote(host, safe='')}"))
+    if not document["requested"]:
+        raise unchanged(f"the edges order no certificate for {host} by ACME", 409, "utopia certificate list")
+    return dict(document["failure"]) if document["failure"] else None
+
+
 async def verdicts(router: Service, app: str) -> dict[str, Json]:
     """Return what browsers get for each host name of TEAM/NAME. Return nothing if the router does not say."""
     try:

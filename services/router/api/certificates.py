@@ -1,4 +1,4 @@
-"""List, add and remove certificates. No answer has a key."""
+"""List, add, renew and remove certificates. No answer has a key."""
 
 from __future__ import annotations
 
@@ -57,6 +57,13 @@ async def forget(request: web.Request) -> web.Response:
     return web.json_response({"forgotten": is_done})
 
 
+async def _renew(request: web.Request) -> web.Response:
+    """Let the edges order a name's certificate again. `failure`: of the last order, whose pause still holds."""
+    auth.login(request).require(["/"])  # all teams share the CA's limits
+    renewal, host = request.app[ROUTER].certificates.renewal, request.match_info["host"]
+    return web.json_response({"requested": await renewal.request(host), "failure": renewal.failure(host)})
+
+
 def _team(request: web.Request) -> str:
     """Return the team of the path. Raise Denied unless the login may change all its applications."""
     team = request.match_info["team"]
@@ -72,4 +79,5 @@ ROUTES = (
     web.delete("/api/certificates/{team}/{name}", remove),
     web.get("/api/tls", verdicts),
     web.delete("/api/tls", forget),
+    web.post("/api/renewals/{host}", _renew),
 )

@@ -1,7 +1,8 @@
 """Order and renew the certificates of routes by ACME. Every edge tries; a lock lets one of them order each name.
 
 The store has `account` with the key, and `acme/HOST` with `pem` and its `server`. After a failure, that document
-also has `error`, `failures`, the time to try `again`, and the server that was `tried`.
+also has `error`, `failures`, the time to try `again`, and the server that was `tried`. A successor has the time
+at which it was `renewed`. `renew/HOST` has the `sha256` of a certificate that an operator wants replaced.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from services.router.haproxy.served import Served
 from services.router.rules.store import StoreError
 from services.router.settings import Acme
 from services.router.tls import account, lego, limits, names
+from services.router.tls._advice import Advice
 from services.router.tls.store import Store
 
 log = logging.getLogger(__name__)
@@ -30,6 +32,7 @@ FORGET_SECONDS = 86400.0
 # Let's Encrypt blocks a name after 1,152 failures in a row, and forgives one each day.
 _MANY_FAILURES, _LATE_PAUSE = 360, 86400.0
 _LONGEST_LIMIT = 7 * 86400.0
+_LEAST_AGE = 6 * 3600.0  # of a successor, so that a CA that always advises to renew causes no loop
 _ORDERABLE = re.compile(r"([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(?!localhost$)[a-z][a-z0-9-]*")
 
 
@@ -77,6 +80,7 @@ class Renewal:
         self._since = time.monotonic()  # when HAProxy last lacked the account
         self._problem = ""
         self._ordering = ""
+        self._advice = Advice()
 
     def failure(self, host: str) -> dict[str, Any] | None:
         """Return why the last order failed, while the name still needs one."""
@@ -106,6 +110,21 @@ class Renewal:
                     log.warning("ACME waits: %s", error)
                 self._problem = str(error)
 
+    async def follow_advice(self) -> None:
+        """Query the CA's renewal information until cancelled. It is apart from `run`, so that it delays no order."""
+        while self._acme:
+            await asyncio.sleep(LOOK_SECONDS)
+            await self._advice.update(self._acme, self._in_use(self._acme))
+
+    async def request(self, host: str) -> bool:
+        """Let an edge replace a certificate early. Return False if ACME serves no such name. Raise StoreError."""
+        if not self.is_wanted(host):
+            return False
+        await self._store.refresh()
+        if present := self._ours().get(host):
+            await self._store.put(f"renew/{host}", {"sha256": present.sha256})
+        return True
+
     async def forget(self, hosts: Collection[str]) -> bool:
         """Remove the documents of names without a route. Return False while an edge orders one. Raise StoreError."""
         for host in hosts:
@@ -133,6 +152,23 @@ class Renewal:
     def _ours(self) -> dict[str, Certificate]:
         return {offer.name: offer.certificate for offer in self._served.offers if offer.source == "acme"}
 
+    def _in_use(self, acme: Acme) -> dict[str, Certificate]:
+        """Return the certificates of the present CA that routes need."""
+        return {
+            host: one
+            for host, one in self._ours().items()
+            if self._store.documents[f"acme/{host}"].get("server") == acme.server and self.is_wanted(host)
+        }
+
+    def _is_fresh(self, acme: Acme, host: str, present: Certificate, now: float) -> bool:
+        """Return whether a certificate needs no successor yet. A renewal that has failed is always completed."""
+        document = self._store.documents[f"acme/{host}"]
+        is_requested = self._store.documents.get(f"renew/{host}", {}).get("sha256") == present.sha256
+        if is_requested or document.get("server") != acme.server or document.get("tried") == acme.server:
+            return False
+        advised: float = max(self._advice.moment(present), document.get("renewed", 0.0) + _LEAST_AGE)
+        return now < min(renew_at(present), advised)
+
     def _at_limits(self, acme: Acme) -> list[dict[str, Any]]:
         """Return the documents of orders that a limit has refused, while it lasts."""
         now, failed = time.time(), (one for one in self._store.documents.values() if one.get("tried") == acme.server)
@@ -152,7 +188,7 @@ class Renewal:
         now, ours, at_limits, due = time.time(), self._ours(), self._at_limits(acme), []
         for host in self._served.teams:
             document = self._store.documents.get(f"acme/{host}", {})
-            is_fresh = host in ours and document.get("server") == acme.server and now < renew_at(ours[host])
+            is_fresh = host in ours and self._is_fresh(acme, host, ours[host], now)
             failure = self._last_failure(acme, host, at_limits)
             pauses = failure is not None and now < failure["again"]
             if not is_fresh and not pauses and self.is_wanted(host):
@@ -181,6 +217,8 @@ class Renewal:
         else:
             log.info("ACME: a new certificate for %s, until %s", host, day(found.end))
             document = {"pem": found.pem, "server": acme.server}
+            if host in self._ours():
+                document["renewed"] = time.time()
         await self._store.put_anyway(key, document)
 
     async def _forget(self) -> None:
@@ -189,5 +227,6 @@ class Renewal:
         for key, document in self._store.documents.items():
             kind, _, host = key.partition("/")
             last = max(ours[host].end if host in ours else 0.0, document.get("again", 0.0)) + FORGET_SECONDS
-            if kind == "acme" and now > last and not self.is_wanted(host):
+            is_fulfilled = kind == "renew" and (host not in ours or ours[host].sha256 != document.get("sha256"))
+            if is_fulfilled or (kind == "acme" and now > last and not self.is_wanted(host)):
                 await self._store.put(key, {})

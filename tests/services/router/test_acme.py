@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import ssl
 import time
 
@@ -84,6 +85,24 @@ def test_two_edges_get_and_renew_under_load(pebble, edges, marathon, tasks, tmp_
         shows(both, CART, second)
     assert (load.failures, load.requests > 100) == ([], True)
     assert "PRIVATE KEY" not in one.log + two.log
+
+
+def test_a_revoked_certificate_is_replaced_once(pebble, edges, marathon, tasks):
+    http = free_port()
+    server = pebble(http, 90 * 86400, advises=True)
+    one, two = both = [edges("1", server.setting, http), edges("2", server.setting)]
+    marathon.put(vhost("/shop/cart", CART, [task("t", tasks.start("t"))]))
+    first = another(one, OWN.sha256)
+    until(lambda: all("the CA advises" in edge.log for edge in both), lambda: one.log[-3000:])
+    for edge in both:
+        edge.stop_router()  # the next query would be in some hours, or at a start
+    assert server.log.count("Issued certificate") == 1
+    server.revoke(json.loads((one.folder / "certificates.json").read_text())[f"acme/{CART}"][1]["pem"])
+    with browsers(both, CART, server.root()) as load:
+        for edge in both:
+            edge.start_router()
+        shows([two], CART, another(one, first))
+    assert (load.failures, server.log.count("Issued certificate")) == ([], 2)
 
 
 def test_a_failed_challenge_backs_off_and_is_explained(pebble, edges, marathon, tasks):

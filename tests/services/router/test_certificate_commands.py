@@ -10,10 +10,13 @@ import sys
 from pathlib import Path
 
 import pytest
+from acme_lab import Pebble
 from labs.console_lab import ConsoleLab, utopia_yaml
 from router_lab import HOST, Edge, until
 from samples.company_ca import CA, issue
+from samples.company_ca import shown as shown_at
 from tls_lab import OWN, shows, with_tls
+from tls_lab import port as tls_port
 
 from utopia import cli
 from utopia.console import client, environments
@@ -27,9 +30,15 @@ CART, BLOG = "cart.corp.example", "blog.corp.example"
 class WithTls(ConsoleLab):
     """The lab of the console, with a HAProxy that speaks TLS."""
 
+    with_acme, pebble = False, None
+
     def _router(self, port):
         program, file = super()._router(port), self._folder / "router.json"
         settings = json.loads(file.read_text()) | with_tls(self._folder / "edge") | {"maxconn": 2000}
+        if self.with_acme:
+            self.pebble = Pebble(self._folder, settings["http_port"], 90 * 86400)
+            self.pebble.start()
+            settings["acme"] = self.pebble.setting
         file.write_text(json.dumps(settings))
         self.url = settings["marathon_endpoints"][0]
         self.edge = Edge(self._folder / "router", self, settings, http=settings["http_port"], api=port)
@@ -40,12 +49,18 @@ class WithTls(ConsoleLab):
 
     def __exit__(self, *error):
         self.edge.stop()
+        if self.pebble:
+            self.pebble.stop()
         super().__exit__(*error)
 
 
+class WithAcme(WithTls):
+    with_acme = True
+
+
 @pytest.fixture
-def lab(tmp_path):
-    with WithTls(tmp_path, consoles=1) as made:
+def lab(tmp_path, request):
+    with getattr(request, "param", WithTls)(tmp_path, consoles=1) as made:
         until(made.marathon_leads, made.logs)
         yield made
 
@@ -102,3 +117,28 @@ def test_a_team_adds_lists_and_removes(lab, utopia):
     shows([lab.edge], CART, OWN.sha256)
     logs = "".join(program.log.read_text() for program in (lab.router, *lab.consoles))
     assert ('"audit":"add certificate"' in logs, issued.key.splitlines()[1] in logs) == (True, False)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("lab", [WithAcme], indirect=True)
+def test_an_operator_renews_early_at_a_ca_without_advice(lab, utopia, monkeypatch):
+    seen = [OWN.sha256]
+
+    def wait_for_another():
+        seen.extend(until(lambda: {shown_at(tls_port(lab.edge), CART)} - set(seen), lambda: lab.edge.log[-3000:]))
+
+    assert "serves no certificate of ACME" in utopia("certificate renew --all", 3)
+    Path("utopia.yaml").write_text(utopia_yaml("shop/cart", instances=1, routes=f"[{CART}]"))
+    utopia("deploy")
+    wait_for_another()
+    until(lambda: "offers no renewal information" in lab.edge.log, lambda: lab.edge.log[-3000:])
+    assert "not an operator" in utopia(f"certificate renew {CART}", Exit.NO_PERMISSION)
+
+    monkeypatch.setenv("UTOPIA_TOKEN", lab.client(name="chief", operator=True)._token)
+    assert f"order no certificate for {BLOG}" in utopia(f"certificate renew {BLOG}", 3)
+    assert "not a host name" in utopia("certificate renew 'a b'", 2)
+    assert f"Requested a new certificate for {CART}" in utopia(f"certificate renew {CART}")
+    wait_for_another()
+    assert [each["name"] for each in json.loads(utopia("certificate renew --all --json"))["renewals"]] == [CART]
+    wait_for_another()
+    assert lab.pebble.log.count("Issued certificate") == 3

@@ -77,6 +77,7 @@ ROUTES = [
     ("PUT DELETE", "/v1/previews/{team}/{preview}", "preview", {}),
     ("POST", "/v1/certificates/{team}", "certificate", {"pem": "?"}),
     ("DELETE", "/v1/certificates/{team}/{host}", "certificate", None),
+    ("POST", "/v1/renewals/{host}", "operator", None),
     ("GET PUT DELETE", "/v1/webhooks/{team}", "member", {}),
     ("POST", "/v1/webhooks/{team}/test", "member", {}),
     ("POST", "/v1/tokens", "member", {"name": "more", "team": "shop"}),

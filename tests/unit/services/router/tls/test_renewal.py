@@ -65,19 +65,24 @@ class Edge:
     def alone(self, _name):
         return contextlib.nullcontext(True)
 
-    async def put(self, key, _empty):
-        del self.documents[key]
+    async def refresh(self):
+        """Read nothing: there is no other edge."""
+
+    async def put(self, key, document):
+        self.documents = {name: one for name, one in {**self.documents, key: document}.items() if one}
 
     async def put_anyway(self, key, document):
         self.documents[key] = document
+        if "error" not in document:
+            self.offers.append(Offer("acme", key.removeprefix("acme/"), self._new))
 
     async def _order(self, _acme, _key, host):
         if self.now < (free := (len(self.issued) - 49) * REFILL):
             self.refused.append(host)
             raise account.AcmeError(LIMIT.format(time.strftime("%F %T UTC: see the docs", time.gmtime(free))))
         self.issued.append(host)
-        self.offers.append(Offer("acme", host, SimpleNamespace(start=self.now, end=self.now + 90 * 86400, pem="")))
-        return self.offers[-1].certificate
+        self._new = SimpleNamespace(start=self.now, end=self.now + 90 * 86400, pem="", sha256=str(len(self.issued)))
+        return self._new
 
     async def work(self, hours):
         for hour in range(hours):
@@ -127,3 +132,39 @@ def test_a_name_is_forgotten_only_after_its_route_and_its_order(monkeypatch):
     assert f"acme/{host}" in edge.documents
     assert asyncio.run(edge.renewal.forget(PLATFORM))
     assert list(edge.documents) == ["account", f"acme/{PLATFORM[1]}"]
+
+
+@pytest.fixture
+def single(monkeypatch):
+    """Return an edge with one name, which has a certificate since hour 0."""
+    edge = Edge(monkeypatch)
+    edge.teams = {PLATFORM[0]: ""}
+    asyncio.run(edge.work(1))
+    return edge
+
+
+@pytest.mark.parametrize(("advised", "renewed"), [(10, 10), (59, 59), (80, 60), (float("inf"), 60)])
+def test_advice_only_brings_a_renewal_forward(single, advised, renewed):
+    single.renewal._advice.moment = lambda one: one.start + advised * 86400
+    asyncio.run(single.work(61 * 24))
+    assert single.offers[1].certificate.start == renewed * 86400
+
+
+def test_a_ca_that_always_advises_to_renew_causes_no_loop(single):
+    single.renewal._advice.moment = lambda _one: 0
+    asyncio.run(single.work(24))
+    assert [offer.certificate.start / 3600 for offer in single.offers] == [0, 6, 12, 18]
+
+
+def test_a_request_renews_once_and_keeps_the_pause_after_a_failure(single):
+    key = f"acme/{PLATFORM[0]}"
+    assert [asyncio.run(single.renewal.request(host)) for host in PLATFORM] == [True, False]
+    asyncio.run(single.renewal._forget())
+    assert single.renewal._due(ACME) == PLATFORM[:1]
+    single.documents[key] = after_failure(ACME, single.documents[key], "no", 0)
+    asyncio.run(single.work(24))
+    asyncio.run(single.renewal._forget())
+    assert ([offer.certificate.start for offer in single.offers], list(single.documents)) == (
+        [0, 3600],
+        ["account", key],
+    )
