@@ -33,7 +33,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the state. Return status 14 if there is a problem."""
     from bootstrap.cli import _fresh
-    from bootstrap.health import _without_login, status
+    from bootstrap.health import _without_login, overview, status
     from bootstrap.health._reminders import SET_ASIDE
     from bootstrap.operations import address
     from bootstrap.topology import config
@@ -46,6 +46,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     every = getattr(args, "all", False)
     if report.as_json:
         report.json(found.as_json())
+    elif found.uninstalled and not every:
+        report.line(overview.verdict(found))
     elif sys.stdout.isatty() and not every:
         for line in screen(found, *shutil.get_terminal_size(), env=report.env):
             Report().line(line)  # without an environment: the commands are complete, and may span two lines
@@ -60,7 +62,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
             )
             report.line(f"{notice.kind}: {notice.text}{step}")
         _release(found, report)
-        _verdict(found, report)
+        _problems(found, report)
+        report.line(overview.verdict(found))
     return found.exit_status
 
 
@@ -119,10 +122,9 @@ def _release_line(found: Status) -> str:
     return f"release {record.release}" if record else ""
 
 
-def _verdict(found: Status, report: Report) -> None:
+def _problems(found: Status, report: Report) -> None:
     problems = found.problems
-    if not problems:
-        report.line(f"{found.env}: healthy ({found.seconds:.1f} s)")
+    if not problems or found.uninstalled:
         return
     report.heading(f"{found.env}: {amount(len(problems), 'problem')}")
     for entry in problems[:PROBLEMS]:

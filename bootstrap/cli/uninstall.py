@@ -116,6 +116,10 @@ def _show_places(kept: Mapping[str, Sequence[Mapping[str, Any]]], report: Report
         for each in places
     ]
     report.table(["node", "what", "folder", "size", "result"], rows)
+    for node, places in kept.items():
+        for each in places:
+            if names := each.get("applications"):
+                report.line(f"{node}: {each['path']} has the data of {', '.join(names)}")
 
 
 def _size(count: int | None) -> str:

@@ -16,13 +16,15 @@ from bootstrap.health.net import UnansweredError, gather, get
 from bootstrap.health.tls import ca_of
 from bootstrap.ssh.lock import Holder, Places
 from bootstrap.state import rotation as rotation_record
+from bootstrap.topology.backup import ROLE as BACKUP_ROLE
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
+from utopia.definition.labels import DATABASE
 from utopia.names import some
 
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """`kind`: drain, lock, rotation, unhealthy, unit, backup, expiry or set-aside. `node` is "" if it concerns none."""
+    """`kind`: drain, lock, rotation, unhealthy, database, unit, backup, expiry or set-aside. `node` may be ""."""
 
     kind: str
     node: str
@@ -92,13 +94,20 @@ def _as_root(script: str) -> str:
 
 def _unhealthy(view: View) -> list[Notice]:
     """Return the applications without a healthy instance. The fault may be their team's, so it is only a notice."""
-    down = sorted(
-        app["id"][1:]
+    apps = {
+        app["id"][1:]: app
         for app in marathon.applications(view)
         if app.get("instances") and not app.get("tasksHealthy" if app.get("healthChecks") else "tasksRunning")
-    )
+    }
+    if not (down := sorted(apps)):
+        return []
     steps = (f"utopia why -a {name.partition('.')[0]}" for name in down if name.count("/") == 1)
-    return [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""))] if down else []
+    found = [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""))]
+    if databases := [name for name in down if DATABASE in (apps[name].get("labels") or {})]:
+        restore = f"if its host is lost: utopia database restore {databases[0]} --at latest --to HOST"
+        way = restore if view.cluster.with_role(BACKUP_ROLE) else "no backup exists"
+        found.append(Notice("database", "", f"no other host replaces {some(databases, 1)}; {way}"))
+    return found
 
 
 def _failed_units(view: View) -> list[Notice]:

@@ -5,8 +5,7 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Callable, Sequence
 
-from bootstrap.base.events import amount
-from bootstrap.health import Health, groups
+from bootstrap.health import Health, alerts, groups
 from bootstrap.health._reminders import SET_ASIDE
 from bootstrap.health.notices import Notice
 from bootstrap.health.status import Status
@@ -60,7 +59,7 @@ class Overview:
         """Return role, number of nodes and detail for each role without a problem."""
         by_role: dict[str, list[Health]] = {}
         for entry in self._found.found:
-            if entry.state != "firing":
+            if entry.state != "firing" or (entry.wrong and entry.role != alerts.ROLE):  # its rows are about others
                 by_role.setdefault(entry.role, []).append(entry)
         return [
             (role, str(len({entry.node for entry in entries if entry.node})), _summary(entries))
@@ -104,10 +103,7 @@ class Overview:
 
 def verdict(found: Status) -> str:
     """Return the result in one line."""
-    warnings = sum(entry.state == "firing" and not entry.wrong for entry in found.found)
-    result = amount(len(found.problems), "problem") if found.problems else "healthy"
-    result += f", {amount(warnings, 'warning')}" if warnings else ""
-    return f"{found.env}: {result} ({found.seconds:.1f} s)"
+    return f"{found.env}: {found.verdict.text} ({found.seconds:.1f} s)"
 
 
 def _label(entry: Health) -> str:

@@ -10,16 +10,18 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
-from bootstrap.health import STOPPED, Health, View, _reminders, _unknown, _without_login, backup, notices
+from bootstrap.base.events import amount
+from bootstrap.health import STOPPED, Health, View, _reminders, _removed, _unknown, _without_login, backup, notices
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
 from bootstrap.health.notices import Notice
 from bootstrap.salt import whose_machines
+from bootstrap.state._uninstalled import Removal
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import parts, release_record
 from bootstrap.topology.model import Cluster, Opening
@@ -35,6 +37,12 @@ LOGINS = (
     *("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator"),
     *(backup.SECRET, _reminders.SECRET),
 )
+_WARNING_NOTICES = ("unhealthy", "unit", _reminders.ENDS)  # the other kinds are the operator's own choice
+
+
+class _Verdict(NamedTuple):
+    text: str
+    exit_status: ExitStatus
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +56,7 @@ class Status:
     release: Record | None = None
     openings: tuple[Opening, ...] = ()
     notices: tuple[Notice, ...] = ()
+    uninstalled: Removal | None = None
 
     @property
     def problems(self) -> tuple[Health, ...]:
@@ -55,15 +64,30 @@ class Status:
         return tuple(sorted((entry for entry in self.found if entry.wrong), key=lambda entry: entry.state == "firing"))
 
     @property
+    def verdict(self) -> _Verdict:
+        """Judge the rows. The last line, the exit status and the JSON have no other source."""
+        problems = len(self.problems)
+        warnings = sum(entry.state == "firing" and not entry.wrong for entry in self.found)
+        warnings += sum(notice.kind in _WARNING_NOTICES for notice in self.notices)
+        warnings += len(self.openings) + bool(self.release and self.release.upgrade_from)
+        text = amount(problems, "problem") if problems else "healthy"
+        text += f", {amount(warnings, 'warning')}" if warnings else ""
+        if problems and self.uninstalled:
+            text = _removed.text(self.uninstalled)
+        return _Verdict(text, ExitStatus.UNHEALTHY if problems else ExitStatus.OK)
+
+    @property
     def exit_status(self) -> ExitStatus:
         """Return OK if there is no problem."""
-        return ExitStatus.UNHEALTHY if self.problems else ExitStatus.OK
+        return self.verdict.exit_status
 
     def as_json(self) -> dict[str, Any]:
         """Return the state for `--json`."""
         document = {
             "env": self.env,
-            "healthy": not self.problems,
+            "healthy": self.exit_status is ExitStatus.OK,
+            "verdict": self.verdict.text,
+            **({"uninstalled": asdict(self.uninstalled)} if self.uninstalled else {}),
             "seconds": round(self.seconds, 3),
             "metrics": {"source": self.metrics.source, **self.metrics.values},
             "found": [
@@ -131,7 +155,10 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     metrics = numbers[0] if numbers else Metrics()
     release = release_record.read(cluster.env)
     under_way = tuple(sorted(noticed, key=lambda notice: notice.kind))
-    return Status(cluster.env, tuple(found), time.monotonic() - started, metrics, release, cluster.openings, under_way)
+    if removal := _removed.find(cluster, found):
+        found = _removed.explained(view, removal, found)
+    spent = time.monotonic() - started
+    return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal)
 
 
 def _busy(answers: Mapping[str, list[Health] | None], away: set[str]) -> list[str]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 from bootstrap.base.errors import UnreachableError, all_or_raise
 from bootstrap.base.events import amount
 from bootstrap.operations import _ending
@@ -10,8 +12,10 @@ from bootstrap.operations._uninstall.context import Leaving
 from bootstrap.operations.steps import Step
 from bootstrap.phases import PhaseResult
 from bootstrap.preflight import record as preflight_record
+from bootstrap.state import _uninstalled
 from bootstrap.topology import parts
 from bootstrap.topology.plan import Phase, Plan, in_turn
+from utopia.names import some
 
 _LISTED = 20
 
@@ -49,7 +53,23 @@ def _on_hosts(context: Leaving, phase: Phase) -> PhaseResult:
             context.left.setdefault(node, {}).update(answer["left"])
         if answer["kept"]:
             context.kept[node] = answer["kept"]
+    _record(context, complete=False)
     return PhaseResult(changes, warnings=tuple(warnings))
+
+
+def _record(context: Leaving, *, complete: bool) -> None:
+    reached = set(context.present(context.nodes))
+    addresses = tuple(str(node.address) for node in context.cluster.nodes if node.name in reached)
+    places: dict[tuple[str, str], dict[str, list[str]]] = {}
+    for node, found in sorted(context.kept.items()):
+        for each in found:
+            places.setdefault((each["kind"], each["path"]), {})[node] = each.get("applications", [])
+    kept = []
+    for (kind, path), hosts in places.items():
+        owners = some(sorted({app for apps in hosts.values() for app in apps}))
+        kept.append(f"the {kind}{owners and f' of {owners}'} in {path} on {some(hosts)}")
+    at = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime())
+    _uninstalled.keep(context.cluster.env, _uninstalled.Removal(at, addresses, complete, tuple(kept)))
 
 
 def _forget(context: Leaving, phase: Phase) -> PhaseResult:
@@ -62,6 +82,7 @@ def _forget(context: Leaving, phase: Phase) -> PhaseResult:
             next_step="run the same command again when they answer; if they are gone for good: "
             f"bootstrap destroy --env {cluster.env}",
         )
+    _record(context, complete=True)
     if ours := parts.created(cluster).nodes:
         hint = f"bootstrap destroy --env {cluster.env}"
         return PhaseResult(warnings=(f"{amount(len(ours), 'machine')} that we created still exist: {hint}",))

@@ -85,3 +85,13 @@ def test_a_failed_unit_is_shown_before_its_alert_fires(view, monkeypatch):
     here, _, remote = notice.next_step.partition(" -- ")
     assert here == "bootstrap ssh --env local agent-1"
     assert shlex.split(" ".join(shlex.split(remote))) == ["journalctl", "-n", "50", "-u", r"mnt-my\x2ddisk.mount"]
+
+
+@pytest.mark.parametrize(("role", "way"), [("admin", "restore shop/db --at latest --to"), ("none", "no backup exists")])
+def test_a_database_that_is_down_gets_its_way_back(view, monkeypatch, role, way):
+    apps = [{"id": "/shop/db", "instances": 1, "labels": {"utopia-database": "postgres:17"}}]
+    monkeypatch.setattr(marathon, "read", lambda *_more, **_options: {"apps": apps})
+    monkeypatch.setattr(notices, "BACKUP_ROLE", role)
+    found = status.Status("local", (), 0, notices=tuple(notices._unhealthy(view)))
+    assert way in found.notices[1].text
+    assert found.verdict == ("healthy, 1 warning", 0)

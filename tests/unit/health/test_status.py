@@ -408,6 +408,7 @@ def test_screen(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[s
         "  control-1: refuses connections (zookeeper)",
         "next: bootstrap cluster --env small",
         "next: bootstrap ssh --env small control-1",
+        "small: 2 problems (0.5 s)",
     ]
 
 

@@ -12,6 +12,7 @@ from .order import Component, Folder, Kept, Order, Record
 RECORD = f"{HOME}/uninstall.json"
 _UNIT = re.compile(r"# managed by (?:Salt - edit salt/([\w-]+)/|bootstrap - edit bootstrap/)", re.IGNORECASE)
 _SIZE_SECONDS = 20
+_DATA = "/var/lib/utopia-data"
 
 
 def look(host: Host, order: Order) -> Record | None:
@@ -84,7 +85,15 @@ def kept(host: Host, order: Order, record: Record | None) -> list[dict[str, obje
             found.append(
                 {"path": path, "kind": place["kind"], "bytes": size, "deleted": is_doomed(host, place, record)}
             )
+            if path == _DATA:
+                found[-1]["applications"] = _applications(host)
     return found
+
+
+def _applications(host: Host) -> list[str]:
+    """Return TEAM/NAME of the applications and databases that have a folder, also one that was set aside."""
+    names = {f"{each.parent.name}/{each.name.partition('@')[0]}" for each in host.at(_DATA).glob("*/*/")}
+    return sorted(name for name in names if re.fullmatch(r"[a-z0-9-]+/[a-z0-9-]+", name))
 
 
 def _recorded(host: Host) -> Record | None:

@@ -10,9 +10,10 @@ import pytest
 from stand_ins.folder_host import FolderHost
 from stand_ins.folder_nodes import FolderNodes, LocalScript
 
-from bootstrap import cli
+from bootstrap import cli, health
 from bootstrap.base import many, paths, process, terminal
 from bootstrap.base.errors import ExitStatus, OperatorError, UnreachableError
+from bootstrap.health import status as health_status
 from bootstrap.operations._uninstall import remote
 from bootstrap.operations._uninstall.context import Leaving
 from bootstrap.operations._uninstall.on_host import steps
@@ -158,3 +159,53 @@ def test_destroy_leaves_the_hosts_and_points_here(lab):
     assert f"bootstrap uninstall --env {lab.file}" in lab.capsys.readouterr().err
     assert lab.set_up() == list(NODES)
     assert (lab.uninstall()[0], lab.set_up()) == (ExitStatus.OK, [])
+
+
+@pytest.fixture
+def ask_status(lab, monkeypatch):
+    """Run `bootstrap status` with fixed answers of the services."""
+    for name in ("health._without_login.log_in_or_go_direct", "operations.address.follow", "cli._fresh.ensure"):
+        monkeypatch.setattr(f"bootstrap.{name}", lambda *_: None)
+
+    def ask(*options, zookeeper="failed"):
+        rows = {
+            "admin": [health.Health("admin", "admin-1", "failed", "refuses connections", "bootstrap restore")],
+            "zookeeper": [health.Health("zookeeper", "control-1", zookeeper, "")],
+        }
+        monkeypatch.setattr(health_status, "gather", lambda jobs, _: {name: rows.get(name, []) for name in jobs})
+        return cli.main(["status", "--env", lab.file, *options]), lab.capsys.readouterr().out
+
+    return ask
+
+
+def test_status_names_the_removal_and_whose_data_stays(lab, ask_status):
+    lab.of["agent-1"].put({f"/var/lib/utopia-data/shop/{name}/rows": "rows" for name in ("db", "db@before-1")})
+    assert cli.main(["uninstall", "--yes", "lab", "--env", lab.file]) == ExitStatus.OK
+    assert "agent-1: /var/lib/utopia-data has the data of shop/db\n" in lab.capsys.readouterr().out
+    status, text = ask_status()
+    assert (status, text.count("\n"), text.startswith("lab: uninstalled on ")) == (ExitStatus.UNHEALTHY, 1, True)
+    assert "it kept the data of shop/db in /var/lib/utopia-data on agent-1" in text
+    assert "restore" not in ask_status("--all")[1] + ask_status("--json")[1]
+    document = json.loads(ask_status("--json")[1])
+    assert (document["healthy"], document["uninstalled"]["complete"]) == (False, True)
+    lab.uninstall("--yes lab --delete-data")
+    assert "it kept no data" in ask_status()[1]
+
+
+def test_status_names_a_removal_that_is_not_complete(lab, ask_status):
+    lab.dead.add("agent-1")
+    lab.uninstall()
+    assert ask_status()[1].startswith("lab: partly uninstalled")
+
+
+def test_the_outage_of_a_new_setup_is_no_removal(lab, ask_status):
+    lab.uninstall()
+    assert "lab: 1 problem" in ask_status(zookeeper="ok")[1], "from another state folder"
+    state_folder.claim(lab.context.cluster)
+    assert "lab: 2 problems" in ask_status()[1]
+
+
+def test_a_damaged_record_of_the_removal_is_named(lab, ask_status):
+    (lab.state / "uninstalled.json").write_text("[]")
+    status, text = ask_status("--json")
+    assert (status, "uninstalled.json" in text) == (ExitStatus.USAGE, True)
