@@ -11,7 +11,8 @@ import orjson
 from services.console.logs.lines import seconds
 from services.console.platform import log_index
 from services.console.platform.context import Console
-from services.console.records.documents import RESULTS
+from services.console.records.actions import kind_of
+from services.console.records.documents import LIVE, RESULTS
 
 Json = dict[str, Any]
 UNIT = "utopia-console.service"
@@ -53,6 +54,11 @@ class Record:
     def at(self) -> float:
         """Return its time in seconds since 1970."""
         return seconds(self.moment)
+
+    @property
+    def outcome(self) -> str:
+        """Return the result for people. It says what happened then, and not what is live now."""
+        return kind_of(self.what).done if self.result == LIVE else self.result
 
 
 async def read(console: Console, wanted: Wanted) -> list[Record]:

@@ -24,13 +24,16 @@ ENDED_EVERY = 5.0
 
 
 async def deployments(request: web.Request) -> web.Response:
-    """Return the page with the deployments of all applications."""
+    """Return the page with the deployments of all applications. `app` limits the results to TEAM or TEAM/NAME."""
     console, sections = request.app[CONSOLE], request.app[SECTIONS]
+    wanted = Wanted(kind=ENDED, app=request.query.get("app", "").strip())
     active, ended = await asyncio.gather(
         sections.get("deployments", lambda: running.deployments(console.store)),
-        sections.get("ended", lambda: audit_trail.read(console, Wanted(kind=ENDED)), every=ENDED_EVERY),
+        sections.get(
+            ("ended", wanted), lambda: audit_trail.read(console, wanted), every=ENDED_EVERY, keep=not wanted.app
+        ),
     )
-    return page(request, "deployments.html", refresh=5, deployments=active, ended=ended, most=PAGE)
+    return page(request, "deployments.html", refresh=5, deployments=active, ended=ended, most=PAGE, app=wanted.app)
 
 
 async def deployment(request: web.Request) -> web.Response:

@@ -21,6 +21,7 @@ class Kind:
     restores: bool = False  # the data comes from a backup
     noun: str = "scaling to {instances}"  # in messages, if it has no release
     remedy: str = "correct this"  # for a broken house rule
+    done: str = "deployed"  # for people. Records say "live" for each success, also of a removal
     button: str = ""  # empty: the dashboard does not offer it
     number: str = ""  # the field of the request that the dashboard's form sets
 
@@ -29,12 +30,12 @@ _ANOTHER = "choose another release, or use `--only image`"
 KINDS = {
     "deploy": Kind(new_settings=True, reads_file=True, remedy="fix utopia.yaml"),
     "rollback": Kind(returns=True, remedy=_ANOTHER, button="Roll back", number="release"),
-    "scale": Kind(adjusts=True, scales=True, button="Scale", number="instances"),
-    "restart": Kind(adjusts=True, restarts=True, noun="the restart", button="Restart"),
+    "scale": Kind(adjusts=True, scales=True, done="scaled", button="Scale", number="instances"),
+    "restart": Kind(adjusts=True, restarts=True, done="restarted", noun="the restart", button="Restart"),
     "config": Kind(new_settings=True, sets_config=True),
-    "remove": Kind(removes=True, noun="the removal", button="Remove"),
-    "move": Kind(moves_data=True),
-    "restore": Kind(moves_data=True, restores=True),
+    "remove": Kind(removes=True, done="removed", noun="the removal", button="Remove"),
+    "move": Kind(moves_data=True, done="moved"),
+    "restore": Kind(moves_data=True, restores=True, done="restored"),
 }
 
 

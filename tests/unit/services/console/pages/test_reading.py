@@ -16,6 +16,7 @@ from services.console.pages.rendering import POLICY
 from services.console.pages.session import COOKIE
 from services.console.platform.context import Console
 from services.console.records import history, journals, running
+from services.console.records.actions import KINDS
 from services.console.records.documents import LIVE, Job, Journal, Release
 from services.console.releases import ends
 
@@ -259,3 +260,22 @@ def test_a_failed_canary_is_the_state_of_an_application_with_healthy_instances(s
     assert "1 application needs attention" in text
     assert "shop/mail its canary failed Release 3 failed as a canary and still gets 10%" in text
     assert "1 of 1 healthy, its canary failed" in ask(shop, "/apps/shop/mail", token=token).text
+
+
+@pytest.mark.parametrize("do", KINDS)
+def test_a_past_success_is_never_called_live(shop: Console, do: str) -> None:
+    words = {"remove": "removed", "scale": "scaled", "restart": "restarted", "move": "moved", "restore": "restored"}
+    shop.index.audit(NOW, audit=do, who="dev2", app="shop/cart", release=2, result="live")  # type: ignore[union-attr]
+    token = asyncio.run(token_of(shop, operator=True))
+    assert f"{do}, 2 by dev2 {words.get(do, 'deployed')}" in ask(shop, "/deployments", token=token).text
+    assert f"release 2 {words.get(do, 'deployed')}" in ask(shop, "/audit", token=token).text
+
+
+def test_results_of_one_team_or_application(shop: Console) -> None:
+    apps, token = ["shop/cart", "shop/mail", "shopping/list"], login(shop)
+    for app in apps:
+        shop.index.audit(NOW, audit="deploy", who="dev2", app=app, result="live")  # type: ignore[union-attr]
+    for wanted, number in (("", 3), ("shop", 2), ("shop/cart", 1), ("<u>", 0)):
+        page = ask(shop, f"/deployments?app={wanted}", token=token)
+        assert [app for app in apps if f"{app} deploy" in page.text] == apps[:number]
+        assert "<u>" not in page.html
