@@ -8,7 +8,7 @@ from dataclasses import replace
 from services.console.records import history
 from services.console.records.documents import LIVE, Release
 from services.console.records.spec import Spec
-from stand_ins.shop_console import NOW, V2, Answers, task
+from stand_ins.shop_console import NOW, SICK, V2, Answers, task
 from stand_ins.small_console import small_console
 from utopia import definition
 
@@ -34,3 +34,15 @@ def console(database, before=None, **settings):
         answers[f"/v2/apps/{app.id}"] = {"app": live}
     answers["/v2/apps"] = {"apps": [each["app"] for each in answers.values() if "app" in each]}
     return replace(made, marathon=Answers(answers))
+
+
+def with_dead_host(made, app, stage):
+    """Let agent-1 die. `stage`: its instance is `failing` its check, `unreachable`, or `forgotten` by the scheduler."""
+    tasks = {
+        "failing": [task("", id=task_of(app), healthCheckResults=SICK)],
+        "unreachable": [task("", id=task_of(app), state="TASK_UNREACHABLE")],
+        "forgotten": [],
+    }
+    made.marathon.documents[f"/v2/apps/{app}"]["app"] |= {"tasks": tasks[stage], "tasksHealthy": 0}
+    made.marathon.documents["/v2/queue"] = {"queue": [{"app": {"id": f"/{app}"}, "count": 1}]}
+    return replace(made, mesos=Answers({"/master/slaves": {"slaves": []}}))

@@ -11,7 +11,7 @@ from services.console._rollout import questions
 from services.console._rollout.snapshot import Part, Role, Snapshot
 from services.console.data.move_state import State
 from services.console.errors import AwayError
-from services.console.explain import evidence, failing_hosts, traffic
+from services.console.explain import evidence, failing_hosts, lost_data, traffic
 from services.console.explain._visit.release import visited
 from services.console.explain.certificates import in_deployment
 from services.console.logs.last import last_lines
@@ -69,6 +69,8 @@ async def answer(console: Console, snapshot: Snapshot, question: questions.Quest
             found = marathon.deployments(console.marathon, app_id)
         case questions.Shortage(app):
             found = shortage(console, app)
+        case questions.LostData(app):
+            found = lost_data.of_database(console, app)
         case questions.Edges(settings):
             found = _probe(console, job, settings)
         case questions.Visit(settings, failing):

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 
 from services.common.canary_counts import Counts
 from services.console._rollout.snapshot import Request, T
+from services.console.explain.problem import Problem
 from services.console.platform.edge import Probe
 from services.console.platform.marathon import App
 from services.console.records.documents import Json
@@ -53,6 +54,13 @@ class Deployments(Question[list[str]]):
 @dataclass(frozen=True)
 class Shortage(Question[Event | None]):
     """Why no host runs the next instance."""
+
+    app: App
+
+
+@dataclass(frozen=True)
+class LostData(Question[Problem | None]):
+    """The loss of a database's folder, if its host reports one."""
 
     app: App
 

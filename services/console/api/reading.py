@@ -80,6 +80,8 @@ async def app(request: web.Request) -> web.Response:
     if spec.application.uses or spec.application.databases:
         reminders += await refused_calls.reminders(console, name)
     reminders += await databases.reminders(console, name)
+    if exposure and exposure.get("late"):
+        reminders.append("Its archive lags behind. Next: ask an operator to run `bootstrap status`")
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]
     reminders += [f"{each.text} Next: utopia why" for each in await _open_calls.risks(console, spec.application)]

@@ -22,7 +22,7 @@ async def of(console: Console, app: Application) -> Json | None:
     """Return `text`, which follows "could be lost:", or None if the application is no database.
 
     `state` is `saved`, `unsaved` or `unknown`. With the first, `saved` is the time of the newest saved state, and
-    `seconds` the span of the writes that it lacks.
+    `seconds` the span of the writes that it lacks. `late` is set while the archive lags.
     """
     if (database := server.of(app)) is None:
         return None
@@ -50,7 +50,7 @@ def _judged(database: Server, found: Json | None) -> Json:
     public = {**found, "problem": found["problem"] and f"see `utopia database backups {database.id}`"}  # for all teams
     if database.engine == "postgres" and (reason := obstacle(database, public)):
         text += f"; {reason}"
-    return _report("saved", text, found["saved"], seconds)
+    return _report("saved", text, found["saved"], seconds) | ({"late": True} if found.get("late") else {})
 
 
 def obstacle(database: Server, archive: Json | None) -> str:

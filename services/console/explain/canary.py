@@ -23,3 +23,10 @@ def in_explanation(document: Json, found: Running | None) -> Json:
     )
     kind = "problems" if has_failed else "notes"
     return {**document, kind: [entry.document(), *document[kind]]}
+
+
+def in_state(row: Json) -> Json:
+    """Return the row with a problem if its canary has failed and still serves."""
+    if row["problem"] or row["deploying"] or row.get("canary", {}).get("verdict") != FAILED:
+        return row
+    return {**row, "problem": "its canary failed"}

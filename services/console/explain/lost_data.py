@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from functools import partial
 
 from services.console.errors import ConsoleError
@@ -22,15 +21,29 @@ async def host(console: Console, app: App) -> str:
     if not (on := _folders.host_of(app)):
         return ""
     ask = partial(_folders.exchange, console, app)
-    key = ("lost data", app.id, on, app.failure, *((each.id, each.healthy) for each in app.instances))
     try:
-        async with asyncio.timeout(_SECONDS):
-            if (await console.shared.get(key, ask, _KEPT_SECONDS))["lost"]:
-                console.shared.drop(key)  # the team can accept the folder at any moment, also through another console
-                return on
+        if (await console.shared.within(_SECONDS, _key(app), ask, _KEPT_SECONDS))["lost"]:
+            forget(console, app)  # the team can accept the folder at any moment, also through another console
+            return on
     except (ConsoleError, TimeoutError):
         return ""
     return ""
+
+
+async def of_database(console: Console, app: App) -> Problem | None:
+    """Explain the loss that keeps a database from starting, if there is one. Other applications get a new folder."""
+    on = _folders.engine_of(app) and await host(console, app)
+    return explained(app, on, has_backups=console.settings.has_backups)[0] if on else None
+
+
+def forget(console: Console, app: App) -> None:
+    """Make the next call of `host` query the host."""
+    console.shared.drop(_key(app))
+
+
+def _key(app: App) -> Hashable:
+    instances = ((each.id, each.healthy) for each in app.instances)
+    return ("lost data", app.id, _folders.host_of(app), app.failure, *instances)
 
 
 def problem(on: str) -> Problem:

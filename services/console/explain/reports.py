@@ -78,7 +78,7 @@ async def _rows(console: Console) -> list[Json]:
     ]
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
     if steady:
-        rows = [row | steady.get(f"{row['team']}/{row['name']}", {}) for row in rows]
+        rows = [canary.in_state(row | steady.get(f"{row['team']}/{row['name']}", {})) for row in rows]
     rows = sorted([*rows, *await first_release.rows(console, rows)], key=lambda row: f"{row['team']}/{row['name']}")
     return await jobs.in_rows(console, await databases.in_rows(console, rows, documents))
 
@@ -111,10 +111,13 @@ async def _with_settings(console: Console, name: str) -> tuple[App, Application]
 
 async def state(console: Console, name: str) -> Json:
     """Return TEAM/NAME with its processes and instances. Raise ConsoleError."""
-    found, failed, scalings = await asyncio.gather(
-        _with_workers(console, name, _state), jobs.failed(console, name), autoscaling.read(console, name)
+    found, failed, scalings, health = await asyncio.gather(
+        _with_workers(console, name, _state),
+        jobs.failed(console, name),
+        autoscaling.read(console, name),
+        databases.around(console, name),
     )
-    document = await databases.in_state(console, name, in_state(*found))
+    document = canary.in_state(databases.in_state(in_state(*found), health))
     return autoscaling.in_state(jobs.in_state(document, failed), scalings)
 
 
@@ -173,15 +176,18 @@ async def explanation(console: Console, name: str, *, for_team: bool = False, br
     `brief`: only the first problem is wanted, so the logs are searched only for a process without one.
     """
     of_process = partial(_explanation, quotes=for_team or not console.settings.private_teams, brief=brief)
-    found, failed, scalings = await asyncio.gather(
-        _with_workers(console, name, of_process), jobs.failed(console, name), autoscaling.read(console, name)
+    found, failed, scalings, health = await asyncio.gather(
+        _with_workers(console, name, of_process),
+        jobs.failed(console, name),
+        autoscaling.read(console, name),
+        databases.around(console, name),
     )
     active = await running.read(console.store, name)
     document = in_explanation(*found, has_canary=bool(active and active.canary))
     document = jobs.in_explanation(canary.in_explanation(document, active), failed)
     document = autoscaling.in_explanation(document, scalings)
     document = await refused_calls.in_explanation(console, name, document)
-    document = await databases.in_explanation(console, name, document)
+    document = databases.in_explanation(console, document, health)
     document["risks"] = [*await changed_secrets.risks(console, name), *document["risks"]]
     if document["problems"]:
         document["notes"] = [*document["notes"], *await changed_secrets.notes(console, name)]

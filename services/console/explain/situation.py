@@ -8,7 +8,7 @@ from collections.abc import Awaitable
 from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import evidence, lost_data, risks, serving, usage
+from services.console.explain import _lost_host, evidence, lost_data, risks, serving, usage
 from services.console.explain._databases import advice
 from services.console.explain.why import Situation
 from services.console.logs.attribution import Attribution
@@ -82,6 +82,9 @@ async def gather(console: Console, name: str) -> Situation:
     failure = serving.failure(app, live, await serving.releases(Attribution(console, name), app)) if failed else ""
     if not (undone or failure):
         undone = serving.last_failed(releases)
+    lost_host, lost_data_on, last_output = await asyncio.gather(  # on a dead host, each takes its whole time
+        _lost_host.problem(console, app), lost_data.host(console, app), evidence.last_output(console, app)
+    )
     return Situation(
         failure=failure,
         may_return=not obstacles and not advice.switches_data(spec, before),
@@ -102,8 +105,9 @@ async def gather(console: Console, name: str) -> Situation:
         drains=await drains.known(console),
         broken_hosts=await drains.failing(console),
         has_backups=console.settings.backup is not None,
-        lost_data_on=await lost_data.host(console, app),
-        last_output=await evidence.last_output(console, app),
+        lost_data_on=lost_data_on,
+        lost_host=lost_host,
+        last_output=last_output,
         lost_image=live is not None and await evidence.lost_image(console, spec.application.image),
     )
 

@@ -7,13 +7,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from services.common import no_contact
 from services.common.constraints import OF_THE_AGENT, Constraint, Tally
 from services.console.explain import drained, places, shortage
 from services.console.explain.placement import Host, Need, Present, simulate
 from services.console.explain.problem import Problem
 from services.console.phrases import amount, count, either, joined, ordinal, resource
 from services.console.platform import drains
-from services.console.platform.marathon import App
+from services.console.platform.marathon import App, Instance
 from services.console.platform.mesos import Agent
 
 Json = Mapping[str, Any]
@@ -44,6 +45,8 @@ def explain(app: App, queue: Json, agents: Sequence[Agent] | None) -> Problem | 
     if agents is None:
         return _as_reported(app, declined)
     need = Need.of(app.definition)
+    # The next instance replaces a lost one, and is no further one.
+    app = replace(app, instances=tuple(each for each in app.instances if not _is_lost(each)))
     current = [each for each in app.instances if each.version >= app.config_version]
     tally = Tally(need.constraints, app.id)
     by_name = {agent.hostname: agent for agent in agents}
@@ -65,6 +68,10 @@ def explain(app: App, queue: Json, agents: Sequence[Agent] | None) -> Problem | 
         lines=[*lines, *reserved] if blocked else [],
         next=_advice(app, need, agents, "mem" if "mem" in blocked else "") if blocked and not usable else [OPERATOR],
     )
+
+
+def _is_lost(instance: Instance) -> bool:
+    return instance.state == "TASK_UNREACHABLE" or (not instance.healthy and no_contact.is_cause(instance.cause))
 
 
 def with_drains(app: App, queue: Json, agents: Sequence[Agent] | None, known: drained.Drains) -> Problem | None:

@@ -9,8 +9,9 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from services.common import no_contact
-from services.console.explain import drained, failing_hosts, lost_data, restarts, risks, routing, status
+from services.console.explain import _lost_host, drained, failing_hosts, lost_data, restarts, risks, routing, status
 from services.console.explain._databases import advice
+from services.console.explain._databases.steps import reworded
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.explain.serving import outcome
@@ -24,7 +25,6 @@ from services.console.records.failures import LISTEN
 from services.console.records.progress import serves, still_starting
 from utopia.databases import server
 from utopia.definition import Application
-from utopia.definition.labels import DATABASE
 
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
@@ -69,6 +69,7 @@ class Situation:
     lost_data_on: str = ""  # the host whose folder replaces a lost one
     last_output: Sequence[str] = field(default=(), repr=False)  # of the ended instance. Other teams must not see it
     has_backups: bool = True  # the environment has a destination
+    lost_host: Problem | None = None  # the only host that can run it does not answer
 
 
 def explain(situation: Situation) -> Json:
@@ -89,9 +90,12 @@ def explain(situation: Situation) -> Json:
         if situation.failure and not problems:
             problems = [Problem(f"{situation.failure.capitalize()}.", facts=_changed(situation), next=_back(situation))]
         problems = problems or [_unexplained(situation, len(serving))]
+        problems = _only_host(situation) or problems  # the others are its effects
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
     if situation.lost_data_on:
         problems = lost_data.explained(app, situation.lost_data_on, problems, has_backups=situation.has_backups)
+    settings = situation.settings or specs.unrecorded(app).application
+    problems = [replace(each, next=reworded(settings, each.next)) for each in problems]
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
     others = {host: why for host, why in situation.broken_hosts.items() if host not in harmful}
     one_host = risks.one_host(app, alone=len(situation.agents or ()) == 1)
@@ -276,6 +280,16 @@ def _ago(failure: Failure, now: float) -> str:
     return f"{duration(seconds)} ago " if seconds is not None else ""
 
 
+def _only_host(situation: Situation) -> list[Problem]:
+    """Explain the loss of the only host that can run the application, or the drain that has stopped it there."""
+    app = situation.app
+    if situation.lost_host:
+        return [situation.lost_host]
+    if not _lost_host.is_unreachable(app):
+        return []
+    return drained.stopped(app, situation.drains) or [_lost_host.explained(app, has_backups=situation.has_backups)]
+
+
 def _lost(situation: Situation) -> list[Problem]:
     """Explain instances on hosts that do not answer."""
     lost = [instance for instance in situation.app.instances if instance.state == LOST]
@@ -283,9 +297,6 @@ def _lost(situation: Situation) -> list[Problem]:
         return []
     hosts = joined(sorted({instance.host for instance in lost}))
     text = f"The platform has no contact with {hosts}: the state of {count(len(lost), 'instance')} there is unknown."
-    if DATABASE in situation.app.labels:  # it gets no replacement
-        restore = f"utopia database restore {situation.app.id[1:]} --at latest --to HOST    if the host stays dead"
-        return [Problem(text, next=["ask an operator about the host", *([restore] if situation.has_backups else [])])]
     return [Problem(text, next=["wait for a replacement, or ask an operator about the host"])]
 
 

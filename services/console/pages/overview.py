@@ -20,7 +20,7 @@ from services.console.pages.sections import SECONDS, SECTIONS, Sections
 from services.console.platform import drains, mesos
 from services.console.platform.alerts import alerts as read_alerts
 from services.console.platform.context import Console
-from services.console.records import canaries, running
+from services.console.records import running
 from services.console.records.documents import Json
 
 PROBLEMS = 100  # that are listed
@@ -56,7 +56,7 @@ async def overview(request: web.Request) -> web.StreamResponse:
         sections.get("capacity", lambda: _capacity(console), every=CAPACITY_EVERY),
         sections.get("alerts", lambda: read_alerts(console), every=ALERTS_EVERY, seconds=HALF),
     )
-    rows = [_with_canary(row) for row in apps.data or []]
+    rows = apps.data or []
     problems = [row for row in rows if row["problem"]]
     names = [f"{row['team']}/{row['name']}" for row in problems[:EXPLAINED]]
     teams = sorted({row["team"] for row in rows})
@@ -94,13 +94,6 @@ async def overview(request: web.Request) -> web.StreamResponse:
         alerts=alerts,
         instances=[sum(map(itemgetter(key), rows)) for key in ("healthy", "instances")],
     )
-
-
-def _with_canary(row: Json) -> Json:
-    """Return the row with a problem if its canary has failed and still serves."""
-    if row["problem"] or row.get("canary", {}).get("verdict") != canaries.FAILED:
-        return row
-    return {**row, "problem": "its canary failed"}
 
 
 def _count(rows: Sequence[Json]) -> int:

@@ -35,6 +35,16 @@ class Shared:
         result: T = await asyncio.shield(self._kept[key][1])  # one viewer who leaves does not stop the others' request
         return result
 
+    async def within(self, wait: float, key: Hashable, query: Callable[[], Awaitable[T]], seconds: float = 0) -> T:
+        """Do the same as `get`, but raise TimeoutError `wait` seconds after the query began.
+
+        So a silent host costs that time once, however many parts of a report need it.
+        """
+        if key in self._kept and not self._kept[key][1].done():
+            wait -= time.monotonic() - (self._kept[key][0] - seconds)
+        async with asyncio.timeout(wait):
+            return await self.get(key, query, seconds)
+
     def expire(self) -> None:
         """Forget all answers, except those that are kept for longer."""
         now = time.monotonic()

@@ -25,6 +25,7 @@ from services.console.releases import (
     _database_images,
     _database_limits,
     _earlier,
+    _futile,
     _owners,
     _switches,
     _testers,
@@ -106,8 +107,10 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     drafted = from_secrets.completed(drafted, request, facts, await _secrets(console, drafted))
     drafted = from_config.completed(drafted, request, facts, config, revision)
     spec = drafted.spec or draft.live_spec(facts)
-    around, room = await asyncio.gather(
-        surroundings.gather(console, facts.spec, [spec], images), _room(console, request, facts, drafted)
+    around, room, obstacle = await asyncio.gather(
+        surroundings.gather(console, facts.spec, [spec], images),
+        _room(console, request, facts, drafted),
+        _futile.obstacle(console, request, facts, drafted),
     )
     lines = _database_limits.explained(drafted.changes, from_file=request.kind.reads_file)
     drafted = replace(drafted, changes=[*lines, *first.lines])
@@ -147,6 +150,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         )
         findings += ruling.warnings()
     house.refuse(findings, ruling)
+    room = _futile.checked(spec.application, room, None if automatic else obstacle)
     if drafted.changed:
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from services.console._rollout import effects, questions
 from services.console._rollout.decide.turn import Turn
 from services.console._rollout.snapshot import Part, Role
+from services.console.explain._databases.steps import reworded
 from services.console.platform.marathon import App, RejectedError, Sent
 from services.console.records import autoscaled, canaries, progress
 from services.console.records.documents import load
@@ -141,6 +142,8 @@ def look(turn: Turn, part: Part, app: App) -> Look:
         stop=stop,
         settings=own,
     )
+    if found.failed:
+        found = replace(found, failed=replace(found.failed, advice=reworded(own, [found.failed.advice])[0]))
     return _report(turn, part, before, _with_shortage(turn, app, before, found))
 
 

@@ -12,13 +12,21 @@ from services.console._rollout.snapshot import Part
 from services.console.phrases import exact_duration
 from services.console.records import documents, progress
 from services.console.releases import ends
+from utopia.definition.labels import DATABASE
 
 BACK_SECONDS = 120.0  # that a rollback may take at least without progress
 
 
 def wait(turn: Turn, part: Part, what: str) -> None:
-    """Give up if the deployment of a part makes no progress."""
+    """Give up if the deployment of a part makes no progress, or is known to make none."""
     journal, app, patience = turn.journal, part.app, max(turn.job.patience, BACK_SECONDS)
+    left = next(iter(parts.deployments(turn, part)), journal.back or journal.deployment)
+    # A removal starts nothing, and a failed restore has yet to put the former folder back.
+    starts_database = app and app.wanted and DATABASE in app.labels and not (turn.job.kind.removes or turn.job.target)
+    if app and starts_database and (loss := turn.get(questions.LostData(app))):
+        end = ends.not_rolled_back(turn.job, loss.text, "", "the database cannot start")
+        ending.end(turn, documents.FAILED, end | {"error": end["error"] | {"next": list(loss.next)}}, left)
+        return
     before = progress.start(journal.progress if turn.count(f"waits for {part.id}") > 1 else {})
     seconds, before = progress.elapsed(before, turn.now), replace(before, at=turn.now)
     if app is None:  # its last instances stop
@@ -34,6 +42,5 @@ def wait(turn: Turn, part: Part, what: str) -> None:
     if progress.overdue(app, now, allowed, parts.settings(turn, app) if app else None):
         failure = journal.failure or {"cause": "", "advice": ""}
         reason = f"{what} makes no progress for {exact_duration(patience)} (`update.patience`)"
-        left = next(iter(parts.deployments(turn, part)), journal.back or journal.deployment)
         end = ends.not_rolled_back(turn.job, failure["cause"], failure["advice"], reason)
         ending.end(turn, documents.FAILED, end, left)

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from services.console.explain import lost_data
-from services.console.explain._databases.health import LOST, UNKNOWN, Health
+from services.console.explain._databases.health import UNKNOWN, Health
 from services.console.explain.problem import Problem
 from services.console.records.spec import Spec
 from utopia.databases import server
@@ -15,8 +14,8 @@ _RESET = "BEGIN READ WRITE; ALTER DATABASE app RESET {0}; ALTER ROLE app RESET {
 
 def problem(health: Health, *, has_exec: bool) -> Problem:
     """Explain why it is unhealthy."""
-    if health.cause == LOST:
-        return lost_data.explained(health.app, health.host)[0]
+    if health.loss:
+        return health.loss
     report, lines = health.report, []
     facts = [("error code", report.code)] if report.code else []
     if health.cause == "disk-full":

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 import aiohttp
@@ -17,7 +15,7 @@ from services.console.platform.context import Console
 from services.console.settings import Settings
 
 KEPT_SECONDS = 4.0  # each request starts a program on the host
-_SECONDS = 6.0
+_SECONDS, _WAIT = 6.0, 4.5  # for the request, and for its viewers
 _BRIEF, _RECENT = 1.0, 15.0  # s. Pages cannot wait for a slow host, so they get its last answer while that is recent
 
 
@@ -38,11 +36,14 @@ async def reports(console: Console, host: str, instances: tuple[str, ...]) -> di
         return last
 
     found = last = await console.shared.get(("last database reports", instances), new, 600)
-    with suppress(TimeoutError):
-        async with asyncio.timeout(_BRIEF if last.reports and time.monotonic() - last.at < _RECENT else None):
-            found = await console.shared.get(("database reports", instances), renew, KEPT_SECONDS)
-            if any(each.cause == "recovery" for each in found.reports.values()):
-                console.shared.drop(("database reports", instances))  # `status` often follows a start at once
+    key, is_recent = ("database reports", instances), last.reports and time.monotonic() - last.at < _RECENT
+    try:
+        found = await console.shared.within(_BRIEF if is_recent else _WAIT, key, renew, KEPT_SECONDS)
+        if any(each.cause == "recovery" for each in found.reports.values()):
+            console.shared.drop(key)  # `status` often follows a start at once
+    except TimeoutError as error:
+        if not is_recent:
+            return dict.fromkeys(instances, Report(unknown=f"{host}: {data_service.reason(error)}"))
     return {name: replace(each, age=each.age + time.monotonic() - found.at) for name, each in found.reports.items()}
 
 

@@ -13,11 +13,14 @@ from services.console.records import databases, recent, specs
 from services.console.records.documents import Json
 from utopia.definition.labels import DATABASE
 
+Around = tuple[Health | None, list[Health]]
+
 
 def summary(found: Health) -> Json:
     """Return the state and its numbers. `probed`: commits are tried."""
     report = found.report
     numbers = {key: getattr(report, key) for key in ("bytes", "free", "connections", "most_connections")}
+    numbers |= {"next": list(found.loss.next)} if found.loss else {}
     return {"state": found.state, "cause": found.cause, "text": found.text, "probed": not report.outdated, **numbers}
 
 
@@ -36,15 +39,21 @@ async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json]) 
     return [_in_row(row, known[name]) if (name := f"{row['team']}/{row['name']}") in known else row for row in rows]
 
 
-async def in_state(console: Console, name: str, state: Json) -> Json:
-    """Return the state of TEAM/NAME with its own health as a database, and that of its databases. Raise AwayError."""
-    own, used = await _around(console, name)
+def in_state(state: Json, known: Around) -> Json:
+    """Return the state of an application with its own health as a database, and that of its databases."""
+    own, used = known
     if used:
-        state = state | {"databases": [{"app": x.server.id, "title": x.server.title, **summary(x)} for x in used]}
+        state = state | {"databases": [_used(each) for each in used]}
     if own and own.text:
         shown = {"state": f"{'not healthy' if own.cause else UNKNOWN}: {own.text}"}
         state = state | {"instances_list": [x | shown if x["state"] == HEALTHY else x for x in state["instances_list"]]}
     return _in_row(state, own)
+
+
+def _used(found: Health) -> Json:
+    """Return the row of a database that an application uses. A deployment explains a pause, but not a loss."""
+    pauses = {"deploying": True} if found.app.deployments and not found.loss else {}
+    return {"app": found.server.id, "title": found.server.title, **summary(found), **pauses}
 
 
 def _in_row(row: Json, found: Health | None) -> Json:
@@ -54,19 +63,26 @@ def _in_row(row: Json, found: Health | None) -> Json:
     return row | {
         "database": summary(found),
         "healthy": row["healthy"] if found.state == HEALTHY else 0,
-        "problem": row["problem"] if row["deploying"] else problem,
+        "problem": (row["problem"] or (found.text if found.loss else "")) if row["deploying"] else problem,
     }
 
 
 async def reminders(console: Console, name: str) -> list[str]:
     """Return the warnings of `status`. Raise AwayError."""
-    own, _ = await _around(console, name)
-    return [f"{each.text} Next: {each.next[0]}" for each in advice.doubts(own)] if own else []
+    own, used = await around(console, name)
+    doubts = [f"{each.text} Next: {each.next[0]}" for each in advice.doubts(own)] if own else []
+    losses = [each.loss for each in (own, *used) if each and each.loss]
+    return [*doubts, *(f"{each.text} Next: {'. Or: '.join(map(_in_line, each.next))}" for each in losses)]
 
 
-async def in_explanation(console: Console, name: str, explanation: Json) -> Json:
-    """Return the answer to `why`. The trouble of a database comes first, because it causes others. Raise AwayError."""
-    own, used = await _around(console, name)
+def _in_line(step: str) -> str:
+    command, _, remark = step.partition("    ")
+    return f"`{command}` {remark}" if remark else step
+
+
+def in_explanation(console: Console, explanation: Json, known: Around) -> Json:
+    """Return the answer to `why`. The trouble of a database comes first, because it causes others."""
+    own, used = known
     sick = [each for each in used if each.cause]
     title, others = explanation["title"], explanation["problems"]
     if own and own.cause not in ("", DOWN, LOST):  # those two are explained as for any application
@@ -88,7 +104,7 @@ async def in_explanation(console: Console, name: str, explanation: Json) -> Json
     }
 
 
-async def _around(console: Console, name: str) -> tuple[Health | None, list[Health]]:
+async def around(console: Console, name: str) -> Around:
     """Return the health of an application as a database, and that of the databases that it uses."""
     app, releases = await asyncio.gather(situation.existing(console, name), recent.read(console, name))
     spec = await specs.live(console, app, situation.live_release(app, releases))

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Awaitable, Iterable
 from dataclasses import dataclass
 
-from services.console.explain import lost_data
+from services.console.explain import _lost_host, lost_data
 from services.console.explain._databases import asking
 from services.console.explain._databases.report import Report
+from services.console.explain.problem import Problem
 from services.console.phrases import duration, short_duration
-from services.console.platform import marathon_lists
+from services.console.platform import drains, marathon_lists
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import specs
@@ -25,6 +26,7 @@ OLDEST = 30.0  # s of a report that describes the present
 _LEAST_FREE = 32 << 20  # as in the image
 _KILL_SECONDS, _BRIEF = 300, 0.7
 _AT_ONCE = 40  # databases in one request
+_Reports = Awaitable[dict[str, Report]]
 _CAUSES = {
     "disk-full": "its disk is full",
     "disk-fails": "it cannot write to its disk",
@@ -49,6 +51,7 @@ class Health:
     state: str
     cause: str = ""
     text: str = ""
+    loss: Problem | None = None  # of its folder or its host, with the way back
 
     @property
     def kill(self) -> str:
@@ -61,15 +64,28 @@ async def of(console: Console, apps: Iterable[App | None], *, brief: bool = Fals
     """Return the health of those applications that are databases, by TEAM/NAME. `brief`: for a list of all."""
     labelled = (app for app in apps if app and DATABASE in app.labels)
     found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
-    reports = await _reports(console, [app for app, _ in found])
-    lost = await asyncio.gather(*(_lost_on(console, app, reports.get(app.id[1:]), brief=brief) for app, _ in found))
-    result = {}
-    for (app, own), lost_on in zip(found, lost, strict=True):
-        report = reports.get(name := app.id.strip("/"), Report())
-        host = lost_on or next((each.host for each in app.instances), "")
-        verdict = (UNHEALTHY, LOST, lost_data.SHORT) if lost_on else _verdict(app, report)
-        result[name] = Health(app, own, host, report, *verdict)
-    return result
+    if not found:
+        return {}
+    reports = asyncio.ensure_future(_reports(console, [app for app, _ in found]))  # noqa: RUF006 - each one awaits it
+    judged = await asyncio.gather(*(_of_one(console, app, own, reports, brief=brief) for app, own in found))
+    return {each.app.id.strip("/"): each for each in judged}
+
+
+async def _of_one(console: Console, app: App, own: server.Server, reports: _Reports, *, brief: bool) -> Health:
+    """Query all sources at once: on a dead host, each takes its whole time."""
+    known, lost_on, loss = await asyncio.gather(
+        reports,
+        _lost_on(console, app, reports, brief=brief),
+        _lost_host.problem(console, app) if app.wanted and not brief else asyncio.sleep(0),
+    )
+    report = known.get(app.id[1:], Report())
+    if lost_on:
+        loss = lost_data.explained(app, lost_on, has_backups=console.settings.has_backups)[0]
+        return Health(app, own, lost_on, report, UNHEALTHY, LOST, lost_data.SHORT, loss)
+    host = next((each.host for each in app.instances), drains.pinned_to(app.definition))
+    if loss:
+        return Health(app, own, host, report, UNHEALTHY, DOWN, f"its host {host} does not answer", loss)
+    return Health(app, own, host, report, *_verdict(app, report))
 
 
 async def named(console: Console, names: Iterable[str], *, brief: bool = False) -> dict[str, Health]:
@@ -78,8 +94,9 @@ async def named(console: Console, names: Iterable[str], *, brief: bool = False) 
     return await of(console, apps, brief=brief)
 
 
-async def _lost_on(console: Console, app: App, report: Report | None, *, brief: bool) -> str:
+async def _lost_on(console: Console, app: App, reports: _Reports, *, brief: bool) -> str:
     """Keep a dead host from delaying a list. Without a report, its database is not called healthy anyway."""
+    report = (await reports).get(app.id[1:]) if brief else None
     try:
         async with asyncio.timeout(_BRIEF if brief and (report is None or report.unknown) else None):
             return await lost_data.host(console, app)

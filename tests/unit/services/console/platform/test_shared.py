@@ -1,6 +1,8 @@
 from __future__ import annotations
 
 import asyncio
+import time
+from types import SimpleNamespace
 
 import pytest
 
@@ -67,3 +69,16 @@ def test_only_answers_that_are_kept_for_longer_outlast_an_expiry() -> None:
             shared.expire()
 
     asyncio.run(body())
+
+
+def test_the_time_for_a_silent_source_is_spent_once(monkeypatch):
+    async def twice():
+        shared, silent = Shared(), asyncio.Event().wait
+        with pytest.raises(TimeoutError):
+            await shared.within(0, "host", silent, 9000)
+        later = time.monotonic() + 3600
+        monkeypatch.setattr("services.console.platform.shared.time", SimpleNamespace(monotonic=lambda: later))
+        with pytest.raises(TimeoutError):
+            await shared.within(3600, "host", silent, 9000)
+
+    asyncio.run(twice())

@@ -15,10 +15,12 @@ from services.console._rollout import effects, questions
 from services.console._rollout.decide import rules
 from services.console._rollout.decide.rules import decide
 from services.console._rollout.snapshot import Part, Role
+from services.console.explain.problem import Problem
 from services.console.platform.marathon import RejectedError
 from services.console.platform.service import Answer
 from services.console.records import _steps
 from services.console.records.documents import Journal
+from utopia.definition.labels import DATABASE
 
 SENT = {"version": "2", "deployment": "d"}
 SETTINGS = ((questions.Settings(APP, "2", None), spec_of(FILE).application), (questions.StopSeconds(), 10))
@@ -122,3 +124,13 @@ def test_an_outdated_plan_blames_no_other_tool(step, fields):
     given = snapshot(step, None, replace(JOB, **fields))
     journal = decide(replace(given, parts=(*given.parts, Part(Role.CANARY, "canary", f"{APP}.canary")))).journal
     assert ("in the meantime" in str(journal), "outside" in str(journal)) == (True, False)
+
+
+@pytest.mark.parametrize("loss", [None, Problem("The folder is lost.", next=["restore it"])])
+def test_no_rollback_waits_for_a_database_whose_folder_is_lost(loss):
+    database = app("3", instances=1, labels={DATABASE: "postgres:17"})
+    before = snapshot(_steps.BACK, database, RESTART, SENT)
+    journal = decide(answered(before, (questions.LostData(database), loss))).journal
+    assert journal.step == (_steps.ENDED if loss else _steps.BACK)
+    if loss:
+        assert (journal.end["status"], journal.end["left"], journal.end["error"]["next"]) == (22, "d", loss.next)

@@ -120,6 +120,8 @@ def test_lost_data(shop, monkeypatch):
 
     monkeypatch.setattr(lost_data, "host", host)
     check_everywhere(console := shop(said()), "unhealthy", "lost")
+    assert "restore" not in str(why(console, "shop/cart")["problems"]), "the environment has no backups"
+    console = shop(said(), backup=Endpoints(("https://127.0.0.1",)))
     assert "utopia database restore shop/db" in str(why(console, "shop/cart")["problems"])
 
 

@@ -1,0 +1,99 @@
+"""A change that cannot succeed is refused at once, and the repairs are not."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+from stand_ins import database_console
+from stand_ins.planning_console import APP, Planning
+
+from services.console.errors import ConsoleError, Exit
+from services.console.explain import reports
+from services.console.records import _folders, history, running
+from services.console.records.documents import Job
+from services.console.releases import plan, requests
+from services.console.releases.request import Request
+from utopia.databases.server import Server
+
+DB = Server(team="shop", name="db", engine="postgres", version="17", memory=256)
+STARTS = {
+    "restart": Request(do="restart"),
+    "rollback": Request(do="rollback"),
+    "deploy": Request(do="deploy", file=replace(DB, memory=400).file(), image="image:1", overwrite=True),
+}
+
+
+@pytest.fixture
+def folder(monkeypatch):
+    answer = {"lost": True}
+    monkeypatch.setattr(_folders, "exchange", lambda *_: asyncio.sleep(0, dict(answer)))
+    return answer
+
+
+@pytest.fixture
+def console(monkeypatch):
+    monkeypatch.setattr(plan.secrets, "listed", lambda *_: asyncio.sleep(0, []))
+    monkeypatch.setattr(plan.trial, "findings", lambda *_: asyncio.sleep(0, []))
+    monkeypatch.setattr("services.console.platform.registries.is_queried", lambda *_: False)
+    return database_console.console(DB, before=replace(DB, memory=300))
+
+
+def refusal(console, request):
+    with pytest.raises(ConsoleError) as caught:
+        asyncio.run(requests.start(console, DB.id, request, "dev1"))
+    return caught.value
+
+
+def advice(console):
+    return asyncio.run(reports.explanation(console, DB.id))["problems"][0]["next"]
+
+
+def is_planned(console, request):
+    return asyncio.run(plan.make(console, DB.id, request)).draft.changed
+
+
+@pytest.mark.parametrize("do", STARTS)
+def test_a_lost_folder_stops_each_start_until_it_is_back(console, folder, do):
+    folder["lost"] = False
+    assert is_planned(console, STARTS[do])
+    folder["lost"] = True
+    error = refusal(console, STARTS[do])
+    assert (error.status, list(error.next_steps)) == (Exit.INVALID, advice(console))
+    assert asyncio.run(running.job_of(console.store, DB.id)) is None
+    folder["lost"] = False
+    assert is_planned(console, STARTS[do])
+
+
+@pytest.mark.parametrize("do", STARTS)
+@pytest.mark.parametrize("stage", ["failing", "unreachable", "forgotten"])
+def test_so_does_a_dead_host(console, do, stage):
+    console = database_console.with_dead_host(console, DB.id, stage)
+    error = refusal(console, STARTS[do])
+    assert error.status == (Exit.INVALID if do == "restart" else Exit.NO_CAPACITY)
+    assert list(error.next_steps) == advice(console)
+    assert is_planned(console, Request(do="scale", instances=0))
+
+
+def test_it_can_be_stopped_but_not_started(console, folder):
+    assert is_planned(console, Request(do="scale", instances=0))
+    console.marathon.documents["/v2/apps/shop/db"]["app"] |= {"instances": 0, "tasks": []}
+    assert "stays down" in refusal(console, Request(do="scale", instances=1)).cause
+
+
+def test_it_can_return_to_data_on_another_host(console, folder):
+    asyncio.run(history.change(console.store, DB.id, 1, host="agent-2"))
+    assert is_planned(console, STARTS["rollback"])
+
+
+def test_a_restart_can_wait_for_a_restore(console, folder):
+    asyncio.run(running.start(console.store, Job(id="j", app=DB.id, do="restore", release=3, by="dev2", at=0)))
+    assert refusal(console, STARTS["restart"]).status == Exit.IN_PROGRESS
+
+
+def test_another_application_restarts_on_a_new_folder_but_not_during_its_drain(folder):
+    planning = Planning()
+    asyncio.run(planning.deploy(data="/data"))
+    asyncio.run(planning.do("restart"))
+    planning.answers["/v2/drains"] = {"drains": [{"host": planning.host, "by": "anna", "stop": [f"/{APP}"]}]}
+    with pytest.raises(ConsoleError, match="cannot start"):
+        asyncio.run(planning.do("restart"))
