@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from utopia.errors import Exit, UtopiaError
+from utopia.errors import UtopiaError
 from utopia.screen.output import Screen
 
 HELP = "Show all applications of your teams, or one with its instances"
@@ -39,11 +39,11 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 def _one(console: Any, app: str) -> tuple[Any, list[str], int]:
     from utopia.console.client import app_path
-    from utopia.screen import reports
+    from utopia.screen import _verdict, reports
 
-    document = console.get(app_path(app))
+    document = _verdict.with_databases(console.get(app_path(app)))
     lines = reports.one_app(console.environment.name, document)
-    return document, lines, Exit.PROBLEM if document["problem"] else Exit.OK
+    return document, lines, _verdict.of([document]).status
 
 
 def _members(args: argparse.Namespace, screen: Screen) -> dict[str, str]:
@@ -60,7 +60,7 @@ def _members(args: argparse.Namespace, screen: Screen) -> dict[str, str]:
 
 
 def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
-    from utopia.screen import reports
+    from utopia.screen import _verdict, reports
 
     teams = console.get("/v1/me")["teams"]
     listed = console.get("/v1/apps", {"files": ",".join(list(members)[:20]) or "any"})
@@ -69,16 +69,17 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
     own = [
         app | ({"file": members[name]} if name in members else {})
         for name, app in apps
-        if app["team"] in teams or not teams
+        if app["team"] in teams or not teams or (name in members and app["problem"])
     ]
     of_set = _of_set(members, dict(apps), queued) if members and list(members.values()) != ["utopia.yaml"] else []
     for name in dict.fromkeys(queued.values()):
         rest = ", ".join(app for app in queued if queued[app] == name)
         of_set += ["", f"A set is in progress, and still has {rest}.", f"to stop it: utopia rollback --stop-set {name}"]
+    verdict = _verdict.of(own, listed=True)
     if not own:
         none = "Your teams have no applications." if apps else "There are no applications."
-        return own, [none, *(of_set or ["next: utopia init"])], Exit.OK
-    return own, reports.apps(own) + of_set, Exit.PROBLEM if any(app["problem"] for app in own) else Exit.OK
+        return own, [none, *(of_set or ["next: utopia init"])], verdict.status
+    return own, reports.apps(own) + of_set + verdict.lines, verdict.status
 
 
 def _of_set(members: dict[str, str], apps: dict[str, Any], queued: dict[str, str]) -> list[str]:

@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from utopia.screen import layout
+from utopia.screen import _verdict, layout
 
 Json = Mapping[str, Any]
 
@@ -48,11 +48,12 @@ def _author(app: Json) -> str:
 
 
 def _remark(app: Json) -> str:
-    if app["deploying"]:
+    if app["deploying"] and not app["problem"]:
         return "deploying"
     if app.get("canary") and not app["problem"]:
         return _canary(app["canary"])
-    failure = f"{app['failure']}; " if app.get("failure") else ""
+    state = "deploying" if app["deploying"] else app.get("failure") or (app.get("canary") and _canary(app["canary"]))
+    failure = f"{state}; " if state else ""
     return f"{failure}next: utopia why -a {app['team']}/{app['name']}" if app["problem"] else ""
 
 
@@ -76,7 +77,10 @@ def one_app(environment: str, app: Json) -> list[str]:
         why = f": {app['why']}" if app["why"] else ""
         lines.append(f"release {app['release']} by {app['by']}, {app.get('release_age') or app['age']} ago{why}")
     lines += [f"{name}: {text}" for name, text in app.get("routing", {}).items()]
-    lines += [f"database {each['app']} is {_of_database(each)}" for each in app.get("databases", ())]
+    lines += [
+        f"database {each['app']} is {_of_database(each)}{' (deploying)' if each.get('deploying') else ''}"
+        for each in app.get("databases", ())
+    ]
     if app["deploying"]:
         lines.append("deploying")
     if canary := app.get("canary"):
@@ -103,9 +107,7 @@ def one_app(environment: str, app: Json) -> list[str]:
             numbers = ["release", *(str(each["release"] or "") for each in instances)]
             rows = [(row[0], number, *row[1:]) for row, number in zip(rows, numbers, strict=True)]
         lines += ["", *layout.table(rows)]
-    if app["problem"]:
-        lines += ["", f"next: utopia why -a {name}"]
-    return lines
+    return lines + _verdict.of([app]).lines
 
 
 def why(app: str, environment: str, document: Json) -> list[str]:
@@ -150,7 +152,10 @@ def _result(release: Json) -> str:
         marks += [f"promoted by {canary['promoted_by']}"] if canary["promoted_by"] else []
     secrets = [f"secret {name} {old} -> {new}" for name, (old, new) in release.get("secrets", {}).items()]
     marks += secrets if len(secrets) < 3 else [f"{len(secrets)} secrets"]
-    return str(release["result"] or "in progress") + (f" ({', '.join(marks)})" if marks else "")
+    is_past = release["result"] == "live" and release.get("current") is False and not release.get("serving")
+    return str("was live" if is_past else release["result"] or "in progress") + (
+        f" ({', '.join(marks)})" if marks else ""
+    )
 
 
 def _image(name: str) -> tuple[str, str]:

@@ -20,6 +20,8 @@ transcripts:
         report   1 of 2    12   dev1: new totals     4 min   deploying
         mail     0 of 1    7    ci: nightly          3 d     next: utopia why -a shop/mail -e prod
 
+      1 problem: shop/mail
+
   - title: one application
     command: status -e prod -a shop/cart
     console:
