@@ -23,7 +23,7 @@ class Deleter:
         """Read the mounts again."""
         self._mounts = set(self._host.mounts())
 
-    def delete(self, path: str) -> None:
+    def delete(self, path: str, *, is_own_repository: bool = False) -> None:
         """Delete a file, a link, or a folder with its content. Note in `host.left` what stays."""
         host = self._host
         if not host.exists(path) or path in self._spared:
@@ -33,7 +33,7 @@ class Deleter:
         elif host.link(path) and host.at(path).is_dir():
             host.left[path] = f"it is a link to {host.link(path)}"
         else:
-            self._spared.update(self._repositories(path))
+            self._spared.update(() if is_own_repository else self._repositories(path))
             self._descend(path)
 
     def delete_if_newer(self, path: str) -> None:

@@ -60,9 +60,10 @@ def remove_kept(host: Host, order: Order, record: Record) -> None:
         for path in (_inside(host, each["path"], each["entries"]) if each["entries"] else [each["path"]])
     ]
     deleter = Deleter(host, [path for path in spared(host, order) if path not in doomed], record["since"])
+    archives = {f"{each['path']}/wal" for each in places if each["kind"] == "backups"}
     # The proofs of a repository go last, so that a second run still has them.
     for path in sorted(doomed, key=lambda path: path.endswith(("/config", "/keys", "/snapshots", "/index.latest"))):
-        deleter.delete(path)
+        deleter.delete(path, is_own_repository=path in archives)
     for each in places:
         for path in _inside(host, each["path"], each["entries"]) if len(each["entries"]) == 1 else ():
             deleter.prune(path, each["path"])
