@@ -144,6 +144,7 @@ def test_the_page_keeps_queries_and_backups_to_the_team(shop, monkeypatch):
     periods = [{"from": NOW - 86400, "until": NOW - 40}]
     archive = {"state": "archiving", "periods": periods, "gaps": [], "saved": NOW - 40, "lag": 40, "problem": ""}
     listed = [{"name": "newest", "at": NOW - 900, "bytes": 2 << 30}, {"name": "older", "at": 0, "problem": "it failed"}]
+    listed[0]["doubt"] = "damage"
     monkeypatch.setattr(backups, "archive", lambda *_: asyncio.sleep(0, archive))
     monkeypatch.setattr(backups, "listed", lambda *_: asyncio.sleep(0, listed))
     console = shop(said(), backup=Endpoints(("https://127.0.0.1",)), exec=True)
@@ -151,5 +152,11 @@ def test_the_page_keeps_queries_and_backups_to_the_team(shop, monkeypatch):
     facts = "size 3.0 GiB free space 5.0 GiB on agent-1 connections 7 of 97 used by shop/cart as DATABASE_URL"
     for text in (facts, "postgresql://app:PASSWORD@db:5432/app", "utopia database connect shop/db"):
         assert (text in own.text, text in other.text) == (True, True)
-    for text in ("a &lt;b&gt; ?", "40 seconds of writes", "recoverable", "2.0 GiB", "no data: it failed"):
+    for text in (
+        "a &lt;b&gt; ?",
+        "40 seconds of writes",
+        "recoverable",
+        "2.0 GiB, uncertain: damage",
+        "no data: it failed",
+    ):
         assert (text in own.html, text in other.html) == (True, False)
