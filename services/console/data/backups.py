@@ -5,7 +5,6 @@ The service trusts each console. So the caller checks that a person may see the 
 
 from __future__ import annotations
 
-import ssl
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import asynccontextmanager
 
@@ -16,6 +15,7 @@ from services.common.peers import Endpoints
 from services.console.data import agents, transfer
 from services.console.data.agents import AgentError
 from services.console.errors import ConsoleError, Exit, unchanged
+from services.console.platform import _backup_service
 from services.console.records.documents import Json
 from services.console.settings import Settings
 
@@ -110,14 +110,11 @@ async def files(settings: Settings, app: str, name: str) -> AsyncIterator[aiohtt
 async def _request(
     settings: Settings, method: str, app: str, path: str, *, body: Json | None = None, seconds: float | None = None
 ) -> AsyncIterator[aiohttp.ClientResponse]:
-    found = service(settings)
-    tls = ssl.create_default_context(cafile=found.ca or None)
-    tls.load_cert_chain(settings.certificate, settings.key)
+    url, tls = _backup_service.access(settings, service(settings), app)
     limits = aiohttp.ClientTimeout(seconds, sock_connect=transfer.CONNECT_SECONDS, sock_read=transfer.SILENT_SECONDS)
-    url = f"{found.urls[0]}/v1/apps/{app}/{path}"
     async with (
         aiohttp.ClientSession(timeout=limits) as session,
-        session.request(method, url, json=body, ssl=tls, allow_redirects=False) as response,
+        session.request(method, f"{url}/{path}", json=body, ssl=tls, allow_redirects=False) as response,
     ):
         if response.status != 200:
             document = await response.json() if response.content_type == "application/json" else {}

@@ -5,15 +5,13 @@ from __future__ import annotations
 from functools import partial
 
 from services.common import no_contact
-from services.console.data import _exposure
 from services.console.errors import AwayError
 from services.console.explain import drained, risks
 from services.console.explain.problem import Problem
-from services.console.platform import drains, mesos
+from services.console.platform import _backup_service, drains, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import _folders, specs
-from services.console.records.documents import Json
+from services.console.records import _folders
 from services.console.records.progress import serves
 
 _SECONDS = 2.5  # the agent gets 2
@@ -27,8 +25,9 @@ async def problem(console: Console, app: App) -> Problem | None:
         return None
     if drained.stopped(app, await drains.known(console)):
         return None
-    exposure = await _exposure.of(console, specs.unrecorded(app).application)
-    return explained(app, has_backups=console.settings.has_backups, exposure=exposure)
+    ask = partial(_backup_service.is_unsaved, console.settings, app.id[1:])
+    is_unsaved = bool(_folders.engine_of(app)) and await console.shared.get(("unsaved", app.id), ask, _KEPT_SECONDS)
+    return explained(app, has_backups=console.settings.has_backups, is_unsaved=is_unsaved)
 
 
 def is_unreachable(app: App) -> bool:
@@ -52,8 +51,8 @@ async def _is_silent(console: Console, app: App, host: str) -> bool:
     return not any(each["hostname"] == host and each.get("active") for each in agents)
 
 
-def explained(app: App, *, has_backups: bool, exposure: Json | None = None) -> Problem:
-    """Explain the loss, and the way to another host. `exposure`: what is saved of a database."""
+def explained(app: App, *, has_backups: bool, is_unsaved: bool = False) -> Problem:
+    """Explain the loss, and the way to another host. `is_unsaved`: no backup of the database is known."""
     name, host = app.id[1:], drains.pinned_to(app.definition)
     wait = f"ask an operator about {host}; {name} starts by itself when the host returns"
     if not risks.has_data(app):
@@ -62,9 +61,8 @@ def explained(app: App, *, has_backups: bool, exposure: Json | None = None) -> P
     text = f"The platform has no contact with {host}, which has the data of {name}."
     if not has_backups:
         return Problem(f"{text} No backup exists, because the environment has no destination for them.", next=[wait])
-    if exposure and exposure["state"] == "unsaved":
+    if is_unsaved:
         search = f"utopia database backups {name}    searches the destination"
         return Problem(f"{text} No backup of it is known.", next=[wait, search])
     restore = f"database restore {name} --at latest" if _folders.engine_of(app) else f"data restore -a {name}"
-    facts = [("at risk", exposure["text"])] if exposure else []
-    return Problem(text, facts=facts, next=[wait, f"utopia {restore} --to HOST    if the host is lost for good"])
+    return Problem(text, next=[wait, f"utopia {restore} --to HOST    if the host is lost for good"])

@@ -13,7 +13,7 @@ from services.common import no_contact
 from services.console.data import backups
 from services.console.explain import lost_data, reports, waiting
 from services.console.explain._databases import asking
-from services.console.platform import marathon
+from services.console.platform import _backup_service, marathon
 from services.console.records import _folders
 from services.console.settings import Endpoints
 from utopia.databases.server import Server
@@ -36,6 +36,7 @@ def answers(console, *paths):
 def archived(monkeypatch, **facts):
     archive = {"state": "archiving", "saved": NOW, "lag": 300, "problem": ""} | facts
     monkeypatch.setattr(backups, "archive", lambda *_: asyncio.sleep(0, archive))
+    monkeypatch.setattr(_backup_service, "is_unsaved", lambda *_: asyncio.sleep(0, not archive["saved"]))
 
 
 @pytest.mark.parametrize("stage", ["failing", "unreachable", "forgotten"])
