@@ -148,9 +148,9 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
             in_file=_in_file(request, drafted),
             earlier=_earlier.uses(request.left, spec.application.team),
         )
-        findings += ruling.warnings()
+        findings += [*ruling.warnings(), *([obstacle] if obstacle and room["fits"] else [])]
     house.refuse(findings, ruling)
-    room = _futile.checked(spec.application, room, None if automatic else obstacle)
+    room = _futile.advised(spec.application, room, None if automatic else obstacle)
     if drafted.changed:
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)

@@ -66,10 +66,14 @@ def test_a_lost_folder_stops_each_start_until_it_is_back(console, folder, do):
 
 @pytest.mark.parametrize("do", STARTS)
 @pytest.mark.parametrize("stage", ["failing", "unreachable", "forgotten"])
-def test_so_does_a_dead_host(console, do, stage):
+def test_a_dead_host_is_named_at_once(console, do, stage):
     console = database_console.with_dead_host(console, DB.id, stage)
-    error = refusal(console, STARTS[do])
-    assert error.status == (Exit.INVALID if do == "restart" else Exit.NO_CAPACITY)
+    if do == "restart":  # it succeeds if the host only reboots
+        [error] = asyncio.run(plan.make(console, DB.id, STARTS[do])).warnings
+        assert error.what == "shop/db cannot start until its host returns"
+    else:
+        error = refusal(console, STARTS[do])
+        assert error.status == Exit.NO_CAPACITY
     assert list(error.next_steps) == advice(console)
     assert is_planned(console, Request(do="scale", instances=0))
 
@@ -90,10 +94,9 @@ def test_a_restart_can_wait_for_a_restore(console, folder):
     assert refusal(console, STARTS["restart"]).status == Exit.IN_PROGRESS
 
 
-def test_another_application_restarts_on_a_new_folder_but_not_during_its_drain(folder):
+def test_another_application_restarts_on_a_new_folder_and_is_warned_of_its_drain(folder):
     planning = Planning()
     asyncio.run(planning.deploy(data="/data"))
     asyncio.run(planning.do("restart"))
     planning.answers["/v2/drains"] = {"drains": [{"host": planning.host, "by": "anna", "stop": [f"/{APP}"]}]}
-    with pytest.raises(ConsoleError, match="cannot start"):
-        asyncio.run(planning.do("restart"))
+    assert "until its host returns" in str(asyncio.run(planning.do("restart")))
