@@ -55,8 +55,8 @@ class Redis(Engine):
         with (base := _base(folder)).open("wb") as file:
             shutil.copyfileobj(dump, file)
         what = f"the dump is cut off, damaged, or no snapshot of Redis {self.version}"
-        if redis_snapshot.relabel(base, self.version):
-            what = f"the snapshot of a newer Redis is damaged, or has content that Redis {self.version} cannot read"
+        if writer := redis_snapshot.relabel(base, self.version):
+            what = f"the snapshot of {writer} has content that Redis {self.version} cannot read, or is damaged"
             what += "; try it after `utopia database upgrade`, or copy the keys with a client"
         try:
             checked = output_of(["redis-check-rdb", base])

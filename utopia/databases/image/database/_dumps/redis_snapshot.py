@@ -1,4 +1,4 @@
-"""Give the snapshot of a newer Redis an older format number. Redis then rejects only the content that it lacks."""
+"""Give the snapshot of a newer Redis or of Valkey an older signature. Redis then rejects only content that it lacks."""
 
 from __future__ import annotations
 
@@ -10,20 +10,24 @@ _FORMATS = {"7": 10, "8": 12}
 _POLYNOMIAL = 0x95AC9329AC4BC9B5  # of Redis's CRC-64, whose highest bit is the constant term
 
 
-def relabel(path: Path, version: str) -> bool:
-    """Return whether it was newer. The checksum changes only by the effect of the number, so damage still shows."""
+def relabel(path: Path, version: str) -> str:
+    """Return the server that wrote a newer format, or an empty text.
+
+    The checksum changes only by the effect of the signature, so damage still shows.
+    """
     with path.open("r+b") as file:
         old, new = file.read(9), b"REDIS%04d" % _FORMATS[version]
-        if not re.fullmatch(rb"REDIS\d{4}", old) or old <= new:
-            return False
+        if not re.fullmatch(rb"REDIS\d{4}|VALKEY\d{3}", old) or old <= new:
+            return ""
         end = file.seek(-8, os.SEEK_END)
         if end > len(old) and (checksum := int.from_bytes(file.read(), "little")):  # 0 stands for none
-            difference = int.from_bytes(old[1:], "little") ^ int.from_bytes(new[1:], "little")
+            for at, (before, after) in enumerate(zip(old, new, strict=True)):
+                checksum ^= _after_zeros(before ^ after, end - at)
             file.seek(end)
-            file.write((checksum ^ _after_zeros(difference, end - 1)).to_bytes(8, "little"))
+            file.write(checksum.to_bytes(8, "little"))
         file.seek(0)
         file.write(new)
-    return True
+    return "Valkey" if old.startswith(b"VALKEY") else "a newer Redis"
 
 
 def _after_zeros(checksum: int, count: int) -> int:
