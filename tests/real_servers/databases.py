@@ -52,9 +52,14 @@ class Database:
     def exec(self, *words, given=b"", fails=False):
         command = ["docker", "exec", "-i", self.now.id, *words]
         done = subprocess.run(command, input=given, capture_output=True, check=False)
-        assert bool(done.returncode) == fails, done.stderr.decode()
+        assert bool(done.returncode) == fails, done.stderr.decode(errors="replace")
         assert b"Traceback" not in done.stderr, done.stderr.decode()
         return done.stderr if fails else done.stdout
+
+    def shell(self, script, given=b""):
+        """Run it in an empty folder. PostgreSQL's programs log in as the superuser."""
+        start = "export PATH=/usr/lib/postgresql/$VERSION/bin:$PATH PGHOST=/run/database PGUSER=postgres"
+        return self.exec("sh", "-ec", f"{start}; cd $(mktemp -d); {script}", given=given)
 
     def load(self, dump):
         """Import a dump as the client does, and return the report."""
@@ -65,7 +70,7 @@ class Database:
     def refusal(self, dump):
         """Return the error of an import, which must leave no folder."""
         before = self.exec("database", "list")
-        error = self.exec("database", "import", given=dump, fails=True).decode()
+        error = self.exec("database", "import", given=dump, fails=True).decode(errors="replace")
         assert self.exec("database", "list") == before
         return error
 

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import json
 import sys
-from contextlib import nullcontext
+import tarfile
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from utopia.cli import _database_streams
 from utopia.console.client import Console
-from utopia.errors import DeclinedError
+from utopia.errors import DeclinedError, Exit, UtopiaError
 from utopia.screen import layout
 from utopia.screen.output import Screen
 
@@ -20,12 +23,12 @@ _SHOWN = 10  # tables of each database
 
 
 def run(screen: Screen, console: Console, row: Json, source: str, *, asks: bool) -> None:
-    """Replace the data by a dump from a file, or for `-` from standard input. `row`: from the console's list."""
+    """Replace the data by a dump in a file or folder, or for `-` in standard input. `row`: from the console's list."""
     app = row["app"]
     question = f"Replace all data of {app} on {console.environment.name}?"
-    with nullcontext(sys.stdin.buffer) if source == "-" else Path(source).open("rb") as file:
-        if not (reports := _can_load(console, app)):
-            renew = f"utopia database upgrade {app} --to {row['version']}"
+    renew = f"utopia database upgrade {app} --to {row['version']}"
+    with nullcontext(sys.stdin.buffer) if source == "-" else _opened(console, row, Path(source), renew) as file:
+        if not (reports := _can(console, app, "load")):
             screen.warn(f"the image of {app} reads fewer dumps, and does not check what has arrived; run `{renew}`")
             if asks and not screen.confirm(question):
                 raise DeclinedError
@@ -45,6 +48,25 @@ def run(screen: Screen, console: Console, row: Json, source: str, *, asks: bool)
         f"utopia exec -a {app} -- database delete {former}    then delete those writes for good",
     ]
     screen.lines(layout.steps("next: ", steps))
+
+
+@contextmanager
+def _opened(console: Console, row: Json, path: Path, renew: str) -> Iterator[IO[bytes]]:
+    """Yield the file, or a tar of the folder of `pg_dump -Fd`."""
+    if not (path / "toc.dat").is_file() or row["engine"] != "postgres":
+        with path.open("rb") as file:
+            yield file
+        return
+    if not _can(console, row["app"], "folders"):
+        what = f"the image of {row['app']} reads no folder; nothing was changed"
+        raise UtopiaError(what, Exit.INVALID, next_steps=[renew, "or write the dump with `pg_dump -Fc`"])
+    with tempfile.TemporaryFile() as packed:
+        with tarfile.open(fileobj=packed, mode="w", dereference=True) as archive:
+            for each in sorted(path.iterdir()):
+                archive.add(each, f"dump/{each.name}", recursive=False)
+        packed.flush()
+        packed.seek(0)
+        yield packed
 
 
 def _switch(screen: Screen, console: Console, app: str, folder: str, question: str) -> str:
@@ -75,9 +97,9 @@ def _counted(number: int, noun: str) -> str:
     return f"{number:,} {noun}{'' if number == 1 else 's'}"
 
 
-def _can_load(console: Console, app: str) -> bool:
+def _can(console: Console, app: str, ability: str) -> bool:
     try:
-        _output(console, app, "can", "load")
+        _output(console, app, "can", ability)
     except _database_streams.FailedError:
         return False
     return True

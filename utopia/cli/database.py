@@ -59,7 +59,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     of["restore"].add_argument("--plan", action="store_true", help="only show what would happen")
     wait_option(of["restore"])
     of["export"].add_argument("--to", default="-", metavar="FILE", help="default: standard output")
-    of["import"].add_argument("--from", dest="source", default="-", metavar="FILE", help="default: standard input")
+    text = "a file, or the folder of pg_dump -Fd; default: standard input"
+    of["import"].add_argument("--from", dest="source", default="-", metavar="FILE", help=text)
     text = "default: the newest; the present one only installs Debian's updates"
     of["upgrade"].add_argument("--to", default="", metavar="VERSION", help=text)
     of["upgrade"].add_argument("--patience", type=duration, default=3600, metavar="1h", help="undo it after this time")
@@ -96,6 +97,8 @@ def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     for each in found["databases"]:
         if (health := each.get("health")) and (health["text"] or not health["probed"]):
             screen.warn(f"{each['app']}: {health['text'] or 'no commit is tried'}. Next: utopia why -a {each['app']}")
+            for step in health.get("next", ()):
+                screen.warn(f"{each['app']}: {step}")
     if not found["backups"]:
         screen.warn(f"{found['environment']} has no destination for backups")
     return Exit.OK

@@ -58,6 +58,17 @@ timeout 60 sh -c 'until redis-cli ping; do :; done'
 redis-cli rpush t tea; redis-cli set a b; redis-cli hset h a b; redis-cli --rdb usual
 redis-cli hexpire h 99999 fields 1 a; redis-cli --rdb new
 """
+# Only the file of SAVE has Valkey's own format.
+VALKEY = REDIS.replace("redis-", "valkey-").replace("--rdb", "save; cp /tmp/dump.rdb")
+HEROKU = """
+CREATE DATABASE heroku TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US';
+\\c heroku
+CREATE SCHEMA heroku_ext; CREATE EXTENSION citext SCHEMA heroku_ext; CREATE SCHEMA _heroku;
+CREATE TABLE t (a heroku_ext.citext); INSERT INTO t VALUES ('Zebra'), ('Émile');
+CREATE FUNCTION _heroku.f() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
+CREATE EVENT TRIGGER log_create_ext ON ddl_command_end EXECUTE FUNCTION _heroku.f();
+"""
+ROWS = "CREATE TABLE t (a int);\nCOPY t (a) FROM stdin;\n1\n\\."
 
 
 @cache
@@ -138,6 +149,75 @@ def test_psql_may_quit_only_after_the_commit(postgres):
     assert postgres.load(b"CREATE TABLE t AS SELECT 1;\n\\q\n")["tables"] == {"app": {"t": 1}}
 
 
+@pytest.mark.parametrize(
+    ("end", "rows"),
+    [
+        ("", ["1"]),
+        ("\n", ["1"]),
+        ("\n\\q\n", ["1"]),
+        ("\n/* a */ ;\nINSERT INTO t VALUES (2);;", ["1", "2"]),
+        ("\n\\copy t from stdin\n2\n\\.\n-- the end", ["1", "2"]),
+        ("\nSET default_transaction_read_only = on; SET search_path = '';\n\\o /dev/null\n\\timing\n", ["1"]),
+        ("\n\\set ECHO all\n\\set AUTOCOMMIT off\nINSERT INTO t VALUES (2); COMMIT;", ["1", "2"]),
+    ],
+)
+def test_no_last_statement_hides_the_end(postgres, end, rows):
+    assert (postgres.load((ROWS + end).encode())["tables"], postgres.rows()) == ({"app": {"t": len(rows)}}, rows)
+
+
+def test_last_rows_need_their_commit(postgres):
+    assert "without COMMIT" in postgres.refusal(f"BEGIN; {ROWS}\n".encode())
+
+
+@pytest.mark.parametrize("form", ["-Fc", "--create"])
+def test_a_backup_like_those_of_heroku(postgres, form):
+    postgres.shell("psql -v ON_ERROR_STOP=1", HEROKU.encode())
+    dump = postgres.shell(f"pg_dump {form} -N heroku_ext -N _heroku heroku")
+    notes = " ".join(postgres.load(dump)["notes"])
+    assert all(each in notes for each in ("heroku_ext", "log_create_ext", "write `sort: en`")), notes
+    assert postgres.ask("SELECT a FROM t WHERE a = 'zEBRA'") == ["Zebra"]
+    postgres.load(postgres.exec("database", "export"))
+    assert postgres.ask("SELECT a FROM t WHERE a = 'zEBRA'") == ["Zebra"]
+
+
+def test_the_advised_language_keeps_the_order():
+    with created("postgres") as database:
+        database.set(sort="en")
+        with database.running():
+            database.shell("psql -v ON_ERROR_STOP=1", HEROKU.encode())
+            assert "write `sort" not in str(database.load(database.shell("pg_dump -Fc heroku"))["notes"])
+            assert database.ask("TABLE t ORDER BY a") == ["Émile", "Zebra"]
+
+
+def test_what_an_older_import_gave_to_app_is_upgraded_and_restored():
+    imported = b"""ALTER USER app SUPERUSER; SET ROLE app;
+    CREATE TABLE t AS SELECT 'first' AS a; CREATE MATERIALIZED VIEW m AS TABLE t; CREATE FOREIGN DATA WRAPPER w;
+    CREATE PUBLICATION p FOR ALL TABLES;
+    CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.t VALUES (tg_tag); END';
+    CREATE EVENT TRIGGER e ON ddl_command_end EXECUTE FUNCTION f(); ALTER EVENT TRIGGER e ENABLE ALWAYS;
+    ALTER USER app NOSUPERUSER;"""
+    with created("postgres") as database:
+        with database.running() as server:
+            database.shell("psql -v ON_ERROR_STOP=1 app", imported)
+            database.exec("database", "backup")
+            server.stop(120)
+        for is_restored in (False, True):
+            if is_restored:
+                database.restore()
+            with database.running(database.new):
+                database.ask("CREATE TABLE u ()")
+                assert (database.rows(), database.ask("SHOW is_superuser")) == (["first", "CREATE TABLE"], ["off"])
+
+
+@pytest.mark.parametrize(
+    ("level", "damage"),
+    [(0, "truncate -s 8"), (1, "truncate -s 0"), (1, "truncate -s 12"), (1, "truncate -s -30"), (1, "rm")],
+)
+def test_a_folder_with_missing_rows_is_refused(postgres, level, damage):
+    postgres.ask("CREATE TABLE IF NOT EXISTS many AS SELECT generate_series(1, 999)")
+    postgres.refusal(postgres.shell(f"pg_dump -Fd -Z{level} -t many -f d app; {damage} d/[0-9]*; tar c d"))
+
+
 def test_a_tar_of_postgresql(postgres):
     postgres.load(b"CREATE TABLE t AS SELECT 1;")
     dump = postgres.exec("sh", "-c", "/usr/lib/postgresql/$VERSION/bin/pg_dump -h /run/database -U app -Ft")
@@ -168,8 +248,24 @@ def test_a_named_database_of_mariadb(mariadb, option):
     assert mariadb.ask("INSERT INTO t VALUES (); SELECT a FROM t") == ["7", "1"]
 
 
+@pytest.mark.parametrize("end", ["SET sql_select_limit = 0;", "DELIMITER //\nDO 1//\n"])
+def test_no_last_statement_hides_the_end_in_mariadb(mariadb, end):
+    assert mariadb.load(f"CREATE TABLE t AS SELECT 1;\n{end}".encode())["tables"] == {"app": {"t": 1}}
+
+
 def test_redis_8(redis):
     written = dumps("redis-server=8", REDIS)
     assert "utopia database upgrade" in redis.refusal(written["new"])
     assert "damaged" in redis.refusal(written["usual"].replace(b"tea", b"sea"))
     assert (redis.load(written["usual"])["keys"], redis.rows()) == (3, ["tea"])
+
+
+@pytest.mark.parametrize("version", ["7", "8"])
+def test_valkey_9(version):
+    written = dumps("valkey-server=9", VALKEY)
+    assert written["usual"].startswith(b"VALKEY")
+    with created("redis") as redis, redis.running(version):
+        assert "Valkey has content that" in redis.refusal(written["new"])
+        for wrong in (written["usual"].replace(b"tea", b"sea"), written["usual"][:-9]):
+            assert "damaged" in redis.refusal(wrong)
+        assert (redis.load(written["usual"])["keys"], redis.rows()) == (3, ["tea"])

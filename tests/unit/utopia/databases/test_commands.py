@@ -1,6 +1,9 @@
 """`utopia database` acts on exactly one database, and leaves no partial dump."""
 
+import io
 import json
+import os
+import tarfile
 from pathlib import Path
 from unittest import mock
 
@@ -62,6 +65,13 @@ def test_refusals_change_nothing(api, capsys, words, expected):
     assert {call[0] for call in api.method_calls} <= {"get"}
 
 
+def test_the_list_shows_the_steps_of_the_console(api, capsys):
+    health = {"text": "its folder is lost", "probed": True, "next": ["utopia database restore shop/db"]}
+    api.get.return_value = {"databases": [ROWS[0] | {"title": "PostgreSQL 15", "health": health}], "backups": True}
+    assert cli.main(["database", "list"]) == 0
+    assert "utopia database restore shop/db" in capsys.readouterr().err
+
+
 def test_a_removal_deletes_the_current_folder_last(api):
     folders = {"folders": [{"host": "b"}, {"host": "a"}], "former": [{"host": "b", "name": "x"}], "unanswered": []}
     api.get.side_effect = [{"databases": [ROWS[2] | {"state": "removed"}]}, folders, {"secrets": []}]
@@ -108,6 +118,24 @@ def test_an_import_asks_after_its_report(instance, monkeypatch, capsys, agrees, 
 def test_an_import_reports_as_json(instance, capsys):
     assert cli.main(["database", "import", "DB", "--from", "dump", "--yes", "--json"]) == 0
     assert json.loads(capsys.readouterr().out).items() >= {"app": "shop/db", "former": "old", **REPORT}.items()
+
+
+@pytest.mark.parametrize("is_new", [True, False])
+def test_a_folder_goes_only_to_an_image_that_reads_it(instance, monkeypatch, is_new):
+    def session(_socket, source, _size):
+        sent.extend(os.read(source, 1 << 20))
+        return instance
+
+    sent = bytearray()
+    monkeypatch.setattr(_database_streams.exec_session, "Session", session)
+    Path("toc.dat").write_bytes(b"PGDMP")
+    if not is_new:
+        del instance.answers["can"]
+    assert cli.main(["database", "import", "DB", "--from", ".", "--yes"]) == (0 if is_new else Exit.INVALID)
+    assert bool(sent) == is_new
+    if is_new:
+        with tarfile.open(fileobj=io.BytesIO(sent)) as archive:
+            assert archive.extractfile("dump/toc.dat").read() == b"PGDMP"
 
 
 def test_a_failed_load_switches_nothing(instance):

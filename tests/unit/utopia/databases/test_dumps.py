@@ -5,13 +5,15 @@ import gzip
 import io
 import lzma
 import shutil
+import tarfile
 import tracemalloc
 import zipfile
+from contextlib import nullcontext
 from unittest import mock
 
 import pytest
 
-from utopia.databases.image.database._dumps import postgres_archive, unpacking
+from utopia.databases.image.database._dumps import postgres_archive, postgres_folder, postgres_order, unpacking
 from utopia.databases.image.database._dumps.mariadb_sql import MariaDBSql
 from utopia.databases.image.database._dumps.postgres_sql import PostgresSql
 from utopia.databases.image.database.engine import FailedError
@@ -102,6 +104,16 @@ def test_texts_stay_and_must_end(fitted, engine, opening, closing):
         ("postgres", "GRANT SELECT,MAINTAIN ON t TO r;", "GRANT SELECT ON t TO r;"),
         ("postgres", "\\c shop\nTABLE t;\n\\c queue\nTABLE t;", "\\connect app\nTABLE t;\n\\connect queue\nTABLE t;"),
         ("postgres", "ALTER DATABASE shop SET search_path TO s;", 'ALTER DATABASE "app" SET search_path TO s;'),
+        ("postgres", "ALTER ROLE app IN DATABASE shop SET a = 1;", 'ALTER ROLE app IN DATABASE "app" SET a = 1;'),
+        ("postgres", "ALTER ROLE r IN DATABASE shop SET a = 1;GRANT MAINTAIN ON t TO r;TABLE t;", "TABLE t;"),
+        ("postgres", "COPY t FROM stdin;\n\\.\n;TABLE t;", "COPY t FROM stdin;\n\\.\nTABLE t;"),
+        ("postgres", "TABLE t\n\\if true\nLIMIT 1\n\\endif\n;", None),
+        ("postgres", "CREATE EXTENSION e SCHEMA s;", "CREATE SCHEMA IF NOT EXISTS s; CREATE EXTENSION e SCHEMA s;"),
+        ("postgres", "CREATE SCHEMA s; CREATE EXTENSION e SCHEMA s; CREATE EXTENSION f WITH SCHEMA pg_catalog;", None),
+        ("postgres", 'CREATE EVENT TRIGGER e ON a EXECUTE f();ALTER EVENT TRIGGER "e" DISABLE;TABLE t;', "TABLE t;"),
+        ("mariadb", "CREATE DEFINER=`role` FUNCTION f() RETURN 1;", "CREATE  FUNCTION f() RETURN 1;"),
+        ("mariadb", "UPDATE t SET definer = 'a' WHERE definer = b;", None),
+        ("mariadb", 'USE "shop";DO NEXTVAL("shop"."s");', 'USE `app`;DO NEXTVAL(`app`."s");'),
         ("mariadb", "CREATE DATABASE shop CHARSET latin1;", "ALTER DATABASE `app` CHARSET latin1;"),
         ("mariadb", "use shop\nSELECT shop.a FROM shop.shop;", "USE `app`;\nSELECT shop.a FROM `app`.shop;"),
         ("mariadb", "USE shop; DO EXTRACT(DAY FROM shop.a);", "USE `app`; DO EXTRACT(DAY FROM shop.a);"),
@@ -113,6 +125,73 @@ def test_texts_stay_and_must_end(fitted, engine, opening, closing):
 )
 def test_statements(fitted, engine, sql, expected):
     assert fitted(engine, sql) == (expected or sql)
+
+
+@pytest.mark.parametrize(
+    ("engine", "first", "last"),
+    [
+        ("postgres", "-- PostgreSQL database dump", "-- PostgreSQL database dump complete"),
+        ("postgres", "-- PostgreSQL database cluster dump", "-- PostgreSQL database cluster dump complete"),
+        ("mariadb", "-- MariaDB dump", "-- Dump completed"),
+    ],
+)
+def test_only_its_own_comments_show_where_a_dump_ends(fitted, engine, first, last):
+    whole = f"{first}\nSET a = '\n{last}\n{first}\n';\n{last}"
+    for sql in (whole, whole + "\nSET a = 1;" * 500, f"SET a = '\n{first}\n';"):
+        assert fitted(engine, sql) == sql
+    for size in range(len(first), len(whole)):
+        for before in ("", f"{whole}\n"):
+            with pytest.raises(FailedError, match="cut off"):
+                fitted(engine, before + whole[:size])
+
+
+def test_only_the_first_drops_of_a_dump_are_left_out(fitted):
+    first, rest = "-- PostgreSQL database dump\n", "CREATE TABLE t ();DROP TABLE t;-- PostgreSQL database dump complete"
+    assert fitted("postgres", f"{first}ALTER TABLE t DROP CONSTRAINT c;DROP TABLE t;{rest}") == first + rest
+
+
+@pytest.mark.parametrize(
+    ("options", "sort", "expected"),
+    [
+        ("ENCODING = 'UTF8' LOCALE_PROVIDER = libc LOCALE = 'en_US.UTF-8'", "", "write `sort: en`"),
+        ("LC_COLLATE = 'sv_SE' LC_CTYPE = 'C'", "de", "write `sort: sv`"),
+        ("LOCALE = 'German_Germany.1252'", "", "Write its language"),
+        ("LOCALE = 'en_US.utf8'", "en", "in details"),
+        ("LOCALE_PROVIDER = icu LOCALE = 'C' ICU_LOCALE = 'de-u-kn'", "de", "in details"),
+        ("LOCALE = 'C'", "en", "changes"),
+        ("ENCODING = 'WIN1252' LOCALE = 'C'", "", "bytes of WIN1252"),
+        ("", "", "the dump names none"),
+        ("LOCALE_PROVIDER = icu LOCALE = 'C' ICU_LOCALE = 'de-AT'", "de-AT", ""),
+        ("LOCALE_PROVIDER = builtin LOCALE = 'en_US' BUILTIN_LOCALE = 'C.UTF-8'", "", ""),
+        ("LC_COLLATE = 'C' LC_CTYPE = 'en_US'", "", ""),
+    ],
+)
+def test_another_order_of_texts_is_named(options, sort, expected):
+    note = postgres_order.note("app", options, sort)
+    assert expected in note if expected else not note
+
+
+def test_the_order_is_that_of_the_filled_database(received):
+    sql = rb"""CREATE DATABASE "it's ""a" LOCALE = 'sv_SE'; CREATE DATABASE empty LOCALE = 'de_DE';
+    \connect -reuse-previous=on "dbname='it\'s ""a'"
+    CREATE TABLE t ();"""
+    with received(sql) as dump:
+        _name, order = READERS["postgres"](dump).notes("")
+    assert "`sort: sv`" in order
+
+
+@pytest.mark.parametrize(
+    ("names", "error"),
+    [(["../toc.dat", "a/other"], ""), (["a/toc.dat", "b/toc.dat"], "several"), (["a"], "no toc"), (["1.dat"], "1.dat")],
+)
+def test_a_tar_must_have_one_whole_folder(received, tmp_path, names, error):
+    with tarfile.open(fileobj=(file := io.BytesIO()), mode="w") as archive:
+        for name in names:
+            archive.addfile(tarfile.TarInfo(name))
+    with received(file.getvalue()) as dump, pytest.raises(FailedError, match=error) if error else nullcontext():
+        assert postgres_folder.is_folder(dump)
+        postgres_folder.unpack(dump, tmp_path / "dump")
+    assert error or sorted(tmp_path.rglob("*")) == [tmp_path / "dump", tmp_path / "dump/toc.dat"]
 
 
 @pytest.mark.parametrize(("engine", "use"), [("postgres", "\\connect"), ("mariadb", "USE")])

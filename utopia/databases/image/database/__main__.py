@@ -46,7 +46,7 @@ def _main(words: list[str]) -> None:
             with folders.locked("change"):
                 folder, found = _importing.loaded(engine, folders, sys.stdin.buffer)
             print(json.dumps({"folder": folder.name, "tables": found.tables, "keys": found.keys, "notes": found.notes}))
-        case ["can", "load" | "recover"]:  # fails in an image of release 0.4.0
+        case ["can", "load" | "recover" | "folders"]:  # all fail in an image of release 0.4.0, and the last in 0.5.0
             pass
         case ["backup"]:
             with folders.locked("backup"):

@@ -162,7 +162,7 @@ def ends(file: BinaryIO) -> tuple[bytes, bytes]:
 
 
 def check_whole(dump: BinaryIO, first: Sequence[bytes], last: bytes) -> None:
-    """Raise FailedError if SQL has a first comment of a dump, but not the last. Clients would load that part."""
+    """Raise FailedError if SQL has a first comment of a dump, but not the last. Kept for release 0.4.0."""
     head, tail = ends(dump)
     if any(each in head for each in first) and last not in tail:
         raise FailedError(f"the dump is cut off: its end lacks `{last.decode()}`")

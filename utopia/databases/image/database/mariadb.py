@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ._content import Content
+from ._dumps import names
 from ._dumps.mariadb_sql import COMMITTED, MariaDBSql
 from ._health.probe import PROTECTED
 from .engine import LIVE, Engine, FailedError, Words, answers, ends, output_of, reply, run
@@ -76,10 +77,19 @@ class MariaDB(Engine):
             run([*self.client(place), "--binary-mode"], sql.pieces(), into=output)
             if not ends(output)[1].endswith(COMMITTED):
                 raise FailedError("the dump is cut off: it ends inside a transaction, without COMMIT")
-            return Content({name: self._rows(name, place) for name in self.databases}, sql.notes(), sql.is_whole)
+            rows = {name: self._rows(name, place) for name in self.databases}
+            return Content(rows, [*sql.notes(), *self._losses(place)], sql.is_whole)
 
     def tables(self, database: str, place: Path, /) -> list[str]:
         return [bytes.fromhex(each).decode() for each in self._ask(database, place, _TABLES)]
+
+    def _losses(self, place: Path) -> list[str]:
+        """Return a note about rows that have arrived, but do not outlast the switch to this folder."""
+        sql = f"{_TABLES} AND engine = 'MEMORY' AND table_rows > 0"
+        found = [bytes.fromhex(each) for name in self.databases for each in self._ask(name, place, sql)]
+        return (
+            [f"These MEMORY tables lose their rows when the server restarts: {names.listed(found)}."] if found else []
+        )
 
     def _rows(self, database: str, place: Path) -> dict[str, int]:
         tables = self.tables(database, place)

@@ -18,11 +18,11 @@ from typing import BinaryIO
 from ._archive import flushing, recovery
 from ._archive.spool import SEGMENT_BYTES
 from ._content import Content
-from ._dumps import postgres_archive
-from ._dumps.postgres_sql import END_ROLE, PostgresSql
+from ._dumps import postgres_archive, postgres_folder
+from ._dumps.postgres_sql import PostgresSql, check_end
 from ._health.disk import LEAST
 from .engine import LIVE, Engine, FailedError, Words, answers, ending, reply, run
-from .folders import UNFINISHED
+from .folders import UNFINISHED, delete
 
 _ACCESS = "local all all trust\nlocal replication all trust\nhost all all all scram-sha-256\n"
 _STRICT = ("--quiet", "--no-psqlrc", "--set=ON_ERROR_STOP=1")
@@ -30,6 +30,11 @@ _DATABASES = "SELECT datname FROM pg_database WHERE datname <> 'postgres' AND NO
 _TABLES = """SELECT oid::regclass FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't'
 AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema')
 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')"""
+# Only a superuser may get these, and `app` is one during an import.
+_OF_SUPERUSERS = """SELECT 1 FROM pg_shdepend JOIN pg_roles r ON r.oid = refobjid WHERE rolname = 'app' AND NOT rolsuper
+AND deptype = 'o' AND classid IN ('pg_event_trigger'::regclass, 'pg_foreign_data_wrapper'::regclass)"""
+# A replica fires no event trigger, whose function `app` could change.
+_OWN_SETTINGS = "-cdefault_transaction_read_only=off -cstatement_timeout=0 -csession_replication_role=replica"
 
 
 class Postgres(Engine):
@@ -84,24 +89,26 @@ class Postgres(Engine):
             run([*self._as("postgres", "pg_dump", LIVE), form, "--no-acl", name], shown=True)
 
     def load(self, dump: BinaryIO, folder: Path) -> Content:
-        is_archive = postgres_archive.is_archive(dump)
-        sql = self._schema(dump) if is_archive else PostgresSql(dump, self.databases, self.version)
         self.create(folder)
+        archive = self._archive(dump, folder / "dump")
+        sql = self._schema(archive) if archive else PostgresSql(dump, self.databases, self.version)
         with self.private(folder) as place:
             self._add_databases(place)
             self._check_extensions(place, sql.extensions)
             self._add_extensions(place, set(self.extensions) - sql.extensions)  # a dump may choose their schema
             self._ask(place, "ALTER USER app SUPERUSER")  # for extensions
-            run([*self.client(place), *_STRICT], sql.roles())
-            if is_archive:
-                self._restore(dump, place)
+            run([*self.client(place), *_STRICT], sql.preparation(for_archive=bool(archive)))
+            if archive:
+                self._restore(archive, place)
+                delete(folder / "dump")
             else:
                 self._execute(sql, place)
             self._ask(place, "ALTER USER app NOSUPERUSER")
             if others := set(self._ask(place, _DATABASES)) - set(self.databases):
                 raise FailedError(f"the dump fills {min(others)} instead of `app`: write it with `pg_dump -Fc`")
             self._add_extensions(place, self.extensions)
-            return Content({name: self._rows(name, place) for name in self.databases}, sql.notes(), sql.is_whole)
+            rows = {name: self._rows(name, place) for name in self.databases}
+            return Content(rows, sql.notes(self.sort), sql.is_whole)
 
     def tables(self, database: str, place: Path, /) -> list[str]:
         return self._ask(place, _TABLES, database)
@@ -118,31 +125,50 @@ class Postgres(Engine):
             raise FailedError(f"the data is of PostgreSQL {version}, which this image cannot read")
         self._empty(folder)
         with former.private(old) as source, self.private(folder) as target:
+            promotes = bool(self._ask(source, _OF_SUPERUSERS))
+            settings = _OWN_SETTINGS + (" -cevent_triggers=off" if int(self.version) >= 17 else "")  # also ALWAYS
+            client = [*self._as("postgres", "psql", target), *_STRICT, f"--dbname=options='{settings}'"]
             with subprocess.Popen(self._as("postgres", "pg_dumpall", source), stdout=subprocess.PIPE) as dump:
-                run([*self._as("postgres", "psql", target), *_STRICT], _without_superuser(dump.stdout or ()))
+                run(client, _with_own_roles(dump.stdout or (), promotes=promotes))
             if dump.returncode:
                 raise FailedError(f"pg_dumpall {ending(dump.returncode)}")
+            if promotes:
+                self._ask(target, "ALTER USER app NOSUPERUSER")
             run([*self._as("postgres", "vacuumdb", target), "--all", "--analyze-only"])
         (folder / "postgresql.auto.conf").write_bytes((old / "postgresql.auto.conf").read_bytes())  # ALTER SYSTEM
 
-    def _schema(self, archive: BinaryIO) -> PostgresSql:
-        words: Words = [self._program("pg_restore"), "--schema-only", "--no-owner", "--no-acl", "--file=-"]
-        with tempfile.TemporaryFile() as schema:
-            run(words, postgres_archive.pieces(archive, self.version), into=schema)
-            return PostgresSql(schema, self.databases, self.version)
+    def _archive(self, dump: BinaryIO, unpacked: Path) -> BinaryIO | Path | None:
+        """Return the file or folder for pg_restore, or None for SQL."""
+        if not postgres_folder.is_folder(dump):
+            return dump if postgres_archive.is_archive(dump) else None
+        postgres_folder.unpack(dump, unpacked)
+        postgres_archive.check_folder(unpacked, self.version)
+        return unpacked
 
-    def _restore(self, archive: BinaryIO, place: Path) -> None:
-        restore = self._as("app", "pg_restore", place)
-        listing = reply([*restore, "--list"], postgres_archive.pieces(archive, self.version))
-        (place / "list").write_bytes(postgres_archive.without_statistics(listing))
-        options = ["--no-owner", "--no-acl", "--no-tablespaces", "--exit-on-error", f"--use-list={place}/list"]
-        run([*restore, "--dbname=app", *options], postgres_archive.pieces(archive, self.version))
+    def _reading(self, archive: BinaryIO | Path, *options: str) -> tuple[Words, Iterable[bytes]]:
+        """Return the command and the input of pg_restore."""
+        words: Words = [self._program("pg_restore"), "--no-owner", "--no-acl", "--no-tablespaces", *options]
+        if isinstance(archive, Path):
+            return [*words, archive], ()
+        return words, postgres_archive.pieces(archive, self.version)
+
+    def _schema(self, archive: BinaryIO | Path) -> PostgresSql:
+        with tempfile.TemporaryFile() as schema, tempfile.TemporaryFile() as database:
+            run(*self._reading(archive, "--schema-only", "--file=-"), into=schema)
+            run(*self._reading(archive, "--create", "--use-list=/dev/null", "--file=-"), into=database)
+            sql = PostgresSql(schema, self.databases, self.version)
+            sql.describe(database)
+            return sql
+
+    def _restore(self, archive: BinaryIO | Path, place: Path) -> None:
+        (place / "list").write_bytes(postgres_archive.wanted(reply(*self._reading(archive, "--list"))))
+        login = (f"--host={place}", "--username=app", "--dbname=app")
+        run(*self._reading(archive, *login, "--exit-on-error", f"--use-list={place}/list"))
 
     def _execute(self, sql: PostgresSql, place: Path) -> None:
-        run([*self.client(place), *_STRICT, "--file=-"], sql.pieces())  # with a file, errors name their line
-        if END_ROLE not in self._ask(place, "SELECT rolname FROM pg_roles"):
-            raise FailedError("the dump is cut off: it ends inside a transaction, without COMMIT")
-        self._ask(place, f"DROP ROLE {END_ROLE}")
+        with tempfile.TemporaryFile() as output:  # with --file, errors name their line
+            run([*self.client(place), *_STRICT, "--output=/dev/null", "--file=-"], sql.pieces(), into=output)
+            check_end(output)
 
     def _rows(self, database: str, place: Path) -> dict[str, int]:
         tables = self.tables(database, place)
@@ -180,7 +206,7 @@ class Postgres(Engine):
 
     def _ask(self, place: Path, sql: str, database: str = "postgres") -> list[str]:
         """Return one column, as the superuser. The application's settings of the database do not apply."""
-        settings = "-cdefault_transaction_read_only=off -cstatement_timeout=0 -cclient_min_messages=warning"
+        settings = f"{_OWN_SETTINGS} -cclient_min_messages=warning -cclient_encoding=UTF8"
         login = f"--dbname=dbname={database} options='{settings} -csearch_path=public'"
         rows = reply([*self._as("postgres", "psql", place), *_STRICT, "-At0", login], [sql.encode()])
         return rows.decode().split("\0")[:-1]
@@ -224,11 +250,16 @@ def _archive_mode(folder: Path) -> str:
     return f"--archive_mode={'off' if folder.name == UNFINISHED else 'on'}"
 
 
-def _without_superuser(dump: Iterable[bytes]) -> Iterator[bytes]:
-    """Leave out the role that exists already. A later line with the same text is a row of a table."""
+def _with_own_roles(dump: Iterable[bytes], *, promotes: bool) -> Iterator[bytes]:
+    """Leave out the role that exists already. `promotes`: make `app` a superuser before the first database.
+
+    A later line with the same text is a row of a table.
+    """
     lines = iter(dump)
     for line in lines:
-        if line == b"CREATE ROLE postgres;\n":
+        if line.startswith(b"\\connect "):
+            yield (b"ALTER USER app SUPERUSER;\n" if promotes else b"") + line
             break
-        yield line
+        if line != b"CREATE ROLE postgres;\n":
+            yield line
     yield from lines

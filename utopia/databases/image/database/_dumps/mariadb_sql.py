@@ -6,14 +6,13 @@ import re
 from collections.abc import Collection, Iterator
 from typing import BinaryIO
 
-from ..engine import check_whole, ends
+from ..engine import ends
 from . import names
 from .statements import MariaDBScript, pattern
 
 # The client succeeds if its input ends inside a transaction. Then its output does not end with this line.
 COMMITTED = b"end of the dump\t0\n"
-_END = b"SELECT 'end of the dump', @@in_transaction"
-_FIRST = (b"-- MariaDB dump", b"-- MySQL dump")
+_END = b"SELECT 'end of the dump', @@in_transaction LIMIT 1"  # the limit overrides sql_select_limit
 _SYSTEM = {b"mysql", b"sys", b"performance_schema", b"information_schema"}
 _COLLATIONS = {
     b"utf8mb4_0900_bin": b"utf8mb4_nopad_bin",
@@ -21,16 +20,18 @@ _COLLATIONS = {
 }
 
 _NAME = rb"(?:(?:`[^`]*`)+|[\w$\x80-\xff]+)"
+_DATABASE_NAME = rb'(?:%b|"[^"]*")' % _NAME  # also with ANSI_QUOTES
+_QUOTES = b'`"'
 _TEXT = rb"""'[^'\\]*(?:\\.[^'\\]*)*'?|"[^"\\]*(?:\\.[^"\\]*)*"?"""
 _CODE = rb"(?:/\*M?!\d*\s*)?"
-_USE = pattern(rb"USE\b\s*(%b)" % _NAME)
+_USE = pattern(rb"USE\b\s*(%b)" % _DATABASE_NAME)
 _SOURCE = re.compile(rb"^-- Host: .* Database: (\S+)", re.MULTILINE)
 _SESSION = pattern(_CODE + rb"(?:SET|DELIMITER|COMMIT)\b")
 _TABLE = pattern(rb"CREATE (?:OR REPLACE )?TABLE\b")
 _ROWS = pattern(rb"(?:INSERT|REPLACE)\b.{0,999}?\bVALUES\b")
 _DATABASE = pattern(
     rb"(?:CREATE(?: OR REPLACE)?|ALTER) (?:DATABASE|SCHEMA) (?:%bIF NOT EXISTS\s*(?:\*/\s*)?)?"
-    rb"(?!(?:DEFAULT|CHARACTER|CHARSET|COLLATE)\b)(%b)" % (_CODE, _NAME)
+    rb"(?!(?:DEFAULT|CHARACTER|CHARSET|COLLATE)\b)(%b)" % (_CODE, _DATABASE_NAME)
 )
 _OPTION = pattern(rb"(?:CHARACTER SET|CHARSET|COLLATE)[\s=]+['`]?\w+['`]?")
 _OF_SERVER = pattern(
@@ -41,12 +42,13 @@ _LOCK = pattern(rb"(?:UN)?LOCK TABLES?\b")
 _DROP = pattern(_CODE + rb"DROP (?:DATABASE|SCHEMA)\b")
 # A name before a dot may be a table or an alias. It is a database only after these words, or before two dots.
 _PARTS = pattern(
-    rb"(?P<definer>\bDEFINER\s*=\s*(?:%(name)b|'[^']*')@(?:'[^']*'|`[^`]*`|[\w.]+))"
+    rb"(?P<definer>\bDEFINER\s*=\s*(?:%(database)b|'[^']*')"  # a role has no host
+    rb"(?:@(?:'[^']*'|[\w.]+|%(database)b)|(?=\s*\*/\s*/\*|\s+(?:SQL|VIEW|TRIGGER|EVENT|FUNCTION|PROCEDURE)\b)))"
     rb"|COLLATE[\s=]+['`](?P<collation>utf8mb4_0900\w+)['`]|(?:EXTRACT|TRIM)\s*\(\s*\w+ FROM"
     rb"|(?P<lead>\b(?:FROM|JOIN|INTO|(?<!KEY\s)UPDATE|TABLES?|EXISTS|REFERENCES|VIEW|CALL|TRIGGER|FUNCTION|PROCEDURE"
-    rb"|NEXTVAL|(?:INSERT|UPDATE|DELETE) ON)[\s(]+)(?P<first>%(name)b)(?=\.)"
+    rb"|NEXTVAL|(?:INSERT|UPDATE|DELETE) ON)[\s(]+)(?P<first>%(database)b)(?=\.)"
     rb"|(?P<second>%(name)b)(?=\.%(name)b[.(])|%(name)b|%(text)b|(?:--(?=\s)|#)[^\n]*|/\*(?!M?!).*?\*/"
-    % {b"name": _NAME, b"text": _TEXT}
+    % {b"name": _NAME, b"database": _DATABASE_NAME, b"text": _TEXT}
 )
 
 
@@ -54,12 +56,11 @@ class MariaDBSql:
     """Reads the dump once to check it. `is_whole`: it has the first and the last comment of mariadb-dump."""
 
     def __init__(self, dump: BinaryIO, databases: Collection[str]) -> None:
-        check_whole(dump, _FIRST, b"-- Dump completed")
-        self.is_whole = any(each in ends(dump)[0] for each in _FIRST)
         self._script = MariaDBScript(dump)
         self._current = b""
         self._visited: set[bytes] = set()
         self._targets = names.targets(self._filled(), databases, "mariadb-dump")
+        self.is_whole = bool(self._script.header)
         if not self._visited and (source := _SOURCE.search(ends(dump)[0])):  # its triggers may name it
             self._targets[source[1]] = b"app"
         self._notes = set(names.notes(self._targets))
@@ -87,7 +88,7 @@ class MariaDBSql:
 
     def _uses(self, text: bytes) -> bool:
         if found := _USE.match(text):
-            self._current = found[1].strip(b"`")
+            self._current = found[1].strip(_QUOTES)
             self._visited.add(self._current)
         return bool(found)
 
@@ -96,7 +97,7 @@ class MariaDBSql:
             ending = self._script.delimiter + b"\n" if text.endswith(b"\n") else b""  # --binary-mode needs it
             return b"USE `%b`%b" % (self._targets.get(self._current, b"app"), ending)
         if found := _DATABASE.match(text):
-            return self._altered(found[1].strip(b"`"), b" ".join(_OPTION.findall(text, found.end())))
+            return self._altered(found[1].strip(_QUOTES), b" ".join(_OPTION.findall(text, found.end())))
         if _OF_SERVER.match(text) or (self._current in _SYSTEM and not _SESSION.match(text)):
             self._notes.add("The users, rights and replication settings of the other server are left out.")
             return None
@@ -116,7 +117,7 @@ class MariaDBSql:
     def _part(self, found: re.Match[bytes]) -> bytes:
         if found["definer"]:
             return b""
-        if (name := found["first"] or found["second"]) and (new := self._targets.get(name.strip(b"`"))):
+        if (name := found["first"] or found["second"]) and (new := self._targets.get(name.strip(_QUOTES))):
             return b"%b`%b`" % (found["lead"] or b"", new)
         if not (new := _COLLATIONS.get(old := found["collation"] or found[0])):
             return found[0]

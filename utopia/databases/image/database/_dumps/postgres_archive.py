@@ -6,13 +6,19 @@ Only the header and the table of contents differ. Format 1.15 (PostgreSQL 16) na
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from pathlib import Path
 from typing import BinaryIO
 
 from ..engine import FailedError, ends
 
 _OLD, _WITH_KINDS = b"\1\16", b"\1\20"
 _ADVICE = "write it as SQL, with `pg_dump -Fp`"
+# The planner's statistics need PostgreSQL 18, and event triggers a superuser. The schema public exists already.
+_LEFT_OUT = re.compile(
+    rb"\d+; \d+ (?:\d+ (?:STATISTICS DATA |(?:COMMENT - )?EVENT TRIGGER |SCHEMA - public \S*$)|2200 SCHEMA - public )"
+)
 
 
 def is_archive(dump: BinaryIO) -> bool:
@@ -26,16 +32,27 @@ def pieces(dump: BinaryIO, version: str) -> Iterator[bytes]:
     head = ends(dump)[0]
     is_custom = head.startswith(b"PGDMP")
     written = head[5:7] if is_custom else head[517:519]
-    if written > (_OLD if int(version) < 17 else _WITH_KINDS):
+    if _is_newer(written, version):
         if written > _WITH_KINDS or not is_custom:
             raise FailedError(f"the format of this archive is too new for PostgreSQL {version}: {_ADVICE}")
         yield from _Contents(dump).older()
     yield from iter(lambda: dump.read(1 << 16), b"")
 
 
-def without_statistics(listing: bytes) -> bytes:
-    """Return the output of `pg_restore --list` without the planner's statistics, which need PostgreSQL 18."""
-    return b"\n".join(line for line in listing.split(b"\n") if line.split()[3:5] != [b"STATISTICS", b"DATA"])
+def check_folder(folder: Path, version: str) -> None:
+    """Raise FailedError if a folder of `pg_dump -Fd` is too new for the pg_restore of this version."""
+    with (folder / "toc.dat").open("rb") as contents:
+        if _is_newer(contents.read(7)[5:], version):
+            raise FailedError(f"the format of this folder is too new for PostgreSQL {version}: {_ADVICE}")
+
+
+def wanted(listing: bytes) -> bytes:
+    """Return the lines of `pg_restore --list` that this server gets."""
+    return b"\n".join(line for line in listing.split(b"\n") if not _LEFT_OUT.match(line))
+
+
+def _is_newer(written: bytes, version: str) -> bool:
+    return written > (_OLD if int(version) < 17 else _WITH_KINDS)
 
 
 class _Contents:

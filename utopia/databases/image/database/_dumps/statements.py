@@ -15,6 +15,7 @@ from typing import BinaryIO, ClassVar, NamedTuple
 from ..engine import FailedError
 
 _PIECE = 1 << 20
+_HEAD = 4096  # bytes in which a dump has its first comment
 _INSIDE = {quote: re.compile(rb"(?:[^%b\\]+|\\.|%b%b){0,999}" % ((quote,) * 3), re.DOTALL) for quote in (b"'", b'"')}
 
 
@@ -32,8 +33,12 @@ class Statement(NamedTuple):
 
 
 class Script(ABC):
-    """A file of SQL. After a pass, `is_open` says that its last statement has no delimiter."""
+    """A file of SQL. After a pass, `is_open` says that its last statement has no delimiter.
 
+    `header` is the comment with which a program has started the dump, or is empty for other SQL.
+    """
+
+    _FRAMES: ClassVar[dict[bytes, bytes]]  # the first comment of each program, and its last one
     _GAP: ClassVar[re.Pattern[bytes]]  # white space, or the start of a comment
     _LINE: ClassVar[re.Pattern[bytes]]  # a command of the client, which needs no delimiter
     _marks: re.Pattern[bytes]  # the `end` of a statement, or the start of something in which it cannot end
@@ -44,9 +49,11 @@ class Script(ABC):
             raise FailedError("the dump is in UTF-16, as after `>` in PowerShell: let its program write the file")
         self._first = 3 if self._data[:3] == codecs.BOM_UTF8 else 0
         self.is_open = False
+        self.header = b""
+        self._awaited: set[bytes] = set()
 
     def __iter__(self) -> Iterator[Statement]:
-        """Yield the statements. Raise FailedError if the file ends inside a text, a comment or rows."""
+        """Yield the statements. Raise FailedError if the file ends inside a text, a comment, rows or a dump."""
         self._reset()
         at = self._first
         while at < len(self._data):
@@ -58,6 +65,8 @@ class Script(ABC):
             end = self._follow(text, end)
             yield Statement(at, end, text)
             at = end
+        if self._awaited:  # clients would load that part
+            raise FailedError(f"the dump is cut off: its end lacks `{min(self._awaited).decode()}`")
 
     @property
     def notes(self) -> list[str]:
@@ -101,6 +110,13 @@ class Script(ABC):
         return len(self._data), len(self._data)
 
     def _after_line(self, at: int) -> int:
+        comment = self._data[at - 2 : at + 50]
+        for first, last in self._FRAMES.items():
+            if comment.startswith(last):
+                self._awaited.discard(last)
+            elif comment.startswith(first) and (self.header or at < _HEAD):
+                self.header = self.header or first
+                self._awaited.add(last)
         return self._data.find(b"\n", at) + 1 or len(self._data)
 
     def _after_next(self, closing: bytes, at: int) -> int:
@@ -128,6 +144,8 @@ class Script(ABC):
 class PostgresScript(Script):
     """Reads like psql."""
 
+    CLUSTER = b"-- PostgreSQL database cluster dump"
+    _FRAMES: ClassVar = {first: first + b" complete" for first in (b"-- PostgreSQL database dump", CLUSTER)}
     _GAP = pattern(rb"\s{1,999}|--|/\*")
     _LINE = pattern(rb"\\[^\r\n]*")
     _marks = pattern(
@@ -165,6 +183,7 @@ class PostgresScript(Script):
 class MariaDBScript(Script):
     """Reads like the client `mariadb`. A comment with an exclamation mark is code, unless no version can run it."""
 
+    _FRAMES: ClassVar = dict.fromkeys((b"-- MariaDB dump", b"-- MySQL dump"), b"-- Dump completed")
     _COMMENT = rb"--(?=\s)|#|/\*(?!M?!(?!999999))"
     _GAP = pattern(rb"\s{1,999}|--|" + _COMMENT)
     _LINE = pattern(rb"DELIMITER \S+|USE [^\s;]+[^\S\n]*\n")

@@ -27,12 +27,12 @@ _Readable = IO[bytes] | BufferedIOBase
 def received(source: BinaryIO, folder: Path) -> Iterator[BinaryIO]:
     """Yield the unpacked dump, as a file without a name in this folder. Raise FailedError."""
     with tempfile.TemporaryFile(dir=folder) as given, tempfile.TemporaryFile(dir=folder) as unpacked:
-        _copy(source, given, folder)
+        copy(source, given, folder)
         opened = next((each for magic, each in _FORMATS.items() if ends(given)[0].startswith(magic)), None)
         if opened:
             try:
                 with opened(given) as content:
-                    _copy(content, unpacked, folder)
+                    copy(content, unpacked, folder)
             except (EOFError, OSError, RuntimeError, zlib.error, lzma.LZMAError, zipfile.BadZipFile) as error:
                 raise FailedError(f"the dump cannot be unpacked, and may be cut off or damaged: {error}") from None
             given.truncate(0)
@@ -42,7 +42,8 @@ def received(source: BinaryIO, folder: Path) -> Iterator[BinaryIO]:
         yield dump
 
 
-def _copy(source: _Readable, target: BinaryIO, folder: Path) -> None:
+def copy(source: _Readable, target: BinaryIO, folder: Path) -> None:
+    """Fill and rewind a file in this folder. Raise FailedError before the disk is full."""
     while piece := source.read(1 << 20):
         if shutil.disk_usage(folder).free < _RESERVE:
             raise FailedError(f"the disk has no space for the dump, after {target.tell():,} bytes; see `database list`")
