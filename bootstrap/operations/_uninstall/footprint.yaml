@@ -104,7 +104,7 @@ components:
       - /opt/saltstack/salt{,.old}
       - /var/{cache,log}/salt
   utopia-backup:
-    backups: ["destination/{config,data,index,keys,locks,snapshots}"]  # of restic
+    backups: ["destination/{config,data,index,keys,locks,snapshots,wal,damaged}"]  # of restic, the archive and repairs
   utopia-registry:
     folders: {data_dir: [docker/registry, pushes.lock]}
   utopia-services:

@@ -71,6 +71,7 @@ def test_a_host_that_never_had_the_platform_is_not_touched(host, order):
 @pytest.mark.parametrize("backups", [True, False])
 def test_data_and_backups_go_only_on_their_own_request(host, order, data, backups):
     saved, notes = repository("/srv/backups"), {"/srv/backups/notes": "mine"}
+    saved |= repository("/srv/backups/wal") | {"/srv/backups/damaged/config.0": "set aside by a repair"}
     host.put(OURS | DATA | saved | notes | {"/srv/backups/locks/": ""})
     host.old.add("/srv/backups/locks")  # of an earlier setup
     host.uninstall(order(BACKUP % "/srv/backups", data=data, backups=backups))
