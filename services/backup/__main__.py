@@ -13,6 +13,7 @@ from functools import partial
 from typing import Any
 
 from services.backup import commands, lines, parts, retention, status, store, take
+from services.backup._damage import record, repair
 from services.backup.repository.errors import BackupError, InvalidError
 from services.backup.repository.manifest import is_name
 from services.backup.settings import Settings, load
@@ -55,6 +56,9 @@ def _parser() -> argparse.ArgumentParser:
     add("serve", help="run the schedule and answer requests (the default)")
     add("take", help="take a backup, then remove old ones").add_argument("--by", default="", help="who asks for it")
     add("list", help="list the backups")
+    add("repair", help="read the whole destination, repair it, and take a backup")
+    add("read-back", help="read the next share of the destination")
+    add("note-damage", help="record damage that another computer has found").add_argument("text")
     state = add("status", help="judge the newest backup and the last attempt")
     state.add_argument("--refresh", action="store_true", help="ask the destination for the newest backup")
     verify = add("verify", help="read a whole backup, and check it")
@@ -105,6 +109,15 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         retention.remove(settings, options.name, _say)
         return {"name": options.name}
 
+    def taken() -> dict[str, Any]:
+        backup = take.platform(settings, _say, by=options.by)
+        damage = store.damage(settings)
+        return damage.judged(backup) | status.last_retention(settings) | {"destination_damage": damage.text}
+
+    def note_damage() -> dict[str, Any]:
+        record.note(store.records(settings), record.MAIN, options.text)
+        return {}
+
     def current() -> dict[str, Any]:
         if options.refresh:
             with store.reading(settings) as catalogue:
@@ -112,7 +125,10 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         return status.current(settings, time.time())
 
     work: dict[str, Callable[[], dict[str, Any]]] = {
-        "take": lambda: take.platform(settings, _say, by=options.by).as_json() | status.last_retention(settings),
+        "take": taken,
+        "repair": lambda: repair.repair(settings, _say, partial(take.platform, settings, _say, by="operator")),
+        "read-back": lambda: commands.read_back(settings, _say),
+        "note-damage": note_damage,
         "list": lambda: commands.listing(settings),
         "status": current,
         "verify": lambda: commands.verify(settings, options.name, options.parts, _say),

@@ -2,43 +2,72 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from services.backup import parts, store
+from services.backup import parts, status, store
 from services.backup._archive import places, restoring
+from services.backup._damage import checking, record
 from services.backup.parts import Contents, Part, Say, Stored
 from services.backup.repository.catalogue import Catalogue, Entry
-from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError, NoRepositoryError
+from services.backup.repository.errors import (
+    BackupError,
+    DamagedError,
+    InvalidError,
+    NewerFormatError,
+    NoRepositoryError,
+)
 from services.backup.repository.manifest import PLATFORM, Manifest
 from services.backup.settings import Settings
 
 
 def listing(settings: Settings) -> dict[str, Any]:
     """Return the backups of environments with our name, the oldest first, and those that cannot be read."""
-    backups, damaged = [], []
+    backups, damaged, there = {}, [], set()
     try:
         with store.reading(settings) as catalogue:
-            damaged += [{"name": "", "error": warning} for warning in catalogue.unreadable]
+            there = set(catalogue.tags)
             for entry in catalogue.entries(env=settings.environment):
                 try:
-                    backups.append(catalogue.manifest(entry).as_json())
+                    backups[entry.snapshot] = catalogue.manifest(entry)
                 except (DamagedError, NewerFormatError) as error:
                     damaged.append({"name": entry.name, "error": str(error)})
     except NoRepositoryError:
         if store.had_repository(settings):
             raise
-    return {"backups": backups, "damaged": damaged}
+    damage = store.damage(settings)
+    return {
+        "backups": [damage.judged(backup, snapshot, there=there) for snapshot, backup in backups.items()],
+        "damaged": [*({"name": "", "error": text} for text in damage.found.values()), *damaged],
+    }
+
+
+def read_back(settings: Settings, say: Say) -> dict[str, Any]:
+    """Read the next share of the destination. Damage is a result; after another failure, the share is repeated."""
+    state = status.last_round(settings).started(time.time())
+    status.note_round(settings, state)
+    say(f"reading share {state.share} of the destination")
+    try:
+        checking.check(settings, state.share)
+    except BackupError as error:
+        status.note_round(settings, replace(state, problem=str(error)))
+        raise
+    status.note_round(settings, state.finished())
+    return {"share": state.share, "damage": store.damage(settings).text}
 
 
 def verify(settings: Settings, name: str, only: Sequence[str], say: Say) -> dict[str, Any]:
     """Read a backup, or `only` these parts, from the destination. Return its manifest. A cache would hide damage."""
     with places.steady(settings), store.reading(settings, cached=False) as catalogue:
-        backup = catalogue.manifest(_find(settings, catalogue, name))
+        if catalogue.unreadable and not name:
+            raise DamagedError(f"the newest backup is not known, because of damage: {catalogue.unreadable[0]}")
+        backup = catalogue.manifest(entry := _find(settings, catalogue, name))
         streams = tuple(each for each in backup.streams if not only or each.part in only)
         catalogue.verify(replace(backup, streams=streams), say)
+        record.note_read(store.records(settings), [entry.snapshot, *(each.snapshot for each in streams)])
         if not only:
             restoring.verify(catalogue, backup, say)
         if not (only or backup.compared) and backup.of("zookeeper"):

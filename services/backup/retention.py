@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable
 from services.backup import status, store
 from services.backup._archive import places
 from services.backup._archive.expiry import Expiry
+from services.backup._damage import checking, record
 from services.backup.parts import Say
 from services.backup.repository.catalogue import DRAFT, MANIFEST, STREAM, Catalogue, Entry
 from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError
@@ -22,6 +23,9 @@ _PERIODS = {"last": "%Y%m%d-%H%M%S", "daily": "%Y%m%d", "weekly": "%G%V", "month
 
 def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the whole policy after the backup `taken`, and free the space."""
+    say("checking that the destination has all files")
+    checking.check(settings)
+    _refuse_damage(settings)
     with (
         store.lock(settings, places.BASES, seconds=_BASE_SECONDS),
         store.lock(settings, places.MERGE),
@@ -34,6 +38,8 @@ def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
 
 def after_application(settings: Settings, taken: str, say: Say) -> list[str]:
     """Apply the limit for applications. The next backup of the platform frees the space."""
+    checking.quickly(settings)
+    _refuse_damage(settings)
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
         platform = (each.name for each in catalogue.entries(kind=PLATFORM))
         kept = {*platform, *_of_applications(settings, catalogue, Expiry(settings, catalogue)), taken}
@@ -42,6 +48,7 @@ def after_application(settings: Settings, taken: str, say: Say) -> list[str]:
 
 def leftovers(settings: Settings, say: Say, *, prune: bool) -> list[str]:
     """Remove what failed runs have left, and no backup. Without `prune`, the next run reuses their data."""
+    _refuse_damage(settings)
     with store.removing(settings, _WAIT_SECONDS) as catalogue:
         return _keep(settings, catalogue, {each.name for each in catalogue.entries()}, say, prune=prune)
 
@@ -71,6 +78,12 @@ def kept_by(keep: Keep, names: Iterable[str]) -> set[str]:
     return kept
 
 
+def _refuse_damage(settings: Settings) -> None:
+    """Raise DamagedError until a repair: the oldest backup may be the only one that restores."""
+    if text := store.damage(settings).found.get(record.MAIN):
+        raise DamagedError(f"nothing is removed, because {text}")
+
+
 def _of_platform(settings: Settings, catalogue: Catalogue) -> set[str]:
     """Return the backups that the policy keeps. Whole ones also count alone, so that no other pushes one out.
 
@@ -83,9 +96,10 @@ def _of_platform(settings: Settings, catalogue: Catalogue) -> set[str]:
 
 def _is_whole(catalogue: Catalogue, entry: Entry) -> bool:
     try:
-        return not catalogue.manifest(entry).missing
+        backup = catalogue.manifest(entry)
     except (DamagedError, NewerFormatError):  # `_keep` reports it, unless it has expired
         return False
+    return not backup.missing and all(each.snapshot in catalogue.tags for each in backup.streams)
 
 
 def _last_without_gap(catalogue: Catalogue, entries: list[Entry]) -> set[str]:
@@ -136,13 +150,12 @@ def _keep(
 ) -> list[str]:
     """Remove all of our snapshots that the backups with these names do not need. Return the removed backups."""
     if catalogue.unreadable:
-        raise DamagedError(
-            f"nothing is removed, because a snapshot is damaged: {catalogue.unreadable[0]}",
-            "run `restic check`, and delete the damaged file in the repository's folder `snapshots`",
-        )
+        raise DamagedError(f"nothing is removed, because a snapshot is damaged: {catalogue.unreadable[0]}")
     entries = catalogue.entries(lineage=settings.lineage)
     needed = {each.snapshot for each in entries if each.name in names}
     needed |= {one.snapshot for each in entries if each.name in names for one in _readable(catalogue, each).streams}
+    oldest = min((each.name for each in entries if each.name in names and each.kind == PLATFORM), default="")
+    needed |= {snapshot for snapshot, repaired in store.damage(settings).spared.items() if oldest <= repaired}
     others = [each for each in catalogue.snapshots if each.lineage == settings.lineage and each.snapshot not in needed]
     if expired := [each.name for each in entries if each.name not in names]:
         say(f"removing backup {', '.join(expired)}")

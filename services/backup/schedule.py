@@ -1,4 +1,4 @@
-"""Take a backup whenever one is due. Each is a process of its own, like one that an operator starts."""
+"""Start each backup and each read when it is due. Each is a process of its own, like one that an operator starts."""
 
 from __future__ import annotations
 
@@ -29,6 +29,8 @@ async def keep(settings: Settings, config: str) -> None:
             is_known = await _run(config, "status", "--refresh")
         if status.is_due(settings, time.time()):
             await _run(config, "take", "--by=schedule")
+        if status.is_read_due(settings, time.time()):
+            await _run(config, "read-back")
         await asyncio.sleep(pause)
 
 

@@ -80,6 +80,7 @@ def metrics(now: Mapping[str, Any]) -> str:
         ("bytes", "Size of the newest backup, before deduplication", newest.get("bytes", 0)),
         ("missing", "What the newest backup could not take", len(newest.get("missing", ()))),
         ("failed", "1 = the last attempt failed", bool(now["failure"])),
+        ("damaged", "1 = the destination is damaged, and needs a repair", bool(now.get("damage"))),
         ("old", "1 = the schedule has missed two backups", now["old"]),
         ("held", "1 = a restore is unfinished, so no backup is taken", now["hold"]),
         ("running", "1 = a backup is being taken", now["running"]),

@@ -93,6 +93,7 @@ class Settings:
     region: str = ""  # of an S3 bucket
     bucket_lookup: str = ""
     local_folders: tuple[str, ...] = ()  # of this node, with data that a backup saves
+    read_back: bool = False  # read all of the destination once a month
 
     @property
     def access(self) -> Access:

@@ -5,10 +5,13 @@ from __future__ import annotations
 import json
 import logging
 import time
+from dataclasses import asdict
 from typing import Any
 
 from services.backup import store
 from services.backup._archive import summaries
+from services.backup._damage import record
+from services.backup._damage.rounds import Round
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BackupError
 from services.backup.repository.manifest import PLATFORM, Manifest
@@ -45,7 +48,9 @@ def note_newest(settings: Settings, backup: Manifest | None) -> None:
 def refresh(settings: Settings, catalogue: Catalogue) -> None:
     """Record the newest backup that the destination has. A restored admin node knows none."""
     entries = catalogue.entries(kind=PLATFORM, lineage=settings.lineage)
-    note_newest(settings, catalogue.manifest(entries[-1]) if entries else None)
+    note_newest(settings, newest := catalogue.manifest(entries[-1]) if entries else None)
+    if newest and (gone := [each.snapshot for each in newest.streams if each.snapshot not in catalogue.tags]):
+        record.note(store.records(settings), record.MAIN, f"backup {newest.name} has lost a snapshot", gone)
 
 
 def note_retention(settings: Settings, removed: list[str], problem: str) -> None:
@@ -56,6 +61,22 @@ def note_retention(settings: Settings, removed: list[str], problem: str) -> None
 def note_merge(settings: Settings, problem: str) -> None:
     """Record why the recent WAL was not merged, or that it was."""
     _write(settings, "merge", {"problem": problem and f"the recent WAL was not merged: {problem}"})
+
+
+def note_round(settings: Settings, state: Round) -> None:
+    """Record how far the destination was read back."""
+    _write(settings, "round", asdict(state))
+
+
+def last_round(settings: Settings) -> Round:
+    """Return how far the destination was read back."""
+    return Round(**_read(settings, "round"))
+
+
+def is_read_due(settings: Settings, now: float) -> bool:
+    """Return whether the schedule reads a share of the destination now."""
+    is_possible = store.had_repository(settings) and not (store.is_held(settings) or store.is_taking(settings))
+    return settings.read_back and is_possible and last_round(settings).is_due(now)
 
 
 def last_retention(settings: Settings) -> dict[str, Any]:
@@ -72,12 +93,15 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
     is_old = every is not None and now - since > max(2 * every, _LEAST_OLD_SECONDS)
     if 0 <= now - _first_start(settings, now) < _LEAST_OLD_SECONDS:  # a restored admin node has missed no backup
         is_old = False
+    damage, archives, read = store.damage(settings).text, summaries.every(settings, now), last_round(settings)
     states = {
         "held": is_held,
         "failed": failure,
+        "damaged": damage,
         "old": is_old,
         "none": not newest,
         "incomplete": newest and newest["missing"],
+        "late": any(each["late"] for each in archives.values()),
     }
     return {
         "state": next((state for state, applies in states.items() if applies), "ok"),
@@ -90,7 +114,9 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "newest": newest,
         "failure": failure,
         "retention": last_retention(settings)["retention"] or _read(settings, "merge").get("problem", ""),
-        "archives": summaries.every(settings, now),
+        "archives": archives,
+        "damage": damage,
+        "unread": (read.problem or "it is catching up") if settings.read_back and read.is_late(now) else "",
     }
 
 

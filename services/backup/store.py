@@ -9,12 +9,16 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import hashlib
+import shutil
 import time
 import uuid
 from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from services.backup import _earlier_boot
+from services.backup._damage import copies, files, record, witness
 from services.backup.parts import Say
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BusyError, HeldError, NoRepositoryError
@@ -22,7 +26,7 @@ from services.backup.repository.restic import Restic
 from services.backup.settings import Settings
 from utopia import atomic
 
-TAKE, LOAD, _USE = "take.lock", "load.lock", "use.lock"
+TAKE, LOAD, USE, REPAIR = "take.lock", "load.lock", "use.lock", "repair.lock"
 _SEEN, _REVISION = "repository", "revision"
 
 
@@ -74,6 +78,8 @@ def lock(settings: Settings, name: str, *, shared: bool = False, seconds: float 
                 break
             except BlockingIOError:
                 if time.monotonic() >= deadline:
+                    if name == REPAIR:
+                        raise BusyError("the destination is being repaired, or old backups are being removed") from None
                     work = {TAKE: "taken", LOAD: "loaded"}.get(name, "taken, read or removed")
                     raise BusyError(f"another backup is being {work}") from None
                 time.sleep(0.05)
@@ -92,15 +98,15 @@ def is_taking(settings: Settings) -> bool:
 @contextlib.contextmanager
 def reading(settings: Settings, *, cached: bool = True) -> Iterator[Catalogue]:
     """Give the backups; none is removed meanwhile. Raise BackupError. `cached`: use local copies of metadata."""
-    with lock(settings, _USE, shared=True):
-        yield _catalogue(settings) if cached else Catalogue(Restic(settings.access))
+    with lock(settings, USE, shared=True):
+        yield _catalogue(settings) if cached else Catalogue(replace(restic(settings), cache=None))
 
 
 @contextlib.contextmanager
 def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
     """Give the backups, for adding one. Create the repository if this destination never had one."""
     refuse_if_held(settings)
-    with lock(settings, _USE, shared=True) as held:
+    with lock(settings, USE, shared=True) as held:
         with lock(settings, "create.lock"):
             catalogue = _existing_or_new(settings, held, say)
         _earlier_boot.unlock(catalogue.restic)
@@ -111,7 +117,7 @@ def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
 def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
     """Give the backups, for removing snapshots. Raise BusyError if others use them for longer than the `seconds`."""
     refuse_if_held(settings)
-    with lock(settings, _USE, seconds=seconds) as held:
+    with lock(settings, REPAIR, shared=True, seconds=0), lock(settings, USE, seconds=seconds) as held:
         catalogue = _catalogue(settings, held)
         _earlier_boot.unlock(catalogue.restic)
         yield catalogue
@@ -120,18 +126,35 @@ def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
 @contextlib.contextmanager
 def adding(settings: Settings) -> Iterator[Restic]:
     """Give restic, for a snapshot that needs no listing. Raise BusyError during a removal."""
-    with lock(settings, _USE, shared=True, seconds=0) as held:
+    with lock(settings, USE, shared=True, seconds=0) as held:
         yield restic(settings, held)
 
 
 def glance(settings: Settings) -> Catalogue:
-    """Return the backups without waiting for a removal. So some of them may be gone soon."""
-    return _catalogue(settings)
+    """Return the backups without waiting for a removal. So some of them may be gone soon, which is no damage."""
+    catalogue = Catalogue(replace(restic(settings), observer=None), records(settings) / "manifests")
+    _note_repository(settings)
+    return catalogue
 
 
 def restic(settings: Settings, *locks: int) -> Restic:
-    """Return restic with our cache."""
-    return Restic(settings.access, _earlier_boot.cache(records(settings) / "restic-cache"), locks)
+    """Return restic with our cache. The damage that it meets is recorded."""
+    folder = records(settings)
+    observer = witness.Witness(folder, partial(note_change, settings))
+    return Restic(settings.access, _earlier_boot.cache(folder / "restic-cache"), locks, observer)
+
+
+def clean_cache(settings: Settings) -> None:
+    """Remove the cached files that are damaged. restic 0.14 would use them even after a repair."""
+    for file in records(settings).glob(f"restic-cache/*/*/*/??/{'?' * 64}"):
+        with contextlib.suppress(FileNotFoundError):  # restic tidies its cache too
+            if not files.is_intact(file.name, file.read_bytes()):
+                file.unlink()
+
+
+def damage(settings: Settings) -> record.Damage:
+    """Return the known damage of the destination."""
+    return record.read(records(settings))
 
 
 def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
@@ -145,6 +168,9 @@ def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
             ) from None
         say(f"creating the repository at {settings.destination}")
         Restic(settings.access, locks=(held,)).create()
+        (records(settings) / record.FILE).unlink(missing_ok=True)  # of a former repository, like the copies
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(records(settings) / copies.FOLDER)
         catalogue = _catalogue(settings, held)
     return catalogue
 
@@ -152,9 +178,13 @@ def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
 def _catalogue(settings: Settings, *locks: int) -> Catalogue:
     folder = records(settings)
     catalogue = Catalogue(restic(settings, *locks), folder / "manifests")
-    if not had_repository(settings):
-        atomic.write(folder / _SEEN, f"{settings.destination}\n")
+    _note_repository(settings)
     return catalogue
+
+
+def _note_repository(settings: Settings) -> None:
+    if not had_repository(settings):
+        atomic.write(records(settings) / _SEEN, f"{settings.destination}\n")
 
 
 def _folder(settings: Settings) -> Path:

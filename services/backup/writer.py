@@ -107,7 +107,7 @@ class Writer:
         """Return the newest earlier stream for each gap. So a restore and retention need only this manifest."""
         wanted = {(gap.part, gap.key) for gap in missing if gap.key}
         parts = {gap.part for gap in missing if not gap.key}
-        there = {each.snapshot for each in self._catalogue.snapshots}
+        there = {each.snapshot for each in self._catalogue.snapshots}.difference(store.damage(self._settings).lost)
         own = {(stream.part, stream.key) for stream in self._streams}
         found: dict[tuple[str, str], Stream] = {}
         for entry in reversed(self._catalogue.entries(lineage=self._entry.lineage)):

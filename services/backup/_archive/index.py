@@ -44,6 +44,9 @@ class Index:
                 if store.had_repository(settings):
                     raise
                 batches, streams = {}, {}
+            lost = set(store.damage(settings).lost)
+            batches = {app: [each for each in own if each.snapshot not in lost] for app, own in batches.items()}
+            streams = {app: [each for each in own if each.snapshot not in lost] for app, own in streams.items()}
             with self._lock:
                 for each in self._added:
                     batches.setdefault(each.application, []).append(each)

@@ -11,6 +11,7 @@ from dataclasses import replace
 from services.backup import _earlier_boot, store
 from services.backup._archive import expiry, places
 from services.backup._archive.blocks import line
+from services.backup._damage import record
 from services.backup.repository import _batches, _chains
 from services.backup.repository._batches import HEADER, Batch, Batches
 from services.backup.repository.errors import BusyError, DamagedError
@@ -25,6 +26,8 @@ def merge(settings: Settings, writing: places.Places) -> set[str]:
     """Return the databases that need a base, because WAL after their last one is damaged. Raise BackupError."""
     damaged, staying = set(), set()
     with store.lock(settings, places.MERGE), store.writing(settings, log.info) as catalogue:
+        if record.MAIN in store.damage(settings).found:  # the merged batch could reuse a lost file
+            raise DamagedError("the destination is damaged")
         batches = Batches(catalogue, settings.lineage)
         for app, own in batches.of.items():
             found = [group for chain in _chains.chains(own, ()) for group in groups(chain.batches)]
@@ -35,7 +38,8 @@ def merge(settings: Settings, writing: places.Places) -> set[str]:
                     log.warning("the WAL of %s is not merged: %s", app, error)
                     staying |= {each for each in group if each.until > expiry.horizon(settings, time.time())}
                     damaged |= set() if any(later[0].marks for later in found[number:]) else {app}
-        _clean(writing, [each for own in batches.of.values() for each in own if each.is_recent and each not in staying])
+        merged = [each for own in batches.of.values() for each in own if each.is_recent and each not in staying]
+        _clean(settings, writing, merged)
     store.note_change(settings)
     return damaged
 
@@ -64,12 +68,13 @@ def _join(settings: Settings, restic: Restic, batches: Batches, group: Sequence[
         _batches.store(restic, settings.lineage, replace(group[-1], first=group[0].first, marks=group[0].marks), file)
 
 
-def _clean(writing: places.Places, merged: Sequence[Batch]) -> None:
+def _clean(settings: Settings, writing: places.Places, merged: Sequence[Batch]) -> None:
     try:
         with writing.cleaning() as recent:
             if merged:
                 _earlier_boot.unlock(recent)
                 recent.forget([each.snapshot for each in merged])
-                recent.prune()
+                if record.WAL not in store.damage(settings).found:  # a repair may need what looks unused
+                    recent.prune()
     except BusyError as error:
         log.info("the merged WAL is removed next time: %s", error)

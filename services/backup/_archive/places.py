@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import IO
 
 from services.backup import store
+from services.backup._damage.copies import Copies
 from services.backup.repository import _batches
 from services.backup.repository._batches import Batch, Batches
 from services.backup.repository.catalogue import Catalogue
@@ -18,14 +19,14 @@ from services.backup.repository.restic import Restic
 from services.backup.settings import Settings
 
 log = logging.getLogger(__name__)
-BASES, MERGE, _RECENT = "bases.lock", "merge.lock", "recent.lock"
+BASES, MERGE, RECENT = "bases.lock", "merge.lock", "recent.lock"
 UPLOADS_AT_ONCE = 4
 _WAIT_SECONDS = 30.0
 
 
 def steady(settings: Settings) -> contextlib.AbstractContextManager[int]:
     """Keep the recent batches in their place. Take this before the backups are listed."""
-    return store.lock(settings, _RECENT, shared=True)
+    return store.lock(settings, RECENT, shared=True)
 
 
 @contextlib.contextmanager
@@ -68,7 +69,7 @@ class Places:
         with store.adding(self._settings):
             self._is_cleaning = True
             try:
-                with store.lock(self._settings, _RECENT, seconds=_WAIT_SECONDS) as held:
+                with store.lock(self._settings, RECENT, seconds=_WAIT_SECONDS) as held:
                     yield self._recent(held)
             finally:
                 self._is_cleaning = False
@@ -81,8 +82,8 @@ class Places:
         return replace(known[1], locks=(held,))
 
     def _into_recent(self, batch: Batch, file: IO[bytes]) -> Batch:
-        with store.lock(self._settings, _RECENT, shared=True, seconds=0) as held:
-            main = store.restic(self._settings, held)
+        with store.lock(self._settings, RECENT, shared=True, seconds=0) as held:
+            main = replace(store.restic(self._settings, held), observer=None)  # it may be pruned meanwhile
             with contextlib.suppress(NoRepositoryError):
                 return _batches.store(self._recent(held), self._settings.lineage, batch, file)
             with self._creating:
@@ -90,4 +91,7 @@ class Places:
                 recent = self._recent(held)
                 if not Batches(Catalogue(main), self._settings.lineage).has_recent:  # fails if no disk is mounted
                     recent.run("init")
+                    copies = Copies(store.records(self._settings), recent)
+                    copies.clear()
+                    copies.keep_keys()
             return _batches.store(recent, self._settings.lineage, batch, file)

@@ -89,4 +89,4 @@ def verify(catalogue: Catalogue, backup: Manifest, say: Say) -> None:
                 damaged.append(f"{base.key}: a snapshot of its WAL is gone")
     if damaged:
         text = f"backup {backup.name} can be restored, but not each time after it: {'; '.join(damaged)}"
-        raise DamagedError(text, "take a backup, so that the archive has a new base")
+        raise DamagedError(text, "bootstrap backup --repair, which also gives the archive a new base")

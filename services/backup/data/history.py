@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, nullcontext
 from datetime import UTC, datetime
 from functools import partial
 
 from services.backup import store, take
 from services.backup._archive import expiry, places
+from services.backup._damage import record
 from services.backup.data.agents import BLOCK, Json
 from services.backup.data.saving import PART
 from services.backup.parts import Say, data
@@ -18,6 +19,12 @@ from services.backup.repository.errors import DamagedError, NewerFormatError, No
 from services.backup.repository.manifest import PLATFORM, Manifest, Missing, Stream
 from services.backup.settings import Settings
 
+_Judge = Callable[[list[str]], str]
+_REPAIR = "ask an operator to run `bootstrap backup --repair`"
+_OF_DAMAGE: dict[str, Json] = {  # a `problem` prevents a restore, but a backup in doubt is worth a try
+    record.DAMAGED: {"problem": "it is damaged at the destination", "output": []},
+    record.UNCERTAIN: {"doubt": f"the destination is damaged; {_REPAIR}"},
+}
 _TAKING: set[str] = set()
 _TURNS = threading.Condition()
 
@@ -27,8 +34,9 @@ def listed(settings: Settings, app: str) -> list[Json]:
     found: dict[str, Json] = {}
     try:
         with store.reading(settings) as catalogue:
+            damage = store.damage(settings)
             for entry, backup in _backups(settings, catalogue, app):
-                for each in _of_backup(entry, backup, app):
+                for each in _of_backup(entry, backup, app, partial(damage.of, there=catalogue.tags)):
                     found.setdefault(each["name"], each)  # the backup that took a stream comes first
     except NoRepositoryError:
         if store.had_repository(settings):
@@ -45,7 +53,7 @@ def add(settings: Settings, app: str, by: str, say: Say) -> Json:
             return {"error": source.reason, "output": source.facts["output"]}
         with store.lock(settings, places.BASES, shared=True) if by == expiry.BY else nullcontext():
             backup = take.application(settings, source, say, by=by)
-    return {"result": _of_stream(backup, backup.of(PART)[0])}
+    return {"result": _of_stream(backup, backup.of(PART)[0], store.damage(settings).of)}
 
 
 def content(settings: Settings, app: str, name: str) -> Generator[bytes, None, None]:
@@ -85,20 +93,20 @@ def _backups(settings: Settings, catalogue: Catalogue, app: str) -> Iterator[tup
                 yield entry, str(error)
 
 
-def _of_backup(entry: Entry, backup: Manifest | str, app: str) -> Iterator[Json]:
+def _of_backup(entry: Entry, backup: Manifest | str, app: str, judge: _Judge) -> Iterator[Json]:
     own = {"name": entry.name, "at": _time(entry.name), "kind": entry.kind}
     if isinstance(backup, str):
         yield {**own, "problem": backup, "output": []}
         return
     stream = next((each for each in backup.of(PART) if each.key == app), None)
     if stream is not None:
-        yield _of_stream(backup, stream)
+        yield _of_stream(backup, stream, judge)
     gaps = {gap.key: gap for gap in backup.missing if gap.part == PART}
     if gap := gaps.get(app, gaps.get("") if stream and stream.backup != backup.name else None):
         yield {**own, "problem": gap.reason, "output": gap.facts.get("output", [])}
 
 
-def _of_stream(backup: Manifest, stream: Stream) -> Json:
+def _of_stream(backup: Manifest, stream: Stream, judge: _Judge) -> Json:
     """A stream that stands in for a gap keeps its own name and time, also when its first backup is gone."""
     is_own = stream.backup == backup.name
     return {
@@ -110,6 +118,7 @@ def _of_stream(backup: Manifest, stream: Stream) -> Json:
         "sha256": stream.sha256,
         **{key: stream.facts[key] for key in ("host", "command", "changed")},
         **{key: stream.facts[key] for key in ("paths", "database") if key in stream.facts},
+        **_OF_DAMAGE.get(judge([stream.snapshot]), {}),
     }
 
 

@@ -54,6 +54,7 @@ class Catalogue:
 
     def __init__(self, restic: Restic, manifests: Path | None = None) -> None:
         self.restic, self._manifests = restic, manifests
+        expected = restic.observer.expected(restic) if restic.observer else set()  # first: others may be adding
         output, warnings = restic.run("snapshots", "--json", "--no-lock")
         self.tags: dict[str, dict[str, str]] = {  # of every snapshot
             each["id"]: dict(tag.partition("=")[::2] for tag in each.get("tags") or ())
@@ -61,6 +62,10 @@ class Catalogue:
         }
         self.snapshots = [entry for each in self.tags.items() if (entry := _entry(*each))]
         self.unreadable = [line for line in warnings if re.search(r"could not load snapshot|^Ignoring ", line)]
+        gone = sorted(expected - self.tags.keys())
+        self.unreadable = self.unreadable or [f"the file snapshots/{each} is gone" for each in gone]
+        if self.unreadable and restic.observer:
+            restic.observer.missed(restic, self.unreadable, gone)
 
     def again(self) -> Catalogue:
         """Return what the destination has now."""
@@ -154,7 +159,8 @@ class _Checked(io.RawIOBase):
             if not is_longer:
                 self._run.finish()
             if is_longer or self._size != stream.bytes or self._digest.hexdigest() != stream.sha256:
-                raise DamagedError(f"{stream.label} of backup {stream.backup} does not have its size and SHA-256")
+                text = f"{stream.label} of backup {stream.backup} does not have its size and SHA-256"
+                raise self._run.report(DamagedError(text))
         buffer[: len(block)] = block
         return len(block)
 

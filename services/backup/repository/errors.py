@@ -53,7 +53,7 @@ class DamagedError(BackupError):
     """Stored data is missing, or is not what was written."""
 
     kind = "damaged"
-    next_step = "use another backup; `restic check --read-data` shows the extent of the damage"
+    next_step = "bootstrap backup --repair"
 
 
 class FullError(BackupError):

@@ -50,7 +50,8 @@ _KINDS: tuple[tuple[type[errors.BackupError], str, str], ...] = (
         errors.UnreachableError,
         "cannot reach {}",
         r"unable to start the sftp session|dial tcp|connection (refused|reset|lost|closed|timed out)|i/o timeout"
-        r"|ssh command exited|could not resolve|no route to host|http response to https",
+        r"|ssh command exited|could not resolve|no route to host|http response to https"
+        r'|"https://[^"]*": (unexpected )?eof',
     ),
     (
         errors.NoRepositoryError,
@@ -62,13 +63,17 @@ _KINDS: tuple[tuple[type[errors.BackupError], str, str], ...] = (
         "the data at {} is damaged",
         r"ciphertext verification failed|invalid data returned|not found in (repository|index)|does not match"
         r"|no such file|not exist|unexpected eof|too short|wrong data|no matching id|could not find|is damaged"
-        r"|packs from index missing|data seems to be missing|range is not satisfiable|: eof|decrypting",
+        r"|packs from index missing|data seems to be missing|range is not satisfiable|: eof|decrypting"
+        r"|unexpected (file size|pack id)|config file has zero size|fatal: unmarshal: "
+        r"|Load\(<(data|index|snapshot)/.*input/output error",
     ),
 )
 
 
 def explain(destination: str, lines: Sequence[str]) -> errors.BackupError:
     """Return the error for the standard error of a restic that failed."""
+    # The check of 0.18 ends with "The repository is damaged" also after downloads that failed.
+    lines = [line for line in lines if not line.startswith("The repository ")]
     for kind, message, pattern in _KINDS:
         if found := [line for line in lines if re.search(pattern, line, re.IGNORECASE)]:
             return kind(f"{message.format(destination)} ({_short(found[-1])})")

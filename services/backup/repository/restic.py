@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shlex
 import signal
 import subprocess
@@ -12,10 +13,11 @@ import tempfile
 import threading
 import time
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
-from typing import IO, Any
+from typing import IO, Any, Protocol
 
 from services.backup.repository import destination, failures
 from services.backup.repository.destination import Access
@@ -26,10 +28,12 @@ _INHERITED = ("PATH", "HOME", "TMPDIR", "SSH_AUTH_SOCK", "HTTPS_PROXY", "https_p
 _READ_RETRY_SECONDS = 5.0  # restic itself repeats a request for up to 15 minutes, also if the data is damaged
 _RETRY_SECONDS = 120.0
 _AT_ONCE = 1000  # snapshots on one command line
+_LINES = 200
 _END_SECONDS = 10.0  # to remove its lock
 # restic waits forever if one of its last uploads fails for good. 0.18 reports that failure, but 0.14 says nothing.
 _LAST_UPLOADS_SECONDS = 2 * 3600.0
 _SLOWEST_UPLOAD = 20_000  # bytes a second
+_WRONG_SIZE = re.compile(r"pack \w+: unexpected file size")  # the check of 0.14 would retry each read for a minute
 _SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
 
@@ -52,12 +56,36 @@ class _Repetitions:
         return now - first
 
 
-class Run:
-    """A running restic, and the end of its standard error."""
+class _Observer(Protocol):
+    """Learns what happens to a repository. _damage/witness.py describes the methods."""
 
-    def __init__(self, process: subprocess.Popen[bytes], where: str, patience: float, of_ssh: Path) -> None:
+    def expected(self, restic: Restic) -> set[str]: ...
+
+    def missed(self, restic: Restic, warnings: Sequence[str], snapshots: Sequence[str]) -> None: ...
+
+    def stored(self, restic: Restic, snapshot: str) -> None: ...
+
+    def forgetting(self, restic: Restic, snapshots: Sequence[str]) -> None: ...
+
+    def failed(self, restic: Restic, error: BackupError, snapshot: str) -> BackupError: ...
+
+
+class Run:
+    """A running restic, and the last `lines` of its standard error. Each error passes through `report`."""
+
+    def __init__(
+        self,
+        process: subprocess.Popen[bytes],
+        where: str,
+        patience: float,
+        of_ssh: Path,
+        *,
+        lines: int | None = _LINES,
+        report: Callable[[BackupError], BackupError] | None = None,
+    ) -> None:
         self.process, self._where, self._patience, self._of_ssh = process, where, patience, of_ssh
-        self.messages: deque[str] = deque(maxlen=200)
+        self.messages: deque[str] = deque(maxlen=lines)
+        self.report = report or (lambda error: error)
         self._listener = threading.Thread(target=self._listen, daemon=True)
         self._listener.start()
 
@@ -81,7 +109,7 @@ class Run:
         if status:
             of_ssh = self._of_ssh.read_text(errors="replace").splitlines()[-20:] if self._of_ssh.exists() else []
             lines = [*self.messages, *of_ssh] or [f"it ended with status {status}"]
-            raise failures.explain(self._where, lines)
+            raise self.report(failures.explain(self._where, lines))
 
     def stop(self) -> None:
         """End it, if it still runs. It stores no snapshot then."""
@@ -105,7 +133,7 @@ class Run:
                 self.messages.append(line)
                 seconds = repetitions.note(line, time.monotonic())
                 is_useless = seconds is not None and (seconds > self._patience or failures.is_lasting(line))
-                if is_useless or failures.is_abandoned_upload(line):
+                if is_useless or failures.is_abandoned_upload(line) or _WRONG_SIZE.match(line):
                     self.stop()
 
 
@@ -116,6 +144,7 @@ class Restic:
     access: Access
     cache: Path | None = None
     locks: tuple[int, ...] = ()
+    observer: _Observer | None = None
 
     @contextlib.contextmanager
     def start(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> Iterator[Run]:
@@ -155,7 +184,10 @@ class Restic:
             except FileNotFoundError:
                 raise InvalidError("restic is not installed", "sudo apt-get install restic") from None
             patience = _READ_RETRY_SECONDS if arguments[0] == "snapshots" else _RETRY_SECONDS
-            run = Run(process, self.access.destination, patience, Path(scratch) / _SSH_ERRORS)
+            lines = None if arguments[0] == "check" else _LINES
+            report = partial(self._report, arguments)
+            of_ssh = Path(scratch) / _SSH_ERRORS
+            run = Run(process, self.access.destination, patience, of_ssh, lines=lines, report=report)
             try:
                 yield run
             finally:
@@ -185,7 +217,7 @@ class Restic:
             printed = run.output(_LAST_UPLOADS_SECONDS)
             if not is_sent:
                 raise BackupError("restic ended before it had read the whole stream")
-        return _summary(printed)
+        return self._stored(printed)
 
     def store_whole(self, content: bytes, tags: Sequence[str], moment: float) -> None:
         """Store a small file with a Unix time. If we are killed, restic stores all or nothing, unlike with a pipe."""
@@ -198,10 +230,12 @@ class Restic:
         file.flush()
         os.lseek(file.fileno(), 0, os.SEEK_SET)  # `seek` may only move within Python's buffer
         with self.start(*_backup(tags), *options, stdin=file) as run:
-            run.output(_LAST_UPLOADS_SECONDS + os.fstat(file.fileno()).st_size / _SLOWEST_UPLOAD)
+            self._stored(run.output(_LAST_UPLOADS_SECONDS + os.fstat(file.fileno()).st_size / _SLOWEST_UPLOAD))
 
     def forget(self, snapshots: Sequence[str]) -> None:
         """Remove snapshots. Their data stays until a prune."""
+        if self.observer:
+            self.observer.forgetting(self, snapshots)
         for start in range(0, len(snapshots), _AT_ONCE):
             self.run("forget", "--quiet", *snapshots[start : start + _AT_ONCE])
 
@@ -224,6 +258,17 @@ class Restic:
         if place.kind == "folder":
             _remove_unused_keys(Path(place.path))
         self.run("init")
+
+    def _stored(self, printed: bytes) -> tuple[str, int]:
+        snapshot, added = _summary(printed)
+        if self.observer:
+            self.observer.stored(self, snapshot)
+        return snapshot, added
+
+    def _report(self, arguments: Sequence[str], error: BackupError) -> BackupError:
+        if not self.observer or {"lock", "unlock"} & set(arguments):  # locks vanish all the time
+            return error
+        return self.observer.failed(self, error, arguments[-2] if arguments[0] == "dump" else "")
 
     def _is_there(self) -> bool:
         place = destination.parse(self.access.destination)

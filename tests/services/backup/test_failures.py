@@ -208,5 +208,5 @@ def test_a_damaged_snapshot_is_reported_and_stops_retention_only(tmp_path: Path)
     with pytest.raises(errors.DamagedError, match="nothing is removed"):
         retention.remove(site.settings, first.name, print)
     site.take()
-    assert "a snapshot is damaged" in status.current(site.settings, time.time())["retention"]
+    assert "nothing is removed" in status.current(site.settings, time.time())["retention"]
     assert site.catalogue().read(second.of("state")[0])

@@ -1,0 +1,1 @@
+"""Find, remember and repair damage at the destination."""
