@@ -11,6 +11,7 @@ from typing import Any, Protocol
 from bootstrap.base import paths
 from bootstrap.base.errors import BackupError, BusyError, OperatorError, UsageError
 from bootstrap.ssh.hosts import Hosts
+from bootstrap.state import _found_damage
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup, component_settings
 from bootstrap.topology.model import ADMIN_ROLE, Cluster
@@ -45,6 +46,16 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
 
     The command continues if the connection ends: `tee` keeps reading its output.
     """
+    if found := _found_damage.waiting(context.cluster):
+        try:
+            _call(context, ("note-damage", "--", found), progress)
+            _found_damage.forget(context.cluster)
+        except BackupError:  # an older service; the finding waits for its upgrade
+            progress(f"the backup service cannot record this yet: {found}")
+    return _call(context, words, progress)
+
+
+def _call(context: Context, words: tuple[str, ...], progress: Callable[[str], None]) -> dict[str, Any]:
     admin, ending = _admin(context.cluster), list[str]()
 
     def hear(line: str) -> None:
@@ -58,6 +69,9 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
     ran = context.hosts.run(admin, script, sudo=True, stdin="", timeout=_SECONDS, on_line=hear)
     if ran.status == _NOT_INSTALLED:
         raise BackupError("the backup service is not set up yet", where=f"node {admin}", next_step="bootstrap cluster")
+    if any(f"invalid choice: '{words[0]}'" in line for line in ending):
+        what = f"the backup service is too old for `{words[0]}`"
+        raise BackupError(what, where=f"node {admin}", next_step="bootstrap upgrade")
     try:
         return lines.read([*ending, *ran.err.splitlines()], progress)
     except errors.BackupError as error:

@@ -8,9 +8,9 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
 from bootstrap.backups import Log, _databases, service, via_host
-from bootstrap.base import engine
+from bootstrap.base import engine, paths
 from bootstrap.base.errors import BackupError, EngineError, UsageError
-from bootstrap.state import shared_files
+from bootstrap.state import _found_damage, shared_files
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
 from bootstrap.topology.release_record import Record
@@ -42,19 +42,19 @@ class Source:
     """The backups that a destination has now. `via`: the host that runs restic. All methods raise OperatorError."""
 
     def __init__(self, access: Access, log: Log, *, via: str = "", env: str = "") -> None:
-        self.access, self._log = access, log
-        with _translated():
+        self.access, self._log, self._env = access, log, env
+        with self._reading():
             destination.parse(access.destination)
             self._catalogue = Catalogue(via_host.restic(access, env, via) if via else _own_restic(access, log))
 
     def backups(self, env: str) -> list[Manifest]:
         """Return the environment's backups of the platform, the oldest first."""
-        with _translated():
+        with self._reading():
             return [self._catalogue.manifest(entry) for entry in self._catalogue.entries(kind=PLATFORM, env=env)]
 
     def choose(self, env: str, name: str = "", *, lineage: str = "") -> Manifest:
         """Return the backup with this name. Without one, return the newest, unless there is a doubt which that is."""
-        with _translated():
+        with self._reading():
             if not name:
                 self._refuse_doubt(env, lineage)
             entry = self._catalogue.find(name, env=env, lineage="" if name else lineage)
@@ -68,17 +68,22 @@ class Source:
     def last_whole(self, like: Manifest) -> str:
         """Return the name of the same environment's newest backup that is readable and has no gap, or ""."""
         for entry in reversed(self._catalogue.entries(kind=PLATFORM, lineage=like.lineage)):
-            with _translated(), suppress(errors.DamagedError, errors.NewerFormatError):
-                if not self._catalogue.manifest(entry).missing:
+            with self._reading(), suppress(errors.DamagedError, errors.NewerFormatError):
+                found = self._catalogue.manifest(entry)
+                if not (found.missing or self.lost(found)):
                     return entry.name
         return ""
+
+    def lost(self, chosen: Manifest) -> list[str]:
+        """Return the streams of a backup whose snapshots are gone."""
+        return [each.label for each in chosen.streams if each.snapshot not in self._catalogue.tags]
 
     def contents(self, chosen: Manifest) -> Contents:
         """Read and check the state folder and the topology of a backup."""
         streams = {(stream.part, stream.key): stream for stream in chosen.streams}
         where = f"backup {chosen.name}"
         self._log(f"reading the state folder and the topology of {where}")
-        with _translated():
+        with self._reading():
             try:
                 wanted = [streams[key] for key in (("state", ""), ("state", state.RELEASE), ("topology", ""))]
             except KeyError as error:
@@ -91,7 +96,7 @@ class Source:
     def verify(self, chosen: Manifest, parts: Collection[str], *, newest: bool = False) -> None:
         """Read these parts to their end, and compare their checksums. `newest`: also those states of databases."""
         streams = tuple(stream for stream in chosen.streams if stream.part in parts)
-        with _translated():
+        with self._reading():
             self._catalogue.verify(replace(chosen, streams=streams), self._log)
             if newest:
                 _databases.verify(self._catalogue, chosen, self._log)
@@ -108,8 +113,20 @@ class Source:
 
     def databases(self, chosen: Manifest) -> list[_databases.Saved]:
         """Return the saved states of the databases in this backup, and of those that were created later."""
-        with _translated():
+        with self._reading():
             return _databases.saved(self._catalogue, chosen)
+
+    @contextmanager
+    def _reading(self) -> Iterator[None]:
+        with _translated():
+            try:
+                yield
+            except errors.DamagedError as error:
+                _found_damage.note(self._env, self.access.destination, str(error))
+                if error.next_step == errors.DamagedError.next_step:
+                    guide = paths.doc("operate/backup.md#damage")
+                    error.next_step += f"; without an admin node, name an older backup, or see {guide}"
+                raise
 
     def _refuse_doubt(self, env: str, lineage: str) -> None:
         entries = self._catalogue.entries(kind=PLATFORM, env=env, lineage=lineage)

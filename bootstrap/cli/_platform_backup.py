@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import closing
 from datetime import UTC, datetime
 from functools import partial
@@ -46,8 +46,8 @@ def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatu
     whose_machines.refuse(cluster)
     with closing(Context(plan.make(cluster), report.progress)) as context:
         call = partial(service.call, context, progress=partial(report.progress, backup.ROLE))
-        if args.list:
-            return _list(call, report)
+        if args.list or getattr(args, "repair", False):  # callers of older releases lack it
+            return _list(call("list" if args.list else "repair"), report)
         if args.verify:
             return _verify(call, args.verify, cluster.env, report)
         return _remove(call, args.remove, report) if args.remove else _take(call, report)
@@ -87,37 +87,48 @@ def _show_rehearsal(
 def _take(call: Call, report: Report) -> ExitStatus:
     result = call("take", "--by=operator")
     taken = manifest.from_json(result)
+    damaged = [{"name": "", "error": text}] if (text := result.get("destination_damage")) else []
     if report.as_json:
-        report.json({"backups": [_as_json(taken)], "deleted": result["removed"]})
-    _table([taken], report)
+        report.json({"backups": [_judged(result)], "deleted": result["removed"], "damaged": damaged})
+    _table([result], report)
     _gaps(taken, report)
     for name in result["removed"]:
         report.line(f"deleted: {name}")
+    if damaged:
+        return _damage(damaged, report)
     if result["retention"]:
         report.warning(f"{taken.name} was taken, but older backups were not removed: {result['retention']}")
     return ExitStatus.BACKUP if taken.missing or result["retention"] else ExitStatus.OK
 
 
-def _list(call: Call, report: Report) -> ExitStatus:
-    result = call("list")
-    found = [manifest.from_json(each) for each in result["backups"]]
+def _list(result: Mapping[str, Any], report: Report) -> ExitStatus:
+    found = result["backups"]
     if report.as_json:
-        report.json({"backups": [_as_json(each) for each in found], "damaged": result["damaged"]})
+        report.json({"backups": [_judged(each) for each in found], "damaged": result["damaged"]})
     _table(found, report)
-    for each in result["damaged"]:
+    unsafe = {each["name"] for each in found if each.get("damage")}
+    status = judge_newest([manifest.from_json(each) for each in found], report, unsafe)
+    return _damage(result["damaged"], report) if result["damaged"] else status
+
+
+def _damage(damaged: Sequence[Mapping[str, str]], report: Report) -> ExitStatus:
+    for each in damaged:
         report.warning(each["error"])
-    status = judge_newest(found, report)
-    return ExitStatus.BACKUP if result["damaged"] else status
+    if any(not each["name"] for each in damaged):  # one with a name may only have a newer format
+        report.line("next: bootstrap backup --repair")
+    return ExitStatus.BACKUP
 
 
-def judge_newest(found: Sequence[Manifest], report: Report) -> ExitStatus:
+def judge_newest(found: Sequence[Manifest], report: Report, damaged: Collection[str] = ()) -> ExitStatus:
     """Print the gaps of the backup that a restore would use, and name the last whole one."""
     platform = [each for each in found if each.kind == manifest.PLATFORM]
-    if not platform or not platform[-1].missing:
+    if not platform or not (platform[-1].missing or platform[-1].name in damaged):
         return ExitStatus.OK
     _gaps(platform[-1], report)
     whole = [each.name for each in platform if not each.missing and each.lineage == platform[-1].lineage]
-    report.warning(f"the last whole backup is {whole[-1]}" if whole else "no backup is whole")
+    whole = [name for name in whole if name not in damaged]
+    none = "no backup is known to be whole" if damaged else "no backup is whole"
+    report.warning(f"the last whole backup is {whole[-1]}" if whole else none)
     return ExitStatus.BACKUP
 
 
@@ -159,14 +170,19 @@ def _as_json(found: Manifest) -> dict[str, Any]:
     }
 
 
-def _table(found: Sequence[Manifest], report: Report) -> None:
+def _judged(document: Mapping[str, Any]) -> dict[str, Any]:
+    damage = document.get("damage", "")
+    return _as_json(manifest.from_json(document)) | {"damage": damage} | ({"complete": False} if damage else {})
+
+
+def _table(found: Sequence[Mapping[str, Any]], report: Report) -> None:
     def row(each: Manifest, facts: Mapping[str, Any]) -> Sequence[str]:
         parts = " ".join(dict.fromkeys(stream.part for stream in each.streams))
         sizes = byte_size(facts["bytes"]), byte_size(facts["bytes_added"])
-        state = "NOT COMPLETE" if each.missing else "whole"
+        state = facts.get("damage", "").upper() or ("NOT COMPLETE" if each.missing else "whole")
         return each.name, each.application or each.kind, *sizes, f"{each.seconds:.1f}", state, parts
 
-    rows = [row(each, each.as_json()) for each in found]
+    rows = [row(manifest.from_json(each), each) for each in found]
     report.table(["name", "of", "size", "new", "seconds", "state", "parts"], rows)
 
 

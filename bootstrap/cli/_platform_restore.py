@@ -89,14 +89,18 @@ def _show(restore: Proposal, outcome: Outcome, report: Report, **more: object) -
 def _list(request: Request) -> ExitStatus:
     """Print the backups that the destination has of this environment. This needs no node."""
     found, report = request.source.backups(request.env), request.report
+    lost = {each.name: streams for each in found if (streams := request.source.lost(each))}
     if report.as_json:
-        report.json({"env": request.env, "backups": [each.as_json() for each in found]})
+        damage = {name: {"damage": "damaged", "complete": False} for name in lost}
+        report.json({"env": request.env, "backups": [each.as_json() | damage.get(each.name, {}) for each in found]})
     rows = [
         (each.name, each.lineage, each.release, byte_size(each.as_json()["bytes"]), "; ".join(map(str, each.missing)))
         for each in found
     ]
     report.table(["name", "lineage", "release", "size", "missing"], rows)
-    return _platform_backup.judge_newest(found, report)
+    for name, streams in lost.items():
+        report.warning(f"{name} is DAMAGED: it has lost {some(streams)}")
+    return _platform_backup.judge_newest(found, report, lost)
 
 
 def _files(request: Request, args: argparse.Namespace, report: Report) -> ExitStatus:

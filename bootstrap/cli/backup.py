@@ -34,6 +34,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         action="store_true",
         help="restore the newest backup into throwaway local machines, compare, and remove them",
     )
+    what.add_argument("--repair", action="store_true", help="repair a damaged destination, and take a backup")
     what.add_argument("--remove", metavar="NAME", help="remove a backup from the destination")
     parser.add_argument(
         "--only", action="append", default=[], metavar="ROLE", help="only this role's own snapshots: elasticsearch"
@@ -50,9 +51,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         from bootstrap.cli import _platform_backup
 
         return (_platform_backup.rehearse if args.rehearse else _platform_backup.run)(cluster, args, report)
-    if args.remove is not None:
+    if args.remove is not None or getattr(args, "repair", False):
+        option = "--repair" if args.remove is None else "--remove"
         raise UsageError(
-            "--remove is for backups at a destination, not for snapshots of the log index",
+            f"{option} is for backups at a destination, not for snapshots of the log index",
             next_step="leave out --only" if cluster.with_role(backup.ROLE) else f"see {paths.doc('operate/backup.md')}",
         )
     view, keepers = chosen(args)

@@ -11,6 +11,7 @@ from bootstrap.base.events import amount
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import UnansweredError, get
 from bootstrap.health.notices import Notice
+from bootstrap.state import _found_damage
 from bootstrap.topology.backup import COMPONENT, LOGIN, ROLE
 
 SECRET = LOGIN["secret"]
@@ -49,7 +50,10 @@ def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list
         rows = [Health(ROLE, node, "ok", f"{summary}; {schedule}" + ("; one runs" if status["running"] else ""))]
     gaps = [gap for gap in newest.get("missing", ()) if _is_only_old(gap, newest)]
     warnings = [f"the newest backup lacks {_some(gaps)}"] if gaps else []
-    warnings += [f"old backups were not removed: {status['retention']}"] if status["retention"] else []
+    if status["retention"] and not status.get("damage"):
+        warnings.append(f"old backups were not removed: {status['retention']}")
+    if status.get("unread"):
+        warnings.append(f"parts of the destination were not read back for a month: {status['unread']}")
     rows += [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
     return [*rows, *_of_archives(view, node, status.get("archives", {}))]
 
@@ -74,6 +78,9 @@ def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[t
     if status["hold"]:
         yield "a restore is unfinished, so no backup is taken: run its command again", view.command("restore --help")
         return
+    if damage := status.get("damage") or _found_damage.waiting(view.cluster):
+        take = view.command("backup --repair")
+        yield _line(f"backups may not restore: {damage}"), take
     if failure := status["failure"]:
         yield _line(f"the last backup failed: {failure['message']}; {summary}"), take
     elif status["old"]:
@@ -92,6 +99,14 @@ def unconfigured(view: View) -> list[Notice]:
     if not view.cluster.production or view.cluster.with_role(ROLE):
         return []
     return [Notice("backup", "", f"not configured: set {COMPONENT}.destination ({paths.doc('operate/backup.md')})")]
+
+
+def unread(view: View) -> list[Notice]:
+    """Return a notice if nothing reads the destination, unless the operator has decided so."""
+    if not view.cluster.with_role(ROLE) or "read_back" in view.cluster.settings[COMPONENT]:
+        return []
+    step = f"set {COMPONENT}.read_back: true ({paths.doc('operate/backup.md#damage')})"
+    return [Notice("backup", "", f"stored data is never read, so damage can stay unnoticed: {step}")]
 
 
 def _some(gaps: list[str]) -> str:

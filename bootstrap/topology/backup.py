@@ -58,6 +58,7 @@ def of(cluster: Cluster) -> dict[str, Any]:
         "environment": cluster.env,
         **{key: own[key] for key in ("destination", "every", "keep", "host_key")},
         **s3_options(cluster),
+        **({"read_back": True} if own["read_back"] else {}),
         **{key: f"{CONFIG}/{secret}" for key, secret in given(cluster).items()},
         **({"s3_ca_file": f"{CONFIG}/s3-ca.crt"} if own["ca"] else {}),
         "bind": f"{cluster.with_role(ROLE)[0].address}:{port}",

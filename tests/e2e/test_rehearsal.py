@@ -123,6 +123,8 @@ def test_a_damaged_backup_fails_and_leaves_no_machine(env: BackupLab, tmp_path: 
     assert "the snapshot of zookeeper is gone" in run.expect(ExitStatus.BACKUP).err
     assert "[load-zookeeper] failed" in (paths.state_path(NAME) / "rehearsal/last-run.log").read_text()
     assert left() == []
+    assert "--repair" in env.run("backup", "--list").expect(ExitStatus.BACKUP).out
+    env.run("backup", "--repair").expect()
 
 
 def test_ctrl_c_removes_the_machines_before_the_command_ends(env: BackupLab) -> None:

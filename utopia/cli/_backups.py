@@ -60,6 +60,9 @@ def take(args: argparse.Namespace, screen: Screen) -> int:
 
 def _taken(app: str, backup: Json, screen: Screen) -> int:
     screen.gap()
+    if doubt := backup.get("doubt"):
+        screen.line(f"Backup {backup['name']} of {app} was taken, but may not restore: {doubt}.")
+        return Exit.PROBLEM
     screen.line(f"Backup {backup['name']} of {app} is complete: {byte_size(backup['bytes'])}.")
     if backup.get("changed") and not backup.get("command"):
         screen.warn("files changed while they were read; a database needs a `backup` command in utopia.yaml")
@@ -110,6 +113,8 @@ def _row(backup: Json) -> tuple[str, ...]:
     content = "files, after the backup command" if backup.get("command") else "files"
     if backup.get("changed") and not backup.get("command"):
         content += f"; {backup['changed']} changed while they were read"
+    if backup.get("doubt"):
+        content = f"UNCERTAIN: {backup['doubt']}"
     return backup["name"], taken, by, byte_size(backup["bytes"]), content
 
 

@@ -16,9 +16,11 @@ from bootstrap.operations.restore.request import own_lineage
 from bootstrap.operations.run import run_operation
 from bootstrap.phases.execute import Outcome
 from bootstrap.preflight import host_facts
+from bootstrap.state import _found_damage
 from bootstrap.topology import backup, plan, pure_yaml
 from bootstrap.topology.model import Cluster
 from services.backup.parts.topology import MAIN
+from services.backup.repository.errors import DamagedError
 from services.backup.repository.manifest import Manifest
 from utopia import reading_files
 
@@ -44,6 +46,8 @@ def run(real: Cluster, report: Report) -> tuple[Manifest, dict[str, list[str]], 
         report.progress("rehearsal", f"restoring backup {chosen.name} into {name}, {made.cluster.network}")
         outcome = run_operation(context, phases, report, log=log)
     if outcome.errors:
+        if isinstance(cause := outcome.errors[0].__cause__, DamagedError):
+            _found_damage.note(real.env, source.access.destination, str(cause))
         raise _failure(outcome.errors[0], chosen, log)
     return chosen, {part: context.differences.get(part, []) for part in parts}, outcome
 
@@ -59,7 +63,7 @@ def _newest(real: Cluster, report: Report) -> tuple[Source, Contents]:
             f"the backups are in a folder of the admin node, and this computer has no {place}",
             next_step=f"mount or copy the folder to that path ({paths.doc('operate/backup.md#rehearse-a-restore')})",
         )
-    source = Source(service.access(real), lambda text: report.progress("backup", text))
+    source = Source(service.access(real), lambda text: report.progress("backup", text), env=real.env)
     return source, source.contents(source.choose(real.env, lineage=own_lineage(real.env)))
 
 

@@ -228,6 +228,7 @@ CASES: dict[str, tuple[Series, Series]] = {
     "BackupOld": gauge("utopia_backup_old"),
     "BackupFailed": gauge("utopia_backup_failed"),
     "BackupIncomplete": gauge("utopia_backup_missing"),
+    "BackupDamaged": gauge("utopia_backup_damaged"),
     "BackupHeld": gauge("utopia_backup_held"),
     "BackupsPileUp": gauge("utopia_backup_retention_failed"),
     "DatabaseArchiveLags": (

@@ -81,9 +81,11 @@ def test_s3_removes_old_backups(tmp_path: Path) -> None:
 
 
 @pytest.mark.nightly
+@pytest.mark.timeout(2400)
 def test_the_restic_of_debian_13_does_the_same() -> None:
     restic = backup_servers.from_conda_forge("restic=0.18", "restic")
     files = [Path(__file__).with_name(f"test_{name}.py") for name in ("take", "retention", "failures", "destinations")]
+    files.append(Path(__file__).parent / "damage" / "test_repair.py")
     command = [sys.executable, "-m", "pytest", "-q", "-k", "not debian_13 and not may_die", *files]
     variables = {**os.environ, "PATH": f"{restic.parent}:{os.environ['PATH']}"}
     done = subprocess.run(command, cwd=paths.CHECKOUT, env=variables, capture_output=True, text=True, check=False)

@@ -139,3 +139,22 @@ def test_a_gap_decides_the_status_of_a_list_and_a_verification(backup: Backups) 
 def test_a_gap_has_a_next_step(backup: Backups) -> None:
     assert "next: check `utopia data list -a shop/db`" in backup(says=lines.result(INCOMPLETE | KEPT))[1]
     assert "next:" not in backup(says=lines.result(WHOLE | KEPT))[1]
+
+
+@pytest.mark.parametrize("words", [(), ("--list",)])
+def test_damage_is_not_called_whole_and_names_the_repair(backup: Backups, words: tuple[str, ...]) -> None:
+    taken = WHOLE | KEPT | {"damage": "uncertain", "destination_damage": "a pack is gone", "retention": "damaged"}
+    says = lines.result({"backups": [taken], "damaged": [{"name": "", "error": "a pack is gone"}]} if words else taken)
+    status, out, err = backup(*words, says=says)
+    assert status == ExitStatus.BACKUP and "a pack is gone" in err and "not removed" not in err
+    assert "UNCERTAIN" in out and "whole" not in out
+    assert {"next:", "--repair", "--env"} <= set(out.splitlines()[-1].split())
+    assert json.loads(backup(*words, "--json", says=says)[1])["backups"][0]["complete"] is False
+
+
+def test_a_repair_succeeds_if_the_newest_backup_is_whole(backup: Backups, tmp_path: Path) -> None:
+    lost = WHOLE | {"name": "20270101-120000", "damage": "damaged"}
+    status, out, _ = backup("--repair", says=lines.result({"backups": [lost, WHOLE], "damaged": []}))
+    assert (status, (tmp_path / "asked").read_text()) == (ExitStatus.OK, "repair\n") and "DAMAGED" in out
+    assert backup("--repair", says=lines.result({"backups": [lost], "damaged": []}))[0] == ExitStatus.BACKUP
+    assert "too old" in backup("--repair", says="error: argument COMMAND: invalid choice: 'repair'")[2]

@@ -10,6 +10,7 @@ from samples.more_topologies import with_backup
 
 from bootstrap.health import View, backup
 from bootstrap.topology import config
+from bootstrap.topology.backup import of as pillar_of
 
 NOW = 1_800_000_000.0
 NEWEST = {"name": "20270115-070000", "taken": NOW - 3600, "missing": []}
@@ -32,6 +33,8 @@ LATE = ARCHIVE | {"lag": 300, "late": True}
         ({"newest": NEWEST | {"missing": ["data: no scheduler answers"]}}, True, "lacks data: no scheduler"),
         ({"newest": NEWEST | {"missing": [f"data shop/{n}: exit 1" for n in "abcde"]}}, False, "c: exit 1; and 2 more"),
         ({"newest": NEWEST | dict.fromkeys(("missing", "without_copy"), ("data a/b: gone",))}, True, "lacks data a/b"),
+        ({"damage": "a pack is gone", "retention": "damaged"}, True, "backups may not restore: a pack is gone"),
+        ({"unread": "cannot reach it"}, False, "not read back for a month: cannot reach it"),
         ({"retention": "locked"}, False, "old backups were not removed: locked"),
         ({"archives": {"a/b": ARCHIVE}}, False, "every 6h"),
         ({"archives": {"a/b": LATE | {"problem": "no answer"}}}, True, "lags behind a/b by 5 minutes (no answer)"),
@@ -57,3 +60,10 @@ def test_a_destination_that_no_run_has_applied_is_a_problem(tmp_path: Path) -> N
     (row,) = backup.check(View(config.load(with_backup(tmp_path))))
     assert row.wrong
     assert row.next_step.startswith("bootstrap cluster")
+
+
+@pytest.mark.parametrize("given", [{}, {"read_back": True}, {"read_back": False}])
+def test_reading_back_is_off_and_suggested_until_the_operator_decides(tmp_path: Path, given: dict[str, bool]) -> None:
+    cluster = config.load(with_backup(tmp_path, {"destination": "/mnt/backups", **given}))
+    assert len(backup.unread(View(cluster))) == (not given)
+    assert pillar_of(cluster)["config"].get("read_back", False) == given.get("read_back", False)

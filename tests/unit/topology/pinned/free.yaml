@@ -86,7 +86,7 @@ rsyslog: >-
   packages buffer_megabytes buffer_file_kilobytes batch memory statistics_seconds trace_heads trace_seconds
 utopia-backup: >-
   packages destination every keep.last keep.daily keep.weekly keep.monthly keep.application log_index host_key ca
-  region bucket_lookup
+  region bucket_lookup read_back
 utopia-console: >-
   login private_teams webhooks webhooks_ca
 utopia-exporter: >-
