@@ -4,7 +4,7 @@
 
 RELEASE is a checkout of the release; for a new release, this one. The probes run with its code, not with today's.
 Record a release again only after you have extended a probe. Never edit a record.
-`--only project` adds that file to the record of a release that lacks it.
+`--only NAME` adds that file to the record of a release that lacks it.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("release", type=Path)
     parser.add_argument("version")
-    parser.add_argument("--only", choices=["project"])
+    parser.add_argument("--only", choices=["project", "sequences"])
     options = parser.parse_args()
     if not (options.release / "bootstrap" / "cli").is_dir():
         parser.error(f"{options.release} is not a checkout of a release")
@@ -39,6 +39,9 @@ def main() -> None:
     )
 
     number = tuple(map(int, options.version.split(".")))
+    if options.only == "sequences":
+        _record_sequences(options.version)
+        return
     if number >= (0, 4):
         stored, seen = project.story()
         own = {group: sorted(found) for group, found in sorted(seen.items())}
@@ -62,6 +65,15 @@ def main() -> None:
     files.write(options.version, "command-lines", command_lines.accepted())
     files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
     abbreviations.TABLE.write_text(abbreviations.table())
+    if number >= (0, 4):
+        _record_sequences(options.version)
+
+
+def _record_sequences(version: str) -> None:
+    from releases import files
+    from releases.replay import recording
+
+    files.write(version, "sequences", recording.record(version))
 
 
 if __name__ == "__main__":

@@ -30,6 +30,7 @@ class SimulatedAgent:
     unavailability: Json | None = None
     id: str = ""
     reachable: bool = True
+    address: str = "127.0.0.1:9"  # of its API; nothing answers at this one
 
     def __post_init__(self) -> None:
         self.id = self.id or f"agent-{self.hostname}"
@@ -82,7 +83,7 @@ class SimulatedAgent:
             "id": self.id,
             "hostname": self.hostname,
             "active": self.reachable,
-            "pid": "slave(1)@127.0.0.1:9",  # nothing answers there
+            "pid": f"slave(1)@{self.address}",
             "attributes": self.attributes,
             "resources": {"cpus": self.cpus, "mem": self.mem, "disk": self.disk},
             "used_resources": {

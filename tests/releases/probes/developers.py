@@ -60,7 +60,7 @@ class Console:
             lambda: platform.tree, module("services.console.program").ROOT
         )
 
-    async def start(self, logins: Any = None, registry: Any = None) -> None:
+    async def start(self, logins: Any = None, registry: Any = None, **more: Any) -> None:
         from stand_ins.simulated_log_index import SimulatedLogIndex
 
         platform, self.index = self._platform, SimulatedLogIndex()
@@ -68,7 +68,7 @@ class Console:
         others = [module("services.console.platform.service").Service(url, (url,)) for url in urls]
         for other in others:
             platform.closing.push_async_callback(other.close)
-        given = settings.service("console", settings.GIVEN["services"]["console"] | {"registry": registry})
+        given = settings.service("console", settings.GIVEN["services"]["console"] | {"registry": registry} | more)
         console = module("services.console.platform.context", "services.console.context").Console(
             given, self.store, *others, self.index
         )

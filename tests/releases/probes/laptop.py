@@ -38,9 +38,14 @@ def run(main: Callable[[list[str]], int], words: str, typed: str = "") -> tuple[
     out, stdin = io.StringIO(), io.TextIOWrapper(io.BytesIO(typed.encode()))
     with mock.patch("signal.signal"), mock.patch("sys.stdin", stdin), contextlib.redirect_stdout(out):
         status = main([*words.split(), "--json"])
-    text, documents = out.getvalue(), []
+    return status, documents(out.getvalue())
+
+
+def documents(text: str) -> list[Any]:
+    """Return the JSON documents that follow each other in a text."""
+    found = []
     while text := text.lstrip():
         document, end = json.JSONDecoder().raw_decode(text)
-        documents.append(document)
+        found.append(document)
         text = text[end:]
-    return status, documents
+    return found

@@ -50,15 +50,19 @@ async def opened(stored, names):
         platform.core.engine.feeds._patience = 0  # no simulated agent confirms the instances of `uses`
         console = developers.Console(platform, names)
         await console.start(stored.get("logins"), registry={"push": REGISTRY, "pull": REGISTRY})
-        if has("services.console._sets"):  # up to 0.4.0, `utopia` conducts a set
-            sets = module("services.console._sets.conduct")
-            often = {"LIST_SECONDS": 0.1, "LOOK_SECONDS": 0.1}  # the simulated ZooKeeper reports no changes
-            platform.closing.enter_context(mock.patch.multiple(sets, **often))
-            platform.background(sets.run(console.context))
+        conduct_sets(platform, console)
         for name, text in stored["files"].items():
             Path(name).write_text(text)
         with mock.patch("utopia.cli._database_image.pushed", _image):
             yield platform, console
+
+
+def conduct_sets(platform, console):
+    if has("services.console._sets"):  # up to 0.4.0, `utopia` conducts a set
+        sets = module("services.console._sets.conduct")
+        often = {"LIST_SECONDS": 0.1, "LOOK_SECONDS": 0.1}  # the simulated ZooKeeper reports no changes
+        platform.closing.enter_context(mock.patch.multiple(sets, **often))
+        platform.background(sets.run(console.context))
 
 
 def _image(_screen, _console, team, engine, tag):
