@@ -44,7 +44,7 @@ LOGIN = "-S /run/database/socket -u database --default-character-set=utf8mb4"
 def cases(engine, forms, usual):
     """Seed 1 has each kind of object, and gets all forms. Each import takes seconds, so other seeds get fewer."""
     chosen = [(seed, form) for seed in range(3) for form in (forms if seed == 1 else usual)]
-    return pytest.mark.parametrize((engine, "form"), chosen, indirect=[engine])
+    return pytest.mark.parametrize((engine, "form"), chosen, indirect=[engine], scope="module")
 
 
 @contextmanager

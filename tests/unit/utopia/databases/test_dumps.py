@@ -212,6 +212,16 @@ def test_a_long_row_needs_little_memory(received, engine):
             tracemalloc.stop()
 
 
+@pytest.mark.parametrize("size", [514, 600, 1023, 1540, 2047])
+def test_a_cut_tar_never_reaches_pg_restore(received, size):
+    with tarfile.open(fileobj=(file := io.BytesIO()), mode="w") as archive:
+        for member in map(tarfile.TarInfo, ("toc.dat", "1.dat")):
+            member.size = 7
+            archive.addfile(member, io.BytesIO(b"PGDMP\1\16"))
+    with received(file.getvalue()[:size]) as dump, pytest.raises(FailedError, match="cut off"):
+        next(postgres_archive.pieces(dump, "15"))
+
+
 @pytest.mark.parametrize("head", [b"\1\21\0\4\10\1\1", b"\1\20\0\4\10\1\3"])
 def test_an_unknown_archive_gets_a_way_out(received, head):
     with received(b"PGDMP" + head) as dump, pytest.raises(FailedError, match="pg_dump -Fp"):

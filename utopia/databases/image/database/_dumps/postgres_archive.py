@@ -7,6 +7,7 @@ Only the header and the table of contents differ. Format 1.15 (PostgreSQL 16) na
 from __future__ import annotations
 
 import re
+import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import BinaryIO
@@ -36,6 +37,8 @@ def pieces(dump: BinaryIO, version: str) -> Iterator[bytes]:
         if written > _WITH_KINDS or not is_custom:
             raise FailedError(f"the format of this archive is too new for PostgreSQL {version}: {_ADVICE}")
         yield from _Contents(dump).older()
+    if not is_custom:
+        _check_tar(dump)
     yield from iter(lambda: dump.read(1 << 16), b"")
 
 
@@ -49,6 +52,16 @@ def check_folder(folder: Path, version: str) -> None:
 def wanted(listing: bytes) -> bytes:
     """Return the lines of `pg_restore --list` that this server gets."""
     return b"\n".join(line for line in listing.split(b"\n") if not _LEFT_OUT.match(line))
+
+
+def _check_tar(dump: BinaryIO) -> None:
+    """Raise FailedError if it ends inside a file or its padding, where pg_restore may read for ever."""
+    try:
+        with tarfile.open(fileobj=dump, mode="r:") as archive:
+            archive.getmembers()
+    except tarfile.TarError as error:
+        raise FailedError(f"the tar is cut off or damaged: {error}") from None
+    dump.seek(0)
 
 
 def _is_newer(written: bytes, version: str) -> bool:
