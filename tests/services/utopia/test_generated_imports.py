@@ -36,7 +36,7 @@ MARIADB = {
     "server": "--all-databases --flush-privileges",
     "rows": "--skip-extended-insert --complete-insert --replace --order-by-primary shop",
     "bare": "--skip-comments --skip-add-locks --default-character-set=latin1 shop",
-    "ansi": "--compatible=ansi --skip-events --databases shop",  # MariaDB cannot read its events in this form
+    "ansi": "--compatible=ansi --skip-events --skip-routines --databases shop",  # MariaDB cannot read those back
 }
 LOGIN = "-S /run/database/socket -u database --default-character-set=utf8mb4"
 
