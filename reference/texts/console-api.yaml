@@ -166,7 +166,8 @@ POST /v1/certificates/{team}: The certificate, with its `name` and `team`.
 DELETE /v1/certificates/{team}/{host}: >-
   `{"name", "team"}`.
 POST /v1/renewals/{host}: >-
-  `{"name", "failure"}`. `failure` is `null`, or the `{"error", "failures", "again"}` that delays the order. 409 if ACME does not serve the name.
+  `{"name", "failure"}`. `failure` is `null`, or the `{"error", "failures", "again"}` that delays the order.
+  409 if ACME does not serve the name.
 GET /v1/webhooks/{team}: >-
   `{"environment", "team", "allowed", "webhook"}`. `webhook` is `null` or `{"receiver", "allowed", "by", "at", "delivered",
   "waiting", "failure": {"at", "reason", "text", "dropped"}}`.
