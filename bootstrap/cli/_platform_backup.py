@@ -46,8 +46,10 @@ def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatu
     whose_machines.refuse(cluster)
     with closing(Context(plan.make(cluster), report.progress)) as context:
         call = partial(service.call, context, progress=partial(report.progress, backup.ROLE))
-        if args.list or getattr(args, "repair", False):  # callers of older releases lack it
-            return _list(call("list" if args.list else "repair"), report)
+        if args.list:
+            return _list(call("list"), report)
+        if getattr(args, "repair", False):  # callers of older releases lack it
+            return _repair(call, report)
         if args.verify:
             return _verify(call, args.verify, cluster.env, report)
         return _remove(call, args.remove, report) if args.remove else _take(call, report)
@@ -109,6 +111,13 @@ def _list(result: Mapping[str, Any], report: Report) -> ExitStatus:
     unsafe = {each["name"] for each in found if each.get("damage")}
     status = judge_newest([manifest.from_json(each) for each in found], report, unsafe)
     return _damage(result["damaged"], report) if result["damaged"] else status
+
+
+def _repair(call: Call, report: Report) -> ExitStatus:
+    status = _list(call("repair"), report)
+    if status == ExitStatus.OK:
+        report.line("The destination is repaired, and the newest backup is verified. Alerts can take minutes to end.")
+    return status
 
 
 def _damage(damaged: Sequence[Mapping[str, str]], report: Report) -> ExitStatus:

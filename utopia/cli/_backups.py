@@ -94,14 +94,14 @@ def _archive(app: str, archive: Json) -> list[str]:
     """Return the periods and gaps of a database's archive, the newest first."""
     from utopia.databases import _times
 
-    spans = [(each["from"], each["until"], "recoverable") for each in archive["periods"]]
+    state = "UNCERTAIN" if archive.get("doubt") else "recoverable"
+    spans = [(each["from"], each["until"], state) for each in archive["periods"]]
     spans += [(each["from"], each["until"], "GAP") for each in archive["gaps"]]
     rows = [(kind, _times.text(start), _times.text(end)) for start, end, kind in sorted(spans, reverse=True)]
     lines = layout.table([("archive", "from", "until"), *rows]) if rows else []
     if archive["lag"] is not None:
         lines.append(f"lag: {archive['lag']:.0f} s of writes are not archived yet{', which is LATE' * archive['late']}")
-    if archive["obstacle"]:
-        lines.append(f"note: {archive['obstacle']}")
+    lines += [f"note: {archive[key]}" for key in ("doubt", "obstacle") if archive.get(key)]
     return [*lines, *layout.steps("next: ", [f"utopia database restore {app} --at TIME --plan"] if rows else [])]
 
 

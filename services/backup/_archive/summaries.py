@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from services.backup import store
+from services.backup._damage import record
 from services.backup.repository import _chains, _states
 from services.backup.repository.manifest import Stream
 from services.backup.settings import Settings
@@ -55,6 +56,7 @@ def one(settings: Settings, app: str, now: float) -> dict[str, Any]:
         "lag": lag,
         "late": (lag or 0) > LATE_SECONDS,
         "gap": now - found["gap_at"] < GAP_SECONDS,
+        **({"doubt": record.DOUBT} if store.damage(settings).found else {}),
     }
 
 

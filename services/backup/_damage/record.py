@@ -16,6 +16,7 @@ from utopia import atomic
 
 MAIN, WAL = "main", "wal"
 DAMAGED, UNCERTAIN = "damaged", "uncertain"
+DOUBT = "the destination is damaged; ask an operator to run `bootstrap backup --repair`"  # for developers
 FILE = "damage.json"
 
 

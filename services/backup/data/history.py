@@ -20,10 +20,9 @@ from services.backup.repository.manifest import PLATFORM, Manifest, Missing, Str
 from services.backup.settings import Settings
 
 _Judge = Callable[[list[str]], str]
-_REPAIR = "ask an operator to run `bootstrap backup --repair`"
 _OF_DAMAGE: dict[str, Json] = {  # a `problem` prevents a restore, but a backup in doubt is worth a try
     record.DAMAGED: {"problem": "it is damaged at the destination", "output": []},
-    record.UNCERTAIN: {"doubt": f"the destination is damaged; {_REPAIR}"},
+    record.UNCERTAIN: {"doubt": record.DOUBT},
 }
 _TAKING: set[str] = set()
 _TURNS = threading.Condition()

@@ -156,5 +156,6 @@ def test_a_repair_succeeds_if_the_newest_backup_is_whole(backup: Backups, tmp_pa
     lost = WHOLE | {"name": "20270101-120000", "damage": "damaged"}
     status, out, _ = backup("--repair", says=lines.result({"backups": [lost, WHOLE], "damaged": []}))
     assert (status, (tmp_path / "asked").read_text()) == (ExitStatus.OK, "repair\n") and "DAMAGED" in out
+    assert "is repaired" in out.splitlines()[-1]
     assert backup("--repair", says=lines.result({"backups": [lost], "damaged": []}))[0] == ExitStatus.BACKUP
     assert "too old" in backup("--repair", says="error: argument COMMAND: invalid choice: 'repair'")[2]

@@ -27,14 +27,15 @@ from bootstrap.health.backup import judged
 from bootstrap.state import _found_damage
 from bootstrap.topology import config
 from services.backup import commands, schedule, server, status, store, take
-from services.backup._archive import merging, places
+from services.backup._archive import merging, places, summaries
 from services.backup._archive.blocks import line
-from services.backup._damage import checking, files, repair, rounds, salvage
+from services.backup._damage import checking, files, record, repair, rounds, salvage
 from services.backup.data import history
 from services.backup.parts import Source
 from services.backup.repository import _batches, errors
 from services.backup.repository._batches import HEADER, Batch, Batches
 from services.backup.repository.restic import Restic
+from utopia.cli import _backups
 
 pytestmark = pytest.mark.services
 nightly = pytest.mark.nightly
@@ -321,3 +322,16 @@ def test_a_server_is_repaired_too_and_its_outage_is_no_damage(tmp_path, kind):
     with pytest.raises(errors.UnreachableError):
         commands.read_back(site.settings, print)
     assert now(site)["state"] == "ok"
+
+
+@pytest.mark.parametrize("place", [record.MAIN, record.WAL])
+def test_no_period_is_called_recoverable_during_damage(tmp_path, place):
+    settings = Site(tmp_path).settings
+    summaries.note(settings, "a/db", 9, state="archiving", saved=9, periods=[{"from": 1, "until": 9}])
+
+    def shown():
+        return str(_backups._archive("a/db", summaries.one(settings, "a/db", 10)))
+
+    assert "recoverable" in shown()
+    record.note(store.records(settings), place, "a file is missing")
+    assert "recoverable" not in shown() and "--repair" in shown()

@@ -160,3 +160,6 @@ def test_the_page_keeps_queries_and_backups_to_the_team(shop, monkeypatch):
         "no data: it failed",
     ):
         assert (text in own.html, text in other.html) == (True, False)
+    archive["doubt"] = "damage"
+    console = shop(said(), backup=Endpoints(("https://127.0.0.1",)))
+    assert "<dt>uncertain</dt>" in ask(console, "/apps/shop/db", token=login(console, "later", "shop")).html
