@@ -84,7 +84,7 @@ def test_a_browser_logs_in_to_a_new_django_project(local, tmp_path, page):
     run(tmp_path / "tools", sys.executable, "-m", "django", "startproject", "diary", folder)
     address = f"https://diary.localhost:{HTTPS}"
     with initialized(local, folder) as app:
-        app.utopia("deploy")
+        app.utopia("deploy --local-secrets")
         create = "python manage.py createsuperuser --no-input --username admin --email admin@example.com"
         app.utopia("exec", "sh", "-c", f"DJANGO_SUPERUSER_PASSWORD=$(cat) {create}", given="tea-at-five")
 
