@@ -24,7 +24,7 @@ SHARED = (  # used by all services
     *("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/suggestions.py"),
     *("utopia/pem_file.py", "utopia/reading_files.py", "utopia/screen/__init__.py", "utopia/screen/harmless.py"),
 )
-DEFINITION = ("utopia/definition/", "utopia/image_name.py", "utopia/yaml_file.py")
+DEFINITION = ("utopia/variables.py", "utopia/definition/", "utopia/image_name.py", "utopia/yaml_file.py")
 SCHEDULERS_STORE = tuple(
     f"services/scheduler/{part}"
     for part in ("__init__.py", "clock.py", "definitions/", "instances/", "secrets/", "storage/")
