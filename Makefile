@@ -29,14 +29,14 @@ check: .venv/ready  ## fast: lint, types, unit tests, rendered states, compatibi
 	@$(BIN)/python tests/run.py check
 
 # Programs in these folders import their neighbours.
-IMPORTS := packaging/mesos packaging/mesos/python packaging/services salt/*/files
+IMPORTS := packaging/mesos packaging/mesos/python packaging/services salt/*/files services/node/*/
 
 lint: .venv/ready
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
-	@$(BIN)/mypy
+	@$(BIN)/mypy --exclude services/node/
 	@$(BIN)/mypy --python-version 3.10 --package utopia  # laptops of developers
-	@MYPYPATH=$$(echo $(IMPORTS) | tr ' ' :) $(BIN)/mypy --explicit-package-bases --exclude open-files/build.py packaging salt
+	@MYPYPATH=$$(echo $(IMPORTS) | tr ' ' :) $(BIN)/mypy --explicit-package-bases --exclude open-files/build.py packaging salt services/node
 	@$(BIN)/mypy packaging/open-files/build.py  # one run cannot have two modules named build
 	@$(BIN)/yamllint --strict .
 
@@ -183,7 +183,7 @@ bench-database: .venv/ready  ## a first deployment with PostgreSQL against one w
 	@$(BIN)/python tests/bench/bench_database.py
 
 bench-proof: .venv/ready  ## the CPU time of an agent's proof, on the running cluster local
-	@$(BIN)/python tests/bench/bench_proof.py
+	@$(BIN)/python tests/bench/bench_self_check.py
 
 bench-node: .venv/ready  ## one setting of one agent against a second run, on the running cluster local
 	@$(BIN)/python tests/bench/bench_one_node.py

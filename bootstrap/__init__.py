@@ -10,7 +10,4 @@ SHIPPED = Path(__file__).resolve().with_name("_shipped")
 if SHIPPED.is_dir():
     sys.path.insert(0, str(SHIPPED))
 
-from bootstrap.base.moved import MOVED  # noqa: E402 - after the path is known
-from services.common.old_paths import OldPaths  # noqa: E402
-
-OldPaths(MOVED).install()
+from utopia.base.older.module_paths import MOVED  # noqa: E402, F401 - the import makes the released paths work

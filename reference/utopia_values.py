@@ -14,8 +14,8 @@ from typing import Any
 
 from reference.descriptions import Descriptions
 from reference.schemas import Schema, nullable, record, type_names, typed
-from utopia import names
-from utopia.definition import _database_options, calls, databases, reading_container, values
+from utopia.model import names
+from utopia.model.definition import calls, database_options, databases, reading_container, values
 
 
 def _text(pattern: str, *also: type) -> Schema:
@@ -86,13 +86,13 @@ _SCHEMAS: dict[str, Schema] = {
     "values.variable": _named(_OWN_VARIABLE, _SCALAR),
     "values.word": _WORD,
     "values.yes": _YES,
-    "_database_options._extension": _text("|".join(_database_options.EXTENSIONS)),
-    "_database_options._language": _text(_database_options.LANGUAGE, bool),
-    "_database_options._name": _named(_OWN_VARIABLE, _text(_database_options.NAME, bool)),
-    "_database_options._part": _named(_OWN_VARIABLE, _text("|".join(_database_options.PARTS))),
-    "_database_options._scheme": _text(_database_options.SCHEME, bool),
-    "_maintenance._file": _text("[^/].*", float, bool),
-    "_maintenance._text": _TEXT,
+    "database_options._extension": _text("|".join(database_options.EXTENSIONS)),
+    "database_options._language": _text(database_options.LANGUAGE, bool),
+    "database_options._name": _named(_OWN_VARIABLE, _text(database_options.NAME, bool)),
+    "database_options._part": _named(_OWN_VARIABLE, _text("|".join(database_options.PARTS))),
+    "database_options._scheme": _text(database_options.SCHEME, bool),
+    "maintenance._file": _text("[^/].*", float, bool),
+    "maintenance._text": _TEXT,
     "reading_autoscale._cpu": _text("([1-9]|[1-8][0-9]|90) ?%"),
     "reading_autoscale._requests": _text(r"(?=.*[1-9])[0-9]{1,6}(\.[0-9]{1,2})?(/s)?", float)
     | {"minimum": 0.01, "exclusiveMaximum": 1_000_000},

@@ -9,9 +9,9 @@ from unittest import mock
 from reference import markup, schemas, utopia_values
 from reference.descriptions import Descriptions
 from reference.schemas import Schema, nullable, record, typed
-from utopia.definition import environments, reading
-from utopia.definition.items import Item
-from utopia.definition.section import Section
+from utopia.model.definition import environments, reading
+from utopia.model.definition.items import Item
+from utopia.model.definition.section import Section
 
 
 class _Recorder(Section):

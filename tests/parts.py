@@ -21,7 +21,7 @@ class Part(NamedTuple):
 
 
 def _e2e(*topics: str, local: bool | None = None) -> Part:
-    return Part(tuple(f"e2e/test_{topic}.py" for topic in topics), local)
+    return Part(tuple(f"e2e/{topic.replace('/', '/test_')}.py" for topic in topics), local)
 
 
 def _services(*folders: str) -> Part:
@@ -32,8 +32,8 @@ SUPPLIED = ("nightly-others-supplied", "nightly-others-originals")  # skipped un
 # tests/unit/conftest.py changes the whole process, so unit tests share no part with real services or clusters.
 PARTS = {
     "unit-bootstrap": Part(("",)),
-    "unit-salt": Part(("unit/salt", "unit/salt_modules")),
-    "unit-artifacts": Part(("unit/artifacts", "unit/packaging")),
+    "unit-salt": Part(("unit/bootstrap/salt", "unit/salt_modules", "unit/services/node")),
+    "unit-artifacts": Part(("unit/bootstrap/artifacts", "unit/packaging", "unit/services/agent")),
     "unit-services": Part(("unit/services",)),
     "unit-scheduler": Part(("unit/services/scheduler",)),
     "states": Part(("states",)),
@@ -46,16 +46,16 @@ PARTS = {
     "services-router": _services("router"),
     "services-others": Part(("services",)),
     "e2e-local": Part(("e2e",), local=True),
-    "e2e-installed": _e2e("laptop"),
+    "e2e-installed": _e2e("hosts/laptop"),
     "e2e-others": Part(("e2e",), local=False),
-    "guest": _e2e("guests"),
+    "guest": _e2e("hosts/guests"),
     # make test-release
     "release-history": Part(("releases", "services", "simulation")),
     "release-local": Part(("e2e",), local=True),
-    "release-others-upgrade": _e2e("upgrade"),
-    "release-others-growth": _e2e("growth"),
-    "release-others-host": _e2e("rented_host"),
-    "release-others-vagrant": _e2e("vagrant_developer"),
+    "release-others-upgrade": _e2e("operations/upgrade"),
+    "release-others-growth": _e2e("operations/growth"),
+    "release-others-host": _e2e("hosts/rented_host"),
+    "release-others-vagrant": _e2e("vagrant/developer"),
     "release-others-rest": Part(("e2e",), local=False),
     # make test-nightly
     "nightly-services-console": _services("console"),
@@ -63,32 +63,47 @@ PARTS = {
     "nightly-services-images": _services("drivers", "registry", "utopia"),
     "nightly-services-rest": Part(("services",)),
     "nightly-local-releases": _e2e(
-        "applications", "autoscaling", "canary", "dashboard", "live", "previews", local=True
+        "applications/applications",
+        "applications/autoscaling",
+        "applications/canary",
+        "applications/dashboard",
+        "applications/live",
+        "applications/previews",
+        local=True,
     ),
-    "nightly-local-tasks": _e2e("data_move", "jobs", "links", "real_applications", "secrets", local=True),
-    "nightly-local-damage": _e2e("damage", local=True),
-    "nightly-local-faults": _e2e("faults", "logs", "monitoring", "outages", local=True),
-    "nightly-local-machines": _e2e("debian_releases", "elasticsearch", "updates", local=True),
+    "nightly-local-tasks": _e2e(
+        "data/move",
+        "applications/jobs",
+        "applications/links",
+        "applications/real_applications",
+        "applications/secrets",
+        local=True,
+    ),
+    "nightly-local-damage": _e2e("faults/damage", local=True),
+    "nightly-local-faults": _e2e("faults/faults", "logs/logs", "alerts/monitoring", "faults/outages", local=True),
+    "nightly-local-machines": _e2e(
+        "operations/debian_releases", "logs/elasticsearch", "operations/updates", local=True
+    ),
     "nightly-local-rest": Part(("e2e",), local=True),
-    "nightly-others-backup": _e2e("backup", "zookeeper_lost", local=False),
-    "nightly-others-rehearsal": _e2e("rehearsal", local=False),
-    "nightly-others-data": _e2e("data_backup", "databases", local=False),
-    "nightly-others-rows": _e2e("only_copy", "power_cut", local=False),
-    "nightly-others-files": _e2e("damaged_files", local=False),
-    "nightly-others-power": _e2e("power_loss", local=False),
-    "nightly-others-blackout": _e2e("power_loss_at_work", local=False),
-    "nightly-others-quiet": _e2e("quiet_operations", local=False),
-    "nightly-others-loss": _e2e("production_loss", local=False),
-    "nightly-others-growth": _e2e("production_growth", local=False),
-    "nightly-others-moves": _e2e("production_moves", local=False),
-    "nightly-others-hosts": _e2e("bare_hosts", "installed", local=False),
-    "nightly-others-network": _e2e("edge_address", "wireguard", local=False),
-    "nightly-others-company": _e2e("certificates", "company_login", "company_services", local=False),
-    "nightly-others-upgrade": _e2e("upgrade", local=False),
+    "nightly-others-backup": _e2e("backup/backup", "backup/zookeeper_lost", local=False),
+    "nightly-others-rehearsal": _e2e("backup/rehearsal", local=False),
+    "nightly-others-data": _e2e("data/backup", "data/databases", local=False),
+    "nightly-others-rows": _e2e("data/only_copy", "power/cut", local=False),
+    "nightly-others-files": _e2e("faults/damaged_files", local=False),
+    "nightly-others-power": _e2e("power/loss", local=False),
+    "nightly-others-blackout": _e2e("power/loss_at_work", local=False),
+    "nightly-others-quiet": _e2e("alerts/quiet_operations", local=False),
+    "nightly-others-loss": _e2e("production/loss", local=False),
+    "nightly-others-growth": _e2e("production/growth", local=False),
+    "nightly-others-moves": _e2e("production/moves", local=False),
+    "nightly-others-hosts": _e2e("hosts/bare_hosts", "hosts/installed", local=False),
+    "nightly-others-network": _e2e("network/edge_address", "network/wireguard", local=False),
+    "nightly-others-company": _e2e("network/certificates", "company/login", "company/services", local=False),
+    "nightly-others-upgrade": _e2e("operations/upgrade", local=False),
     "nightly-others-rest": Part(("e2e",), local=False),
-    "nightly-others-supplied": _e2e("log_providers", "marathon", "new_relic"),
-    "nightly-others-originals": _e2e("originals"),
-    "nightly-molecule": _e2e("molecule"),
+    "nightly-others-supplied": _e2e("providers/log_providers", "providers/marathon", "providers/new_relic"),
+    "nightly-others-originals": _e2e("providers/originals"),
+    "nightly-molecule": _e2e("hosts/molecule"),
     "nightly-box": Part(("virtual",)),
 }
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from bootstrap.artifacts import _image_sources, apt_sources, debian_system
+from bootstrap.artifacts import apt_sources, debian_system, image_sources
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import ArtifactError, DiskFullError
 from bootstrap.base.process import Progress, run
@@ -59,15 +59,20 @@ def manual_files(docs: Path) -> list[Path]:
 
 _IMAGE = paths.CHECKOUT / "packaging" / "image"
 _MESOS = paths.CHECKOUT / "packaging" / "mesos"
+_ON_AGENTS = [
+    paths.CHECKOUT / "utopia/base" / name for name in ("channels.py", "older/module_paths.py", "older/module_paths.tsv")
+]
 _SERVICES = paths.CHECKOUT / "packaging" / "services"
 _DEBIAN = (debian_system.SCRIPT, Path(debian_system.__file__), Path(apt_sources.__file__), Path(debian.__file__))
 BUILDERS: Mapping[str, Builder] = {
-    "mesos": Builder(_MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "utopia/channels.py")),
+    "mesos": Builder(
+        _MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "services" / "agent", *_ON_AGENTS)
+    ),
     "task-image": Builder(_IMAGE / "task" / "build.py", debian_system.PROGRAMS, (_IMAGE / "task", *_DEBIAN)),
     "base-image": Builder(
         _IMAGE / "debian" / "build.py",
         debian_system.PROGRAMS,
-        (_IMAGE / "debian", Path(_image_sources.__file__), *_DEBIAN),
+        (_IMAGE / "debian", Path(image_sources.__file__), *_DEBIAN),
     ),
     "open-files": Builder(paths.CHECKOUT / "packaging" / "open-files" / "build.py", engine.C_COMPILER),
     "service-wheels": Builder(

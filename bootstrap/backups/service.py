@@ -11,14 +11,14 @@ from typing import Any, Protocol
 from bootstrap.base import paths
 from bootstrap.base.errors import BackupError, BusyError, OperatorError, UsageError
 from bootstrap.ssh.hosts import Hosts
-from bootstrap.state import _found_damage
+from bootstrap.state import found_damage
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup, component_settings
 from bootstrap.topology.model import ADMIN_ROLE, Cluster
 from services.backup import lines
 from services.backup.repository import errors
 from services.backup.repository.destination import Access
-from utopia import atomic
+from utopia.base import atomic
 
 HOLD = f"{backup.FOLDER}/hold"  # while it exists, no backup is taken and none is removed
 _PROGRAM = "/opt/utopia/services/current/bin/utopia-backup"
@@ -46,10 +46,10 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
 
     The command continues if the connection ends: `tee` keeps reading its output.
     """
-    if found := _found_damage.waiting(context.cluster):
+    if found := found_damage.waiting(context.cluster):
         try:
             _call(context, ("note-damage", "--", found), progress)
-            _found_damage.forget(context.cluster)
+            found_damage.forget(context.cluster)
         except BackupError:  # an older service; the finding waits for its upgrade
             progress(f"the backup service cannot record this yet: {found}")
     return _call(context, words, progress)

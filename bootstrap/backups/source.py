@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
-from bootstrap.backups import Log, _databases, service, via_host
+from bootstrap.backups import Log, service, via_host
+from bootstrap.backups import databases as backups_databases
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import BackupError, EngineError, UsageError
-from bootstrap.state import _found_damage, shared_files
+from bootstrap.state import found_damage, shared_files
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
 from bootstrap.topology.release_record import Record
@@ -99,7 +100,7 @@ class Source:
         with self._reading():
             self._catalogue.verify(replace(chosen, streams=streams), self._log)
             if newest:
-                _databases.verify(self._catalogue, chosen, self._log)
+                backups_databases.verify(self._catalogue, chosen, self._log)
 
     def data_hosts(self, chosen: Manifest) -> dict[str, str]:
         """Return TEAM/NAME -> the agent that gets its data."""
@@ -111,10 +112,10 @@ class Source:
         # One that spares another was taken for safety before a restore, so it has the unwanted data.
         return {each.application: each.name for each in own if each.name > chosen.name and not each.spares}
 
-    def databases(self, chosen: Manifest) -> list[_databases.Saved]:
+    def databases(self, chosen: Manifest) -> list[backups_databases.Saved]:
         """Return the saved states of the databases in this backup, and of those that were created later."""
         with self._reading():
-            return _databases.saved(self._catalogue, chosen)
+            return backups_databases.saved(self._catalogue, chosen)
 
     @contextmanager
     def _reading(self) -> Iterator[None]:
@@ -122,7 +123,7 @@ class Source:
             try:
                 yield
             except errors.DamagedError as error:
-                _found_damage.note(self._env, self.access.destination, str(error))
+                found_damage.note(self._env, self.access.destination, str(error))
                 if error.next_step == errors.DamagedError.next_step:
                     guide = paths.doc("operate/backup.md#damage")
                     error.next_step += f"; without an admin node, name an older backup, or see {guide}"

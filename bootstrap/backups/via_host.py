@@ -23,11 +23,11 @@ from bootstrap.base.errors import BackupError, UnreachableError
 from services.backup.repository import errors
 from services.backup.repository.destination import Access
 from services.backup.repository.restic import Restic, Run
-from utopia import reading_files
+from utopia.base import reading_files
 
 _CODE = (
     *(f"services/backup/repository/{name}.py" for name in ("destination", "errors", "failures", "restic")),
-    "utopia/reading_files.py",
+    "utopia/base/reading_files.py",
 )
 _OPTIONS = ("BatchMode=yes", "StrictHostKeyChecking=yes", "ConnectTimeout=20", "ServerAliveInterval=15")
 _SSH_FAILED = 255

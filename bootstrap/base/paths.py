@@ -13,6 +13,7 @@ INSTALLED = bootstrap.SHIPPED.is_dir()
 CHECKOUT = bootstrap.SHIPPED if INSTALLED else PACKAGE.parent
 PILLAR = CHECKOUT / "pillar"
 SALT = CHECKOUT / "salt"
+NODE_PROGRAMS = CHECKOUT / "services" / "node"
 
 
 def as_in_checkout(path: Path) -> Path:

@@ -1,4 +1,4 @@
-"""Define the commands of the program, one file each.
+"""Define the commands of the program, one file or folder each.
 
 A command module has `HELP` (one line), `add_arguments(parser)` and `run(args, report) -> ExitStatus`.
 Heavy imports belong into `run`, so that `bootstrap --help` stays fast.
@@ -21,17 +21,17 @@ from bootstrap import __version__
 from bootstrap.base import paths, streams, temporary
 from bootstrap.base.errors import DiskFullError, ExitStatus, FileAccessError, OperatorError
 from bootstrap.base.report import Report
-from bootstrap.cli import _example, _guard, _ignored
-from bootstrap.cli._parser import Parser, parse
-from utopia import file_access
-from utopia.completion import REQUEST, candidates
+from bootstrap.cli.shared import example, guard, ignored
+from bootstrap.cli.shared.parser import Parser, parse
+from utopia.base import command_line, file_access
+from utopia.base.completion import REQUEST, candidates
 
 _WITHOUT_ENV = ("completion", "env", "init")  # their messages are not about the environment of `--env`
 
 
 def command_names() -> list[str]:
     """Return every command in alphabetical order."""
-    return sorted(file.stem for file in Path(__file__).parent.glob("[!_]*.py"))
+    return command_line.commands_in(Path(__file__).parent, but=("older", "shared"))
 
 
 def parsers(only: str = "") -> tuple[Parser, dict[str, Parser]]:
@@ -113,19 +113,19 @@ def _reported(words: Sequence[str]) -> int:
 def _run(words: Sequence[str], report: Report) -> int:
     parser, commands = parsers(*words[:1])
     args = parse(parser, commands, words)
-    for warning in _ignored.check(args, commands[args.command].given):
+    for warning in ignored.check(args, commands[args.command].given):
         report.warning(warning)
     report.as_json, report.verbose = args.json, args.verbose
     report.env = "" if args.command in _WITHOUT_ENV else args.env
     if not getattr(args, "source", ""):  # `restore --from` never uses a shipped topology
-        _example.check(args.env, report)
+        example.check(args.env, report)
         if report.env and not any(option.dest == "env" for option in commands[args.command].given):
-            _example.check_default(args.env, report)
+            example.check_default(args.env, report)
     temporary.begin()
     from bootstrap.topology import catalogue, config
 
     if getattr(args, "yes", None) and not getattr(args, "source", ""):  # also where the command asks nothing
-        _guard.confirm(config.locate(args.env).resolve().parent.name, production=False, action="", given=args.yes)
+        guard.confirm(config.locate(args.env).resolve().parent.name, production=False, action="", given=args.yes)
     with catalogue.read_by(lambda: config.artifacts(args.env)):
         return int(args.run(args, report))
 

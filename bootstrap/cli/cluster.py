@@ -16,7 +16,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _operation
+from bootstrap.cli.shared import operation
 from bootstrap.operations import LOG
 
 if TYPE_CHECKING:
@@ -33,24 +33,24 @@ _WIDEST = 48  # a longer command gets a line of its own
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options. `bootstrap plan` lists the phases."""
     phases = parser.add_mutually_exclusive_group()
-    _operation.add_names(phases, "--only", "PHASE", "run only these phases")
+    operation.add_names(phases, "--only", "PHASE", "run only these phases")
     phases.add_argument("--from", dest="start", default="", metavar="PHASE", help="start with this phase")
-    _operation.add_names(parser, "--skip", "PHASE", "run all phases but these")
-    _operation.add_nodes(parser, "change and check only these nodes; also agent-[1:20] and 'edge-*'")
-    _operation.add_names(
+    operation.add_names(parser, "--skip", "PHASE", "run all phases but these")
+    operation.add_nodes(parser, "change and check only these nodes; also agent-[1:20] and 'edge-*'")
+    operation.add_names(
         parser,
         "--restart-anyway",
         "SERVICE",
         "restart these services even if their cluster is not healthy (elasticsearch, zookeeper, mesos-master)",
     )
-    _operation.add_downtime(parser)
-    _operation.add_names(
+    operation.add_downtime(parser)
+    operation.add_names(
         parser,
         "--accept-switch",
         "ROLE",
         "let these roles change their provider, with the effects that a run without this option lists",
     )
-    _operation.add_names(
+    operation.add_names(
         parser,
         "--accept-change",
         "SETTING",
@@ -68,9 +68,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 
 def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
-    from bootstrap.cli import _chosen_nodes, _login, _supplies
+    from bootstrap.cli.shared import chosen_nodes, supplies
+    from bootstrap.cli.shared import login as shared_login
     from bootstrap.cli.verify import known
-    from bootstrap.operations import _new_hosts
+    from bootstrap.operations import new_hosts
     from bootstrap.phases import Context, pinned, switch
     from bootstrap.phases.execute import select
     from bootstrap.topology import config, plan
@@ -84,11 +85,11 @@ def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
     known("service", args.restart_anyway, services(made.cluster), f"bootstrap plan --env {args.env}")
     known("role", args.accept_switch, list(switch.ROLES), "bootstrap cluster --help")
     known("pinned setting", args.accept_change, NAMES, f"read {paths.doc(pinned.PAGE)}")
-    left_out = _chosen_nodes.left_out(made.cluster, args.node)
+    left_out = chosen_nodes.left_out(made.cluster, args.node)
     _refuse_no_work(args, phases, left_out)
-    _supplies.require(made, phases, checked.warnings, left_out)
+    supplies.require(made, phases, checked.warnings, left_out)
     if any(phase.kind == "machines" for phase in phases):
-        cluster = _new_hosts.record(made.cluster, report, skip=left_out)
+        cluster = new_hosts.record(made.cluster, report, skip=left_out)
         made = made if cluster is made.cluster else plan.make(cluster)
         phases = select(made, only=args.only, start=args.start, skip=args.skip)
     context = Context(
@@ -104,7 +105,7 @@ def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
     outcome = _execute(context, phases, report)
     login = ""
     if made.pillar["console"] and _is_complete(outcome) and not left_out:
-        login = _login.ensure(made.cluster)
+        login = shared_login.ensure(made.cluster)
     if report.as_json:
         report.json(outcome.as_json())
     else:
@@ -121,10 +122,10 @@ def _execute(context: Context, phases: tuple[Phase, ...], report: Report) -> Out
     if not state_folder.belongs_to(context.cluster) or not placement.due(context.cluster, context.accept_change):
         context.may_spare = True
         return run_operation(context, phases, report, sets_up=True)
-    from bootstrap.cli import _fresh
+    from bootstrap.cli.shared import fresh
     from bootstrap.operations.growth import start
 
-    _fresh.ensure(context.cluster, report)  # another operator may have moved the roles, and the lock with them
+    fresh.ensure(context.cluster, report)  # another operator may have moved the roles, and the lock with them
     return start.run(context, phases, report)
 
 
@@ -195,13 +196,13 @@ def show_next_steps(plan: Plan, report: Report) -> None:
 
 def next_steps(plan: Plan) -> list[tuple[str, str]]:
     """Return what to open and to run next, and what for."""
-    from bootstrap.cli import _login
+    from bootstrap.cli.shared import login as shared_login
     from bootstrap.topology import config, edge_address
 
     common = edge_address.given(plan.cluster.settings)
     name = config.env_option(plan.cluster)
     env = "" if name == "local" else f" --env {name}"
-    edges = () if _is_local(plan.cluster) else _login.addresses(plan.cluster)
+    edges = () if _is_local(plan.cluster) else shared_login.addresses(plan.cluster)
     host = edges[0] if edges and not common and len(plan.cluster.nodes) == 1 else ""
     bootstrap = _program("bootstrap")
     return [
@@ -218,7 +219,7 @@ def _sample(plan: Plan, edges: tuple[str, ...]) -> list[tuple[str, str]]:
     """Return the ways to the sample application: `init --host` may have chosen a domain that no DNS has."""
     from bootstrap.smoke import sample
     from bootstrap.topology import sites
-    from utopia.console._without_dns import curl
+    from utopia.client.console.without_dns import curl
 
     if not any(phase.kind == "smoke" for phase in plan.phases):
         return []
@@ -235,18 +236,18 @@ def _is_local(cluster: Cluster) -> bool:
 
 def _for_developers(plan: Plan, edges: tuple[str, ...]) -> list[tuple[str, str]]:
     """Return the dashboard and the first command of a developer. Without a saved login, that is the login."""
-    from bootstrap.cli import _login
+    from bootstrap.cli.shared import login as shared_login
 
     if not plan.pillar["console"]:
         return []
     utopia, url = _program("utopia"), plan.pillar["console"]["url"]
-    password = paths.state_path(plan.env) / "secrets" / _login.PASSWORD
-    dashboard = url, f"the dashboard: log in as {_login.OPERATOR}, with the password in {password}"
-    option = _login.option(plan.cluster)
+    password = paths.state_path(plan.env) / "secrets" / shared_login.PASSWORD
+    dashboard = url, f"the dashboard: log in as {shared_login.OPERATOR}, with the password in {password}"
+    option = shared_login.option(plan.cluster)
     if option is not None or _is_local(plan.cluster):
         why = "in the folder of your application, or in an empty one: prepare its deployment"
         return [dashboard, (f"{utopia} init{option or ''}", why)]
-    words = ["login", url, "--user", _login.OPERATOR, "--ca", str(_login.ca_file(plan.cluster))]
+    words = ["login", url, "--user", shared_login.OPERATOR, "--ca", str(shared_login.ca_file(plan.cluster))]
     words += [word for each in edges for word in ("--address", each)]
     return [
         dashboard,

@@ -6,7 +6,7 @@ import argparse
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.report import Report
-from utopia import completion
+from utopia.base import completion
 
 HELP = completion.HELP
 add_arguments = completion.add_arguments

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from bootstrap.base.errors import ExitStatus, InvalidTopologyError, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard as guard
+from bootstrap.cli.shared import guard
 
 HELP = "Remove the machines and networks that we created for an environment"
 
@@ -25,8 +25,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     import shutil
 
     from bootstrap.base import paths
-    from bootstrap.cli import _login
-    from bootstrap.operations import _ending
+    from bootstrap.cli.shared import login
+    from bootstrap.operations import ending
     from bootstrap.phases.execute import exclusive
     from bootstrap.ssh import config as ssh_config
 
@@ -37,8 +37,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         removed = remove()
         if not args.node:
             shutil.rmtree(ssh_config.control_folder(env), ignore_errors=True)
-            _ending.forget(env)
-            _login.forget(env)
+            ending.forget(env)
+            login.forget(env)
         if args.state:
             shutil.rmtree(folder)
     for name in removed:

@@ -27,7 +27,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Write the archive. It succeeds also if nodes or services do not answer."""
-    from bootstrap.cli import _fresh
+    from bootstrap.cli.shared import fresh
     from bootstrap.cli.verify import known
     from bootstrap.health.diagnosis import collect
     from bootstrap.operations import address
@@ -40,7 +40,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         what = f"{path} exists already" if path.exists() else f"there is no folder {path.parent}"
         raise UsageError(what, next_step="name a new file in an existing folder with --to")
     address.follow(cluster)
-    _fresh.ensure(cluster, report)
+    fresh.ensure(cluster, report)
     chosen = [node for node in cluster.nodes if not args.node or node.name in args.node]
     try:
         made = collect.write(
@@ -64,7 +64,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 
 def _seconds(text: str) -> int:
-    from utopia.cli._parser import duration
+    from utopia.base.command_line import duration
 
     seconds = duration(text)
     if not 0 < seconds <= LONGEST:

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _operation
-from utopia.names import some
+from bootstrap.cli.shared import operation
+from utopia.model.names import some
 
 if TYPE_CHECKING:
     from bootstrap.operations.diff.changes import Drift
@@ -30,21 +30,21 @@ _STATES = {
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
-    _operation.add_nodes(parser, "compare only these nodes; also agent-[1:20] and 'edge-*'")
+    operation.add_nodes(parser, "compare only these nodes; also agent-[1:20] and 'edge-*'")
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the differences. Return status 22 if there are any."""
-    from bootstrap.cli import _chosen_nodes, _fresh
+    from bootstrap.cli.shared import chosen_nodes, fresh
     from bootstrap.operations.diff import changes, survey
     from bootstrap.phases import Context
     from bootstrap.state import pinned_values, state_folder
     from bootstrap.topology import config, plan
 
     cluster = config.load(args.env)
-    left_out = _chosen_nodes.left_out(cluster, args.node)
+    left_out = chosen_nodes.left_out(cluster, args.node)
     state_folder.check(cluster)
-    _fresh.ensure(cluster, report)
+    fresh.ensure(cluster, report)
     for warning in pinned_values.warnings(cluster):
         report.warning(warning)
     with closing(Context(plan.make(cluster), report.progress)) as context:

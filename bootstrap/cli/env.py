@@ -9,7 +9,7 @@ from typing import Any
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _example
+from bootstrap.cli.shared import example
 
 HELP = "List and compare environments, and copy versions from one to another"
 _NAMES = {"list": (0, 0), "show": (0, 1), "diff": (2, 2), "promote": (2, 2)}
@@ -36,7 +36,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if args.dry_run and args.action != "promote":
         raise UsageError("--dry-run is for env promote", next_step="leave it out: nothing else writes anything")
     for name in args.names:
-        _example.check(name, report)
+        example.check(name, report)
     actions = {"list": _list, "show": _show, "diff": _diff, "promote": _promote}
     return actions[args.action](args, report)
 
@@ -104,7 +104,7 @@ def _diff(args: argparse.Namespace, report: Report) -> ExitStatus:
 def _promote(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.state import journal
     from bootstrap.topology import config, environments
-    from utopia import yaml_file
+    from utopia.base import yaml_file
 
     source, target = (config.load(name) for name in args.names)
     promoted = environments.promotion(source, target, journal.last_run(source.env))

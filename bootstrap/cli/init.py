@@ -14,7 +14,7 @@ from bootstrap.base import terminal
 from bootstrap.base.errors import ExitStatus, FileAccessError, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.topology._addresses import is_name, is_public, resolve
+from bootstrap.topology.addresses import is_name, is_public, resolve
 
 if TYPE_CHECKING:
     from bootstrap.topology.finding import FileFinding
@@ -75,7 +75,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Write the file if it is valid and new. Names are resolved, but no host is contacted."""
     from bootstrap.topology import config, first_topology
     from bootstrap.topology.rules import nodes
-    from utopia import editor_schema
+    from utopia.base import editor_schema
 
     if not nodes.is_environment_name(args.name):
         raise UsageError(f"{args.name!r} cannot name an environment", next_step=f"use {nodes.ENVIRONMENT_NAMES}")
@@ -330,7 +330,7 @@ def _without_file(finding: FileFinding) -> str:
 
 
 def _create(path: Path, text: str) -> None:
-    from utopia import atomic
+    from utopia.base import atomic
 
     try:
         path.parent.mkdir(exist_ok=True)

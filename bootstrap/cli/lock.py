@@ -8,7 +8,7 @@ from dataclasses import asdict
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard as guard
+from bootstrap.cli.shared import guard
 
 HELP = "Show which run holds the environment, or stop that run"
 

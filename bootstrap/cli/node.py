@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import brief
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard, _operation
+from bootstrap.cli.shared import guard, operation
 
 if TYPE_CHECKING:
     from bootstrap.operations.node.order import Operation
@@ -29,16 +29,16 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "another; remove: take out of the platform and of cluster.yaml; replace: set up a new machine under the name",
     )
     parser.add_argument("nodes", nargs="+", metavar="NODE", help="a name, or a range such as 'agent-[1:5]'")
-    _operation.add_arguments(parser)
-    _operation.add_downtime(parser)
-    _operation.add_data_loss(parser)
-    _guard.add_argument(parser)
+    operation.add_arguments(parser)
+    operation.add_downtime(parser)
+    operation.add_data_loss(parser)
+    guard.add_argument(parser)
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the phases of the action. After a failure, the same command completes it."""
-    from bootstrap.cli import _chosen_nodes, _fresh
-    from bootstrap.operations import _new_hosts
+    from bootstrap.cli.shared import chosen_nodes, fresh
+    from bootstrap.operations import new_hosts
     from bootstrap.operations.node import start
     from bootstrap.operations.node.order import DESTRUCTIVE, Operation
     from bootstrap.phases import Context
@@ -47,20 +47,20 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
     cluster = config.load(args.env)
     if not args.plan:
-        _fresh.ensure(cluster, report)  # another operator may have begun this
+        fresh.ensure(cluster, report)  # another operator may have begun this
     destroys = args.action in DESTRUCTIVE
     if args.accept_data_loss and not destroys:
         raise UsageError(f"{args.action} loses no data", next_step="leave out --accept-data-loss")
-    nodes = _chosen_nodes.named(args.nodes, start.candidates(cluster, args.action), "these nodes are not known")
+    nodes = chosen_nodes.named(args.nodes, start.candidates(cluster, args.action), "these nodes are not known")
     order = start.order(cluster, args.action, nodes, accepted=args.accept_downtime, lost=args.accept_data_loss)
     context = Operation(order, report.progress)
     phases = start.remaining(context)
     if args.plan:
-        return _operation.show_plan(cluster.env, phases, report)
+        return operation.show_plan(cluster.env, phases, report)
     action = f"{args.action}s {brief(nodes)}, with the data there"
-    _guard.confirm(cluster.env, production=cluster.production and destroys, action=action, given=args.yes)
+    guard.confirm(cluster.env, production=cluster.production and destroys, action=action, given=args.yes)
     if args.action == "replace":
-        order = replace(order, after=_new_hosts.record(cluster, report, replaced=nodes))
+        order = replace(order, after=new_hosts.record(cluster, report, replaced=nodes))
         context = Operation(order, report.progress)
         phases = start.remaining(context)
     outcome = start.run(context, phases, report)
@@ -71,7 +71,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
             for line in last_copies.afterwards(after, context.order.lost):
                 report.warning(line)
     failed = f"{done}, but other nodes are dead" if finished else f"not {done}"
-    return _operation.show(outcome, report, done=done, failed=failed, action=args.action, nodes=list(nodes))
+    return operation.show(outcome, report, done=done, failed=failed, action=args.action, nodes=list(nodes))
 
 
 def reach_old_machines(context: Operation, leaving: Sequence[str]) -> None:

@@ -27,7 +27,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Check every node, also those that passed earlier."""
     from bootstrap import preflight
     from bootstrap.artifacts.operator_files import given_files
-    from bootstrap.operations import _new_hosts
+    from bootstrap.operations import new_hosts
     from bootstrap.preflight.inspection import inspect
     from bootstrap.salt import whose_machines
     from bootstrap.ssh.hosts import Hosts
@@ -36,7 +36,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     started = time.monotonic()
     cluster = config.load(args.env)
     whose_machines.refuse(cluster)
-    cluster, to_record = _new_hosts.preview(cluster, report)
+    cluster, to_record = new_hosts.preview(cluster, report)
     findings = [*preflight.given_secrets(cluster), *preflight.aged_certificates(cluster), *preflight.check(cluster)]
     findings += given_files(cluster)
     machines = _machines(cluster, report)

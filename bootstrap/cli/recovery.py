@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard, _operation
+from bootstrap.cli.shared import guard, operation
 
 if TYPE_CHECKING:
     from bootstrap.health.recovery import Recovery
@@ -25,8 +25,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "--end-newer", nargs="*", action="extend", metavar="APP", help="end the newer tasks; with TEAM/NAME only those"
     )
     what.add_argument("--anew", action="store_true", help="give the lost data up, and go on without a backup")
-    _operation.add_arguments(parser)
-    _guard.add_argument(parser)
+    operation.add_arguments(parser)
+    guard.add_argument(parser)
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -85,12 +85,12 @@ def _decide(args: argparse.Namespace, order: Order, found: Recovery, report: Rep
         count = amount(len(order.tasks), "newer task")
         action, done = f"ends {count}", f"ended {count}"
     if args.plan:
-        return _operation.show_plan(order.plan.env, phases, report)
+        return operation.show_plan(order.plan.env, phases, report)
     if lines:
-        _guard.ask(order.cluster.env, production=order.cluster.production, action=action, lines=lines, given=args.yes)
+        guard.ask(order.cluster.env, production=order.cluster.production, action=action, lines=lines, given=args.yes)
     outcome = run_operation(order, phases, report)
     left = None if outcome.errors else scheduler.read(order)
-    status = _operation.show(outcome, report, done=done, failed="not complete", recovery=left and asdict(left))
+    status = operation.show(outcome, report, done=done, failed="not complete", recovery=left and asdict(left))
     if left:
         show_decisions(left, report)
     return status

@@ -11,7 +11,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from bootstrap.cli import _operation
+from bootstrap.cli.shared import operation
 
 if TYPE_CHECKING:
     from bootstrap.phases.execute import Outcome
@@ -33,7 +33,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         default="",
         help="pause after this stage, to hand out the new CA (offer) or new passwords (switch)",
     )
-    _operation.add_arguments(parser)
+    operation.add_arguments(parser)
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -55,13 +55,13 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     names = steps.names_of(made, args.what, record)
     phases = steps.phases(made, args.what, record, args.until)
     if args.plan:
-        return _operation.show_plan(made.env, phases, report)
+        return operation.show_plan(made.env, phases, report)
     outcome = run_operation(Context(made, report.progress), phases, report)
     return _show(made, args, names, outcome, report)
 
 
 def _show(made: Plan, args: argparse.Namespace, names: tuple[str, ...], outcome: Outcome, report: Report) -> ExitStatus:
-    from bootstrap.cli import _login
+    from bootstrap.cli.shared import login
     from bootstrap.state import rotation, secrets_key
     from bootstrap.topology import backup
 
@@ -72,11 +72,11 @@ def _show(made: Plan, args: argparse.Namespace, names: tuple[str, ...], outcome:
     if names == (secrets_key.NAME,):
         done = f"the new key {key} protects {', '.join(note for each in outcome.phases for note in each.result.notes)}"
     failed = "the rotation is not complete"
-    status = _operation.show(outcome, report, done=done, failed=failed, key=key, names=names, stage=stage or None)
+    status = operation.show(outcome, report, done=done, failed=failed, key=key, names=names, stage=stage or None)
     if outcome.errors or names == (rotation.WIREGUARD_KEYS,):  # these keys are in no backup
         return status
-    logged_out = made.pillar["console"] and {rotation.CA, _login.PASSWORD} & set(names)
-    if logged_out and (problem := _login.ensure(made.cluster)):
+    logged_out = made.pillar["console"] and {rotation.CA, login.PASSWORD} & set(names)
+    if logged_out and (problem := login.ensure(made.cluster)):
         report.warning(f"`utopia` could not log in: {problem}. The next `bootstrap cluster` tries again.")
     if rotation.CA in names:
         report.line(f"Developers and other clients need the new {folder / 'ca' / 'ca.crt'}.")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus, PreflightError, UsageError
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard as guard
+from bootstrap.cli.shared import guard
 
 if TYPE_CHECKING:
     from bootstrap.phases import Context

@@ -13,7 +13,7 @@ from bootstrap.base import hints
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from utopia import renamed
+from utopia.base.older import renamed
 
 if TYPE_CHECKING:
     from bootstrap.health import Health
@@ -32,16 +32,16 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the state. Return status 14 if there is a problem."""
-    from bootstrap.cli import _fresh
-    from bootstrap.health import _without_login, overview, status
-    from bootstrap.health._reminders import SET_ASIDE
+    from bootstrap.cli.shared import fresh
+    from bootstrap.health import overview, status, without_login
+    from bootstrap.health.reminders import SET_ASIDE
     from bootstrap.operations import address
     from bootstrap.topology import config
 
     cluster = config.load(args.env)
-    _without_login.log_in_or_go_direct(cluster)
+    without_login.log_in_or_go_direct(cluster)
     address.follow(cluster)
-    _fresh.ensure(cluster, report)
+    fresh.ensure(cluster, report)
     found = status.ask(cluster)
     every = getattr(args, "all", False)
     if report.as_json:
@@ -70,7 +70,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 def screen(found: Status, columns: int, lines: int, *, env: str = "") -> list[str]:
     """Return what a terminal of this size shows."""
     from bootstrap.health import groups, overview
-    from bootstrap.health._reminders import SET_ASIDE
+    from bootstrap.health.reminders import SET_ASIDE
 
     remarks = [line for line in [_release_line(found)] if line]
     if found.openings:

@@ -54,12 +54,12 @@ def _pages(cluster: Cluster) -> list[tuple[str, Node, Page]]:
 def _reach(cluster: Cluster, report: Report) -> None:
     """Raise an error if no page can work, and warn about each node that SSH does not reach."""
     from bootstrap.base import paths
-    from bootstrap.cli import _fresh
-    from bootstrap.drivers import _routes
-    from bootstrap.health import _unknown
+    from bootstrap.cli.shared import fresh
+    from bootstrap.drivers import routes
+    from bootstrap.health import unknown
     from bootstrap.operations import address
     from bootstrap.salt import whose_machines
-    from bootstrap.ssh import _tunnel
+    from bootstrap.ssh import tunnel
 
     nodes = {node.name: str(node.address) for _, node, _ in _pages(cluster)}
     if not nodes:
@@ -70,15 +70,15 @@ def _reach(cluster: Cluster, report: Report) -> None:
             cause="it is not set up, or was set up from another computer",
             next_step="bootstrap cluster; or else bootstrap state fetch",
         )
-    _routes.use(cluster)
-    _tunnel.log_in(nodes.values())
-    lost = _unknown.unreachable(cluster)
+    routes.use(cluster)
+    tunnel.log_in(nodes.values())
+    lost = unknown.unreachable(cluster)
     if nodes.keys() <= lost.keys():
         raise next(iter(lost.values()))
     for error in lost.values():
         report.warning(f"{error.what}; each request for its pages tries again")
     address.follow(cluster)
-    _fresh.ensure(cluster, report)
+    fresh.ensure(cluster, report)
     whose_machines.refuse(cluster)
 
 
@@ -87,7 +87,7 @@ def _serve(cluster: Cluster, cleanup: ExitStack) -> list[dict[str, str]]:
 
     from bootstrap.base import paths
     from bootstrap.health.net import Login
-    from bootstrap.ssh._tunnel.pages import Server, Service
+    from bootstrap.ssh.tunnel.pages import Server, Service
     from bootstrap.state.secrets import Secrets
 
     folder, secrets = paths.state_path(cluster.env), Secrets(cluster.env)

@@ -11,10 +11,11 @@ from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount, brief
 from bootstrap.base.report import Report
-from bootstrap.cli import _guard, _operation
+from bootstrap.cli.shared import guard as shared_guard
+from bootstrap.cli.shared import operation
 
 if TYPE_CHECKING:
-    from bootstrap.operations._uninstall.context import Leaving
+    from bootstrap.operations.uninstall.context import Leaving
     from bootstrap.topology.plan import Phase
 
 HELP = "Remove the platform from your own hosts; data and backups stay"
@@ -24,19 +25,19 @@ _PAGE = "operate/nodes.md#remove-the-platform"
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.epilog = f"What goes and what stays: {paths.doc(_PAGE)}."
-    _operation.add_arguments(parser)
+    operation.add_arguments(parser)
     parser.add_argument("--delete-data", action="store_true", help="also delete the data of applications and databases")
     parser.add_argument("--delete-backups", action="store_true", help="also delete the backups in the hosts' folders")
-    _guard.add_argument(parser)
+    shared_guard.add_argument(parser)
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the phases. After a failure or an interruption, the same command continues."""
-    from bootstrap.cli import _login
-    from bootstrap.operations import _uninstall
-    from bootstrap.operations._uninstall import guard
-    from bootstrap.operations._uninstall.context import Leaving
+    from bootstrap.cli.shared import login
+    from bootstrap.operations import uninstall
     from bootstrap.operations.run import run_operation
+    from bootstrap.operations.uninstall import guard
+    from bootstrap.operations.uninstall.context import Leaving
     from bootstrap.topology import config, plan
 
     made = plan.make(config.load(args.env))
@@ -46,11 +47,11 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
             f"{made.env} has only machines that we created, and uninstall is for existing hosts",
             next_step=f"bootstrap destroy --env {made.env}    deletes the machines, with all their data",
         )
-    phases = _uninstall.phases(made, data=args.delete_data, backups=args.delete_backups)
+    phases = uninstall.phases(made, data=args.delete_data, backups=args.delete_backups)
     if args.plan:
         return _show_plan(context, phases, report)
     action = f"removes the platform from {brief(context.nodes)}"
-    _guard.ask(made.env, production=made.cluster.production, action=action, lines=_effects(args), given=args.yes)
+    shared_guard.ask(made.env, production=made.cluster.production, action=action, lines=_effects(args), given=args.yes)
     outcome = run_operation(context, phases, report, guard=lambda: guard.begin(context))
     folder = paths.state_path(made.env)
     for warning in context.warnings:
@@ -60,10 +61,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     if rows := [(node, what, why) for node, left in context.left.items() for what, why in left.items()]:
         report.table(["node", "also stays", "why"], rows)
     if not outcome.errors:
-        _login.forget(made.env)
+        login.forget(made.env)
         report.line(f"Keep {folder}: it has the password of the backups, and the keys for a restore.")
         report.line("Reboot the hosts to reset the kernel's settings.")
-    return _operation.show(
+    return operation.show(
         outcome,
         report,
         done=f"removed from {amount(len(context.nodes), 'host')}",
@@ -86,7 +87,7 @@ def _effects(args: argparse.Namespace) -> list[str]:
 
 def _show_plan(context: Leaving, phases: Sequence[Phase], report: Report) -> ExitStatus:
     """Print the phases, and what each host has. This only reads."""
-    from bootstrap.operations._uninstall import guard
+    from bootstrap.operations.uninstall import guard
     from bootstrap.state import state_folder
 
     env = context.cluster.env
@@ -97,7 +98,7 @@ def _show_plan(context: Leaving, phases: Sequence[Phase], report: Report) -> Exi
     for node, found in context.found.items():
         guard.refuse_others(env, node, found)
     hosts = {node: {key: found[key] for key in ("units", "packages", "kept")} for node, found in context.found.items()}
-    _operation.show_plan(env, phases, report, hosts=hosts, dead=context.dead)
+    operation.show_plan(env, phases, report, hosts=hosts, dead=context.dead)
     for node, found in context.found.items():
         packages = f"{amount(len(found['packages']), 'package')} at most: {brief(found['packages'], 12)}"
         counts = f"{amount(len(found['units']), 'unit')} and {packages}" if found["found"] else "nothing of ours"

@@ -53,7 +53,7 @@ def _reported(args: argparse.Namespace, report: Report) -> Verdict:
 
 
 def _verdict(args: argparse.Namespace, report: Report) -> Verdict:
-    from bootstrap.cli import _fresh
+    from bootstrap.cli.shared import fresh
     from bootstrap.contracts import verification as verify
     from bootstrap.operations import address
     from bootstrap.salt import whose_machines
@@ -66,7 +66,7 @@ def _verdict(args: argparse.Namespace, report: Report) -> Verdict:
         asked = " and ".join([*(f"role {role}" for role in args.role), *(f"node {node}" for node in args.node)])
         raise UsageError(f"nothing to verify: no node fits {asked}", next_step=f"bootstrap nodes --env {args.env}")
     address.follow(cluster)
-    _fresh.ensure(cluster, report)
+    fresh.ensure(cluster, report)
     whose_machines.refuse(cluster)
     return verify.verify(
         cluster,
@@ -78,7 +78,7 @@ def _verdict(args: argparse.Namespace, report: Report) -> Verdict:
 
 def known(kind: str, asked: Iterable[str], names: Iterable[str], listing: str) -> None:
     """Raise UsageError for a name that does not exist."""
-    from utopia.suggestions import nearest
+    from utopia.base.suggestions import nearest
 
     names = list(names)
     for name in asked:

@@ -18,9 +18,9 @@ from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import SELECTION, Selection
 from bootstrap.contracts.under_way import IN_LIMITS, UnderWay, answered
 from bootstrap.health import status
-from bootstrap.health._own_load import OWN_LOAD
 from bootstrap.health.kept_connections import KEPT
 from bootstrap.health.net import Answer, Login
+from bootstrap.health.own_load import OWN_LOAD
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import catalogue, parts, plan

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from bootstrap.ssh import _tunnel
+from bootstrap.ssh import tunnel
 
 SECONDS = 10.0
 
@@ -78,7 +78,7 @@ def digest(salt: bytes, host: str, nonce: bytes, key: str) -> str:
 def log_in(host: str, port: int, *, ca: Path, name: str, key: str, who: str = "contract") -> Pong:
     """Log in over TLS verified for `name`. Raise OSError, EOFError or ValueError if this is no aggregator."""
     context = ssl.create_default_context(cafile=str(ca))
-    plain = _tunnel.connect((host, port), SECONDS)
+    plain = tunnel.connect((host, port), SECONDS)
     with plain, context.wrap_socket(plain, server_hostname=name) as connection:
         reader = Reader(connection)
         greeting, options = reader.value()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import http.client
 
-from bootstrap.ssh._tunnel import web
+from bootstrap.ssh.tunnel import web
 
 STRANGER = "master@192.0.2.1:5050"  # an address of documentation: no machine has it
 SECONDS = 5.0

@@ -21,11 +21,11 @@ from typing import Any
 
 import pytest
 
-from bootstrap.contracts._failed_units import OwnersWarning
 from bootstrap.contracts.delays import DELAYS
+from bootstrap.contracts.failed_units import OwnersWarning
 from bootstrap.contracts.side_by_side import SideBySide
 from bootstrap.contracts.verdict import Check
-from bootstrap.drivers import _routes
+from bootstrap.drivers import routes
 from bootstrap.topology import config as topology
 from bootstrap.topology.model import Node, Role
 
@@ -39,7 +39,7 @@ class Selection:
 
     def __init__(self, options: pytest.Config) -> None:
         self.whole = topology.load(options.getoption("--utopia-env"))
-        _routes.use(self.whole)
+        routes.use(self.whole)
         dead = set(options.getoption("--utopia-dead"))
         self.cluster = replace(self.whole, nodes=tuple(node for node in self.whole.nodes if node.name not in dead))
         self.only_nodes = set(options.getoption("--utopia-node"))

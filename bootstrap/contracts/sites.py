@@ -7,7 +7,7 @@ from contextlib import closing
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
-from bootstrap.ssh._tunnel import web
+from bootstrap.ssh.tunnel import web
 from bootstrap.topology import sites
 from bootstrap.topology.model import Cluster
 

@@ -13,14 +13,14 @@ import pytest
 from testinfra.host import Host
 
 from bootstrap.contracts.node_facts import SECONDS, Facts, closed, missing, not_running
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health.net import UnansweredError, get, send
 from bootstrap.salt import api as salt_api
 from bootstrap.salt.api import SaltApi
 from bootstrap.salt.client import HTTP_SECONDS
 from bootstrap.salt.files import ARTIFACTS
-from bootstrap.ssh._tunnel import web
+from bootstrap.ssh.tunnel import web
 from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node

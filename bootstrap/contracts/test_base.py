@@ -10,12 +10,12 @@ import pytest
 from testinfra.host import Host
 
 from bootstrap.base import paths
-from bootstrap.contracts import _failed_units, _outsider
+from bootstrap.contracts import failed_units, outsider
 from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.under_way import UnderWay
-from bootstrap.preflight._provider_images import AGENT_PORTS
+from bootstrap.preflight.provider_images import AGENT_PORTS
 from bootstrap.topology import firewall
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import BASE_ROLE, Cluster, Node
@@ -54,8 +54,8 @@ def test_units(facts: Facts) -> None:
 
 def test_no_failed_units(facts: Facts) -> None:
     """No unit that the platform needs has failed"""
-    _failed_units.warn_of_others(facts)
-    failed = _failed_units.ours(facts)
+    failed_units.warn_of_others(facts)
+    failed = failed_units.ours(facts)
     assert not failed, f"failed: {', '.join(failed)}"
 
 
@@ -102,7 +102,7 @@ def test_packet_filter(facts: Facts, node: Node, cluster: Cluster) -> None:
         f"the rules in /etc/utopia/firewall.nft are not in force: bootstrap cluster --env {env_option(cluster)}"
     )
     listening = {port for _protocol, _address, port in facts.listening}
-    reached = _outsider.wrongly_open(cluster, node, listening)
+    reached = outsider.wrongly_open(cluster, node, listening)
     assert not reached, f"this computer can connect to {', '.join(map(str, reached))}, which only nodes may do"
 
 

@@ -12,7 +12,7 @@ from testinfra.host import Host
 from bootstrap.base import paths
 from bootstrap.contracts import credential_helpers, sites
 from bootstrap.contracts.node_facts import SECONDS
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session

@@ -9,7 +9,7 @@ import pytest
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, not_running
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health import elasticsearch

@@ -14,18 +14,18 @@ from kazoo.exceptions import NoAuthError
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health import ingress, marathon
 from bootstrap.health.net import Login, get, send
 from bootstrap.health.tls import ca_of
-from bootstrap.smoke import _drains, sample
+from bootstrap.smoke import drains, sample
 from bootstrap.smoke.edge import Edge
 from bootstrap.smoke.marathon import Marathon
-from bootstrap.smoke.proof import Proof
-from bootstrap.ssh import _tunnel
+from bootstrap.smoke.steps import Proof
+from bootstrap.ssh import tunnel
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import edge_certificates
 from bootstrap.topology.model import Cluster, Node
@@ -101,7 +101,7 @@ def test_certificate(
         if any(covered in (name, f"*.{name.partition('.')[2]}") for covered, _ in served):
             continue
         with (
-            _tunnel.connect((str(node.address), ports["https"]), SECONDS) as plain,
+            tunnel.connect((str(node.address), ports["https"]), SECONDS) as plain,
             context.wrap_socket(plain, server_hostname=name) as spoken,
         ):
             assert spoken.version() in ("TLSv1.2", "TLSv1.3"), name
@@ -112,7 +112,7 @@ def _shown(node: Node, port: int, name: str) -> str:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     with (
-        _tunnel.connect((str(node.address), port), SECONDS) as plain,
+        tunnel.connect((str(node.address), port), SECONDS) as plain,
         context.wrap_socket(plain, server_hostname=name) as spoken,
     ):
         return hashlib.sha256(spoken.getpeercert(binary_form=True) or b"").hexdigest()
@@ -177,7 +177,7 @@ def test_sample(
     edge = Edge(node.name, str(node.address), ports["http"], ports["api"], login, ca)
     operator = Login("operator", secrets.value(marathon.SECRET))
     service = Marathon(made.pillar["marathon"]["endpoints"], operator, ca_of(cluster, marathon.ROLE, "http"))
-    if _drains.cover_all_agents(service, cluster):
+    if drains.cover_all_agents(service, cluster):
         return
     assert Proof(service, [edge], cluster.domain).holds(), "the sample application does not work: bootstrap cluster"
     for host in sample.hosts(sample.HELLO, cluster.domain):

@@ -10,14 +10,14 @@ from bootstrap.base import paths
 from bootstrap.base.events import brief
 from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.node_facts import SECONDS
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.plugin import Selection
 from bootstrap.contracts.under_way import UnderWay
-from bootstrap.health import canary, log_index, logs
-from bootstrap.health._own_load import OWN_LOAD
+from bootstrap.health import log_index, log_probe, logs
 from bootstrap.health.log_index import LogIndex
 from bootstrap.health.logs import Seen
 from bootstrap.health.net import Login, UnansweredError
+from bootstrap.health.own_load import OWN_LOAD
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster, Node
 
@@ -69,7 +69,7 @@ def test_nothing_lost(node: Node, seen: dict[str, Seen]) -> None:
 @formerly("cluster", "canaries")
 def test_canary(cluster: Cluster, selection: Selection, canaries: dict[str, float]) -> None:
     """The line of a container on each agent is found"""
-    assert set(canaries) == set(canary.agents(cluster)) & {node.name for node in selection.nodes(ROLE)}
+    assert set(canaries) == set(log_probe.agents(cluster)) & {node.name for node in selection.nodes(ROLE)}
 
 
 def test_access_log(begun: UnderWay) -> None:

@@ -12,19 +12,19 @@ from testinfra.host import Host
 from bootstrap.contracts import credential_helpers, mesos_message
 from bootstrap.contracts.mesos_smoke import NO_NAMES, REACHES, Smoke
 from bootstrap.contracts.node_facts import SECONDS, Facts
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get, send
-from bootstrap.health.proof import STALE_FEED
+from bootstrap.health.self_check import STALE_FEED
 from bootstrap.state.certificates import Authority
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.catalogue import Entry
 from bootstrap.topology.firewall import PROOF_PORT
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
-from services.common import node_proof
+from services.common import self_check
 
 ROLE = "mesos-agent"
 
@@ -170,7 +170,7 @@ def test_closed_to_containers(node: Node, smoke: Smoke) -> None:
 @settles
 def test_links(node: Node) -> None:
     """A scheduler keeps its rules for calls between applications current"""
-    stale = node_proof.parse(get(str(node.address), PROOF_PORT, "/proof", seconds=SECONDS).body).unproven.get(
+    stale = self_check.parse(get(str(node.address), PROOF_PORT, "/proof", seconds=SECONDS).body).unproven.get(
         STALE_FEED
     )
     assert not stale, stale

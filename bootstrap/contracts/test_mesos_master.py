@@ -10,7 +10,7 @@ import pytest
 
 from bootstrap.contracts import mesos_message
 from bootstrap.contracts.node_facts import SECONDS, Facts
-from bootstrap.contracts.older_calls import formerly
+from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.under_way import answered, at_once
 from bootstrap.health import mesos

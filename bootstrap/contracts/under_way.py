@@ -17,14 +17,14 @@ from testinfra.backend.base import CommandResult
 from testinfra.host import Host
 
 from bootstrap.base import many, paths
-from bootstrap.contracts import _edge_canary, mesos_smoke, node_facts
+from bootstrap.contracts import edge_log_probe, mesos_smoke, node_facts
 from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.mesos_smoke import Smoke
 from bootstrap.contracts.node_facts import Facts, Leaks
 from bootstrap.contracts.plugin import Selection
-from bootstrap.health import canary, log_index, proof
-from bootstrap.health._own_load import OWN_LOAD
+from bootstrap.health import log_index, log_probe, self_check
 from bootstrap.health.net import Answer, Login, get
+from bootstrap.health.own_load import OWN_LOAD
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import component_settings, firewall
@@ -81,7 +81,7 @@ def start(
         begun = UnderWay(pool.submit(at_once, chosen, lambda name: node_facts.gather(hosts(name), name, command)))
         if selection.nodes(BASE_ROLE):
             begun.hunts = pool.submit(_after, begun.facts, _hunt, cluster, chosen, sudo_of)
-            begun.proofs = pool.submit(proof.problems_now, cluster, selection.nodes(BASE_ROLE))
+            begun.proofs = pool.submit(self_check.problems_now, cluster, selection.nodes(BASE_ROLE))
         if agents := [node.name for node in selection.nodes(AGENT_ROLE)]:
             begun.smoke = pool.submit(_smoke, cluster, agents, image)
         if selection.nodes(log_index.ROLE):
@@ -163,16 +163,16 @@ def _canaries(cluster: Cluster, chosen: Collection[str], hosts: Callable[[str], 
         assert result.rc == 0, f"{node}: {result.stderr.strip()[-300:]}"
 
     index = log_index.of(cluster, Login("operator", Secrets(cluster.env).value(log_index.SECRET)))
-    found = canary.show(run, index, [agent for agent in canary.agents(cluster) if agent in chosen], image)
+    found = log_probe.show(run, index, [agent for agent in log_probe.agents(cluster) if agent in chosen], image)
     if found:
-        canary.keep(cluster.env, found)
+        log_probe.keep(cluster.env, found)
     return found
 
 
 def _requests(cluster: Cluster, chosen: Collection[str]) -> PerNode[str]:
     index = log_index.of(cluster, Login("operator", Secrets(cluster.env).value(log_index.SECRET)))
-    edges = {name: address for name, address in _edge_canary.edges(cluster).items() if name in chosen}
-    return at_once(edges, lambda name: _edge_canary.problem(index, edges[name], cluster.port(INGRESS, "http")))
+    edges = {name: address for name, address in edge_log_probe.edges(cluster).items() if name in chosen}
+    return at_once(edges, lambda name: edge_log_probe.problem(index, edges[name], cluster.port(INGRESS, "http")))
 
 
 def _metrics(cluster: Cluster, nodes: Sequence[Node], made: Plan) -> PerNode[dict[str, Answer]]:

@@ -161,7 +161,7 @@ def _command(cluster: Cluster, roles: Iterable[str], nodes: Iterable[str], tests
     command += ["-c", os.devnull, f"--rootdir={tests}", "--import-mode=importlib", "-p", "no:cacheprovider"]
     command += ["-p", "no:unraisableexception"]  # it collects garbage five times, for warnings that are not shown
     command += [f"--confcutdir={tests}"]  # else it reads all folders above, and runs the conftest.py of other projects
-    command += ["-W", "always::bootstrap.contracts._failed_units.OwnersWarning"]  # whatever PYTHONWARNINGS says
+    command += ["-W", "always::bootstrap.contracts.failed_units.OwnersWarning"]  # whatever PYTHONWARNINGS says
     command += ["-p", "bootstrap.contracts.plugin", f"--utopia-env={cluster.path}"]
     command += [f"--utopia-role={role}" for role in roles]
     return command + [f"--utopia-node={node}" for node in nodes]

@@ -15,7 +15,7 @@ from kazoo.security import READ_ACL_UNSAFE
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS
-from bootstrap.ssh import _tunnel
+from bootstrap.ssh import tunnel
 from bootstrap.topology.model import Cluster, Node
 
 ROLE = "zookeeper"
@@ -25,7 +25,7 @@ class _Handler(SequentialThreadingHandler):  # type: ignore[misc]  # kazoo has n
     """Trusts only the given CA. Kazoo's own handler also reads all public CAs, for each connection."""
 
     def create_connection(self, *, address: tuple[str, int], hostname: str, timeout: float, ca: str, **_: Any) -> Any:
-        with _tunnel.connect(address, timeout) as plain:
+        with tunnel.connect(address, timeout) as plain:
             return ssl.create_default_context(cafile=ca).wrap_socket(plain, server_hostname=hostname)
 
 

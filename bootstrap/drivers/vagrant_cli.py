@@ -16,7 +16,7 @@ import vagrant
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import MachinesError
 from bootstrap.base.process import Progress
-from utopia import atomic
+from utopia.base import atomic
 
 PROGRAMS = {"vagrant": "vagrant"}
 _LIBVIRT = Path("/usr/share/vagrant-plugins/plugins.d/vagrant-libvirt.json")  # file of Debian's package vagrant-libvirt

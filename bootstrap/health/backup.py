@@ -11,7 +11,7 @@ from bootstrap.base.events import amount
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import UnansweredError, get
 from bootstrap.health.notices import Notice
-from bootstrap.state import _found_damage
+from bootstrap.state import found_damage
 from bootstrap.topology.backup import COMPONENT, LOGIN, ROLE
 
 SECRET = LOGIN["secret"]
@@ -78,7 +78,7 @@ def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[t
     if status["hold"]:
         yield "a restore is unfinished, so no backup is taken: run its command again", view.command("restore --help")
         return
-    if damage := status.get("damage") or _found_damage.waiting(view.cluster):
+    if damage := status.get("damage") or found_damage.waiting(view.cluster):
         take = view.command("backup --repair")
         yield _line(f"backups may not restore: {damage}"), take
     if failure := status["failure"]:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
-from bootstrap.health import proof
+from bootstrap.health import self_check
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import open_ports
-from bootstrap.ssh import _tunnel
-from bootstrap.ssh._tunnel.streams import allow_sockets
+from bootstrap.ssh import tunnel
+from bootstrap.ssh.tunnel.streams import allow_sockets
 from bootstrap.topology import links, wireguard
 from bootstrap.topology.model import Node
-from services.common.node_proof import Proof
+from services.common.self_check import Proof
 
 ROLE = "base"
 _ENGINE, _AGENT = "docker", "mesos-agent"
@@ -23,14 +23,14 @@ def check(view: View) -> list[Health]:
     """Check every node of the environment."""
     port = view.cluster.port(ROLE, "ssh")
     # A login proves more, and its sshd may listen only at an outer address.
-    targets = [(str(node.address), port) for node in view.cluster.nodes if not _tunnel.is_linked(str(node.address))]
+    targets = [(str(node.address), port) for node in view.cluster.nodes if not tunnel.is_linked(str(node.address))]
     allow_sockets()  # each node gets two connections at once
     with ThreadPoolExecutor(1) as pool:
         ssh = pool.submit(open_ports, targets, greeting=b"SSH-2.0-", seconds=view.seconds)
-        proofs = {} if view.cluster.upgrade_from in _WITHOUT_PROOF else proof.last(view.cluster, view.seconds)
+        proofs = {} if view.cluster.upgrade_from in _WITHOUT_PROOF else self_check.last(view.cluster, view.seconds)
     found = []
     for node in view.cluster.nodes:
-        if why := not _tunnel.is_linked(str(node.address)) and ssh.result().get((str(node.address), port)):
+        if why := not tunnel.is_linked(str(node.address)) and ssh.result().get((str(node.address), port)):
             found.append(Health(ROLE, node.name, "failed", f"SSH {why}", view.converge))
         else:
             found += _judge(view, node, proofs.get(node.name, Proof({}, {}, None)))
@@ -52,7 +52,7 @@ def _judge(view: View, node: Node, result: Proof) -> list[Health]:
         found.append(Health(wireguard.ROLE, node.name, "ok", "encrypted"))
     if _AGENT in node.roles and result.failing is not None:
         engine = finding(_ENGINE, "; ".join(["a test container works", *result.unproven.values()]))
-        if (stale := result.unproven.get(proof.STALE_FEED)) and problems.keys() <= set(_OF_ANY_NODE):
+        if (stale := result.unproven.get(self_check.STALE_FEED)) and problems.keys() <= set(_OF_ANY_NODE):
             engine = Health(_ENGINE, node.name, "degraded", stale, view.journal(node.name, links.COMPONENT))
         found.append(engine)
     return found

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.health.model import View
-from bootstrap.ssh import _tunnel
 from bootstrap.ssh import config as ssh_config
+from bootstrap.ssh import tunnel
 
 _SECONDS = 1.0
 # Marathon's exit statuses. utopia-scheduler uses the same.
@@ -39,9 +39,9 @@ def last(view: View, node: str, unit: str) -> int | None:
 def over_ssh(view: View, node: str, words: Sequence[str], seconds: float) -> str:
     """Return the output of a command, or "" if there is none in time."""
     address = next((str(each.address) for each in view.cluster.nodes if each.name == node), "")
-    if _tunnel.is_linked(address):  # another login would take too long from a distance
+    if tunnel.is_linked(address):  # another login would take too long from a distance
         try:
-            return _tunnel.output(address, f"timeout {seconds:g} sh -c {shlex.quote(' '.join(words))}").strip()
+            return tunnel.output(address, f"timeout {seconds:g} sh -c {shlex.quote(' '.join(words))}").strip()
         except OperatorError:
             return ""
     config = ssh_config.path_of(view.cluster.env)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from bootstrap.health import canary, log_index
+from bootstrap.health import log_index, log_probe
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import UnansweredError
 
@@ -145,7 +145,7 @@ def _described(seen: Seen) -> str:
 
 
 def _canary(view: View) -> Health:
-    last = canary.kept(view.cluster.env)
+    last = log_probe.kept(view.cluster.env)
     if last is None:
         return Health(ROLE, "", "ok", "no canary was sent yet: bootstrap verify sends one")
     at, seconds = last

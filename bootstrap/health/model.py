@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Literal
 
 from bootstrap.base import paths
-from bootstrap.drivers import _routes
+from bootstrap.drivers import routes
 from bootstrap.health.net import SECONDS, Login
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import Cluster
@@ -48,7 +48,7 @@ class View:
     logins: Mapping[str, Login] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        _routes.use(self.cluster)
+        routes.use(self.cluster)
 
     def journal(self, node: str, unit: str) -> str:
         """Return the command that shows the log of a unit."""

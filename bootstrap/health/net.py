@@ -20,9 +20,9 @@ from types import MappingProxyType
 from typing import Any, TypeVar
 
 from bootstrap.health.kept_connections import KEPT
-from bootstrap.ssh import _tunnel
-from bootstrap.ssh._tunnel import web
-from bootstrap.ssh._tunnel.errors import NoWayError
+from bootstrap.ssh import tunnel
+from bootstrap.ssh.tunnel import web
+from bootstrap.ssh.tunnel.errors import NoWayError
 
 SECONDS = 1.5  # for one connection attempt or one read
 _AT_ONCE = 5000  # concurrent connection attempts, if the limit of open files allows it
@@ -135,7 +135,7 @@ def send(
     try:
         if keeps and (kept := KEPT.take((address, port, ca))):
             with suppress(ConnectionError, ssl.SSLError, http.client.HTTPException):  # the service has closed it
-                kept.sock.settimeout(_tunnel.stretched(seconds))
+                kept.sock.settimeout(tunnel.stretched(seconds))
                 return exchange(kept)
         context = ssl.create_default_context(cafile=str(ca)) if ca else None
         return exchange(web.Connection(address, port, timeout=seconds, context=context))
@@ -146,21 +146,21 @@ def send(
 def ask(address: str, port: int, question: bytes, *, seconds: float = SECONDS) -> str:
     """Send `question` and read until the other side closes. Raise UnansweredError."""
     try:
-        with _tunnel.connect((address, port), seconds) as connection:
+        with tunnel.connect((address, port), seconds) as connection:
             connection.sendall(question)
             parts = []
             while part := connection.recv(65536):
                 parts.append(part)
     except OSError as error:
         raise UnansweredError(_why(address, error)) from None
-    if not parts and (trouble := _tunnel.trouble(address)):
+    if not parts and (trouble := tunnel.trouble(address)):
         raise UnansweredError(words(NoWayError(trouble)))
     return b"".join(parts).decode(errors="replace")
 
 
 def _why(address: str, error: Exception) -> str:
     """Return an error in plain words. If SSH has broken meanwhile, the service is not to blame."""
-    trouble = None if isinstance(error, ssl.SSLCertVerificationError) else _tunnel.trouble(address)
+    trouble = None if isinstance(error, ssl.SSLCertVerificationError) else tunnel.trouble(address)
     return words(NoWayError(trouble) if trouble else error)
 
 
@@ -201,9 +201,9 @@ def gather(jobs: Mapping[Key, Callable[[], Value]], seconds: float) -> dict[Key,
     begun, missing = time.monotonic(), len(jobs)
     while missing:
         try:
-            key, value, error = done.get(timeout=max(0.001, _tunnel.time_left(begun, seconds)))
+            key, value, error = done.get(timeout=max(0.001, tunnel.time_left(begun, seconds)))
         except queue.Empty:
-            if _tunnel.time_left(begun, seconds) > 0:
+            if tunnel.time_left(begun, seconds) > 0:
                 continue
             break
         if error:
@@ -234,11 +234,11 @@ def open_ports(
     async def every() -> None:
         files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
         slots = asyncio.Semaphore(
-            max(1, min(_AT_ONCE, files // 4 if any(_tunnel.carries(a) for a, _ in wanted) else files - 100))
+            max(1, min(_AT_ONCE, files // 4 if any(tunnel.carries(a) for a, _ in wanted) else files - 100))
         )
         tasks = [asyncio.create_task(one(target, slots)) for target in wanted]
         begun, late = time.monotonic(), set(tasks)
-        while late and (left := _tunnel.time_left(begun, seconds + 0.1)) > 0:
+        while late and (left := tunnel.time_left(begun, seconds + 0.1)) > 0:
             _, late = await asyncio.wait(late, timeout=left)
         for task in late:
             task.cancel()
@@ -249,9 +249,9 @@ def open_ports(
 
 
 async def _greeted(target: tuple[str, int], greeting: bytes, seconds: float, *, direct: bool) -> str:
-    reader, writer = await _tunnel.open_connection(target, seconds, survey=True, direct=direct)
+    reader, writer = await tunnel.open_connection(target, seconds, survey=True, direct=direct)
     try:
-        async with asyncio.timeout(_tunnel.stretched(seconds)):
+        async with asyncio.timeout(tunnel.stretched(seconds)):
             received = await reader.readexactly(len(greeting))
     except asyncio.IncompleteReadError:
         return "closes the connection at once"

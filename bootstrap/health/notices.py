@@ -18,8 +18,8 @@ from bootstrap.ssh.lock import Holder, Places
 from bootstrap.state import rotation as rotation_record
 from bootstrap.topology.backup import ROLE as BACKUP_ROLE
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
-from utopia.definition.labels import DATABASE
-from utopia.names import some
+from utopia.model.definition.labels import DATABASE
+from utopia.model.names import some
 
 
 @dataclass(frozen=True, slots=True)

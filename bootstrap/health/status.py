@@ -15,14 +15,14 @@ from typing import Any, NamedTuple
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
 from bootstrap.base.events import amount
-from bootstrap.health import STOPPED, Health, View, _reminders, _removed, _unknown, _without_login, backup, notices
+from bootstrap.health import STOPPED, Health, View, backup, notices, reminders, removed, unknown, without_login
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
 from bootstrap.health.notices import Notice
 from bootstrap.salt import whose_machines
-from bootstrap.state._uninstalled import Removal
 from bootstrap.state.secrets import Secrets
+from bootstrap.state.uninstalled import Removal
 from bootstrap.topology import parts, release_record
 from bootstrap.topology.model import Cluster, Opening
 from bootstrap.topology.older import defaults as older_defaults
@@ -35,9 +35,9 @@ _PER_HUNDRED_HOSTS = 0.5  # more seconds: their connections all pass through one
 OPERATOR = "mesos-operator"  # secret; the principal is `operator`
 LOGINS = (
     *("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator"),
-    *(backup.SECRET, _reminders.SECRET),
+    *(backup.SECRET, reminders.SECRET),
 )
-_WARNING_NOTICES = ("unhealthy", "unit", _reminders.ENDS)  # the other kinds are the operator's own choice
+_WARNING_NOTICES = ("unhealthy", "unit", reminders.ENDS)  # the other kinds are the operator's own choice
 
 
 class _Verdict(NamedTuple):
@@ -73,7 +73,7 @@ class Status:
         text = amount(problems, "problem") if problems else "healthy"
         text += f", {amount(warnings, 'warning')}" if warnings else ""
         if problems and self.uninstalled:
-            text = _removed.text(self.uninstalled)
+            text = removed.text(self.uninstalled)
         return _Verdict(text, ExitStatus.UNHEALTHY if problems else ExitStatus.OK)
 
     @property
@@ -115,8 +115,8 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     view = View(
         older_defaults.as_running(cluster), operator(cluster.env), SECONDS + surveying, logins=logins(cluster.env)
     )
-    _without_login.log_in_or_go_direct(view.cluster)
-    lost = _unknown.unreachable(cluster)
+    without_login.log_in_or_go_direct(view.cluster)
+    lost = unknown.unreachable(cluster)
     borne = {"base", *(role for node in cluster.nodes for role in node.roles)}
     checks = {role: check for role, check in health.checks().items() if role in borne}
     jobs: dict[str, Callable[[], list[Health]]] = {role: partial(check, view) for role, check in checks.items()}
@@ -127,7 +127,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     strange: list[OperatorError] = []
     jobs["whose"] = partial(_whose, cluster, strange)
     noticed: list[Notice] = []
-    every = (*notices.SOURCES, backup.unconfigured, backup.unread, *_reminders.SOURCES)
+    every = (*notices.SOURCES, backup.unconfigured, backup.unread, *reminders.SOURCES)
     sources = {f"notices {index}": source for index, source in enumerate(every)}
     jobs |= {name: partial(_notices, source, view, noticed) for name, source in sources.items()}
     seconds += surveying
@@ -136,7 +136,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         raise strange[0]
     for name in ("machines", "metrics", "whose", *sources):
         del answers[name]
-    if busy := _busy(answers, stopped | set(_unknown.unreachable(cluster))):
+    if busy := _busy(answers, stopped | set(unknown.unreachable(cluster))):
         patient = replace(view, seconds=view.seconds * _SECOND_LOOK)
         again = gather({role: partial(checks[role], patient) for role in busy}, seconds * _SECOND_LOOK)
         answers |= {role: answer for role, answer in again.items() if answer is not None}
@@ -146,7 +146,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         found += [late] if answer is None else answer
     asked = {(entry.role, entry.node) for entry in found}
     found += [entry for entry in _unasked(cluster) if (entry.role, entry.node) not in asked]
-    found = _unknown.correct(view, found, lost | _unknown.unreachable(cluster))
+    found = unknown.correct(view, found, lost | unknown.unreachable(cluster))
     found = [_explain(entry, stopped, view) for entry in found]
     if len(stopped) == len(cluster.nodes):
         found = [Health("base", "", "failed", f"none of its {len(stopped)} machines runs", view.converge)]
@@ -155,8 +155,8 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     metrics = numbers[0] if numbers else Metrics()
     release = release_record.read(cluster.env)
     under_way = tuple(sorted(noticed, key=lambda notice: notice.kind))
-    if removal := _removed.find(cluster, found):
-        found = _removed.explained(view, removal, found)
+    if removal := removed.find(cluster, found):
+        found = removed.explained(view, removal, found)
     spent = time.monotonic() - started
     return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal)
 

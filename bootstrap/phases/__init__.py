@@ -85,10 +85,10 @@ class Context:
         accept_switch: Iterable[str] = (),
         accept_change: Iterable[str] = (),
     ) -> None:
-        from bootstrap.drivers import _routes
-        from bootstrap.phases._first_run import FirstRun
+        from bootstrap.drivers import routes
+        from bootstrap.phases.first_run import FirstRun
 
-        _routes.use(plan.cluster)
+        routes.use(plan.cluster)
         self.plan = plan
         self.absent = self.left_out = frozenset(absent)
         self.dead: dict[str, str] = {}
@@ -179,12 +179,12 @@ class Context:
 
     def _fill(self, store: AdminStore) -> Mapping[str, Artifact]:
         from bootstrap.base.parallel import Steps
-        from bootstrap.phases import _early_salt
+        from bootstrap.phases import early_salt
 
         with Steps() as steps:
             if self.first_run.sets_up_salt:
                 work = partial(
-                    _early_salt.install, self.cluster.env, self.machines, store, self.progress_of("artifacts")
+                    early_salt.install, self.cluster.env, self.machines, store, self.progress_of("artifacts")
                 )
                 store.on_wheels = partial(steps.start, work)
             return store.ensure(self.plan.artifacts)
@@ -225,9 +225,9 @@ class Context:
 
     @machines.setter
     def machines(self, machines: tuple[Machine, ...]) -> None:
-        from bootstrap.drivers import _routes
+        from bootstrap.drivers import routes
 
-        _routes.use(self.cluster)  # a new machine may have the address of one that this run has visited
+        routes.use(self.cluster)  # a new machine may have the address of one that this run has visited
         with self._lock:
             self._machines, self._hosts = machines, None
 

@@ -31,7 +31,7 @@ from bootstrap.phases import (
     smoke,
     verify,
 )
-from bootstrap.phases._first_run import FirstRun
+from bootstrap.phases.first_run import FirstRun
 from bootstrap.state.journal import Journal
 from bootstrap.topology.older import names as older_names
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from bootstrap.base.errors import OperatorError, SaltError
 from bootstrap.phases import Context
-from bootstrap.salt import _damage, whose_machines
+from bootstrap.salt import damage, whose_machines
 from bootstrap.salt.files import Files
 from bootstrap.state import accepted_certificates, lineage, secrets_key, shared_files
 from bootstrap.state.secrets import Secrets
@@ -16,7 +16,7 @@ from bootstrap.topology import backup, edge_certificates
 from bootstrap.topology.model import ADMIN_ROLE
 from services.common.secret_keys import key_id
 
-FILE = _damage.KEY_ID  # on the admin node
+FILE = damage.KEY_ID  # on the admin node
 _HAS_KEY = f"if [ -e {FILE} ] || [ -e {secrets_key.ON_SCHEDULER} ]; then echo yes; fi"
 
 

@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from bootstrap.base.errors import OperatorError
 from bootstrap.health import marathon
-from bootstrap.phases import Context, PhaseResult, _first_run, role_states, role_undo, switch, wireguard
+from bootstrap.phases import Context, PhaseResult, first_run, role_states, role_undo, switch, wireguard
 from bootstrap.phases.live import identity, marks
 from bootstrap.phases.role_restart import Restart
 from bootstrap.phases.role_states import _warnings
@@ -64,7 +64,7 @@ def _edges(context: Context) -> None:
 def _converged(context: Context, phase: Phase) -> PhaseResult:
     packages: dict[str, NodeReturn] = {}
     context.first_run.await_packages(
-        phase, lambda: packages.update(apply_all(context, phase, phase.nodes, [_first_run.REMAINING]))
+        phase, lambda: packages.update(apply_all(context, phase, phase.nodes, [first_run.REMAINING]))
     )
     result = _applied(context, phase)
     if any(result.changes.values()):

@@ -8,7 +8,7 @@ from typing import Any
 from bootstrap.base.errors import StateFailedError
 from bootstrap.base.events import Kind, amount
 from bootstrap.health.diagnosis.masks import Masks
-from bootstrap.phases import Context, _causes
+from bootstrap.phases import Context, causes
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.plan import Phase
@@ -64,12 +64,12 @@ def require_success(
     failed = {node: result.failed for node, result in returns.items() if result.failed}
     if not failed:
         return dict(returns)
-    cause, next_step = _causes.of_states(failed, cluster)
+    cause, next_step = causes.of_states(failed, cluster)
     raise StateFailedError(
         f"states of '{phase.name}' failed on {', '.join(sorted(failed))}",
         where=f"phase {phase.name}",
         lines=[
-            *(f"{node}: {_causes.masked(str(state))}" for node, states in failed.items() for state in states),
+            *(f"{node}: {causes.masked(str(state))}" for node, states in failed.items() for state in states),
             *(f"warning: {text}" for text in _warnings(returns)),
         ],
         cause=cause,

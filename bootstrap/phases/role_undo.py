@@ -13,7 +13,7 @@ from bootstrap.phases import Context, role_states
 from bootstrap.salt.api import MinionsSilentError
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology.plan import Phase
-from utopia.names import some
+from utopia.model.names import some
 
 _NAMED = 10  # nodes per line
 

@@ -20,7 +20,7 @@ from bootstrap.base.process import Result
 from bootstrap.phases import (
     Context,
     PhaseResult,
-    _causes,
+    causes,
     focus,
     key_record,
     peers,
@@ -36,8 +36,8 @@ from bootstrap.salt import install as salt_install
 from bootstrap.salt import master as salt_master
 from bootstrap.salt.dry_run import changes_nothing
 from bootstrap.salt.files import Files
-from bootstrap.ssh import _reopening, _tunnel, file_tree, packet_filter
-from bootstrap.ssh._tunnel.errors import behind
+from bootstrap.ssh import file_tree, packet_filter, reopening, tunnel
+from bootstrap.ssh.tunnel.errors import behind
 from bootstrap.state import pinned_values, state_folder
 from bootstrap.topology import engines
 from bootstrap.topology.model import ADMIN_ROLE, CA_FILE
@@ -173,8 +173,8 @@ class _Bootstrap:
     def _opening(self) -> str:
         cluster = self.context.cluster
         admin, port = cluster.with_role(ADMIN_ROLE)[0], cluster.port(ADMIN_ROLE, "salt-api")
-        own = "" if _tunnel.carries(str(admin.address)) else packet_filter.own_address(admin)
-        return packet_filter.opening(port) + _reopening.script(port, own, (str(node.address) for node in cluster.nodes))
+        own = "" if tunnel.carries(str(admin.address)) else packet_filter.own_address(admin)
+        return packet_filter.opening(port) + reopening.script(port, own, (str(node.address) for node in cluster.nodes))
 
     def _note_restarts(self, node: str, result: Result, files: Files) -> None:
         started = units.started_of(result.out)
@@ -322,7 +322,7 @@ class _Bootstrap:
             )
         except OperatorError as error:
             return [error.what, *error.lines]
-        return _causes.without_secrets(self.context.cluster.env, result.tail(_JOURNAL_LINES))
+        return causes.without_secrets(self.context.cluster.env, result.tail(_JOURNAL_LINES))
 
 
 def _fingerprints(wanted: Wanted) -> dict[str, dict[str, str]]:

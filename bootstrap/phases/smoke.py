@@ -5,10 +5,10 @@ from __future__ import annotations
 from bootstrap.health.net import Login
 from bootstrap.health.tls import ca_of
 from bootstrap.phases import Context, PhaseResult
-from bootstrap.smoke import _drains, sample
+from bootstrap.smoke import drains, sample
 from bootstrap.smoke.edge import Edge
 from bootstrap.smoke.marathon import Marathon
-from bootstrap.smoke.proof import Proof
+from bootstrap.smoke.steps import Proof
 from bootstrap.topology import sites
 from bootstrap.topology.plan import Phase
 
@@ -29,7 +29,7 @@ def run(context: Context, phase: Phase) -> PhaseResult:
         return PhaseResult(notes=(note,))
     if any(context.absent.intersection(names) for names in needed):  # it would wait for them, or change them
         return PhaseResult(warnings=(_NOT_RUN,))
-    if _drains.cover_all_agents(proof.marathon, context.cluster):
+    if drains.cover_all_agents(proof.marathon, context.cluster):
         return PhaseResult(warnings=(_DRAINED,))
     seen = proof.show(lambda text: context.progress(phase.name, text))
     return PhaseResult(changes={phase.nodes[0]: 1}, notes=(seen, note))

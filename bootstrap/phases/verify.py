@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 
 from bootstrap.contracts import verification
-from bootstrap.health import View, _reminders, canary, log_index, status
-from bootstrap.phases import Context, PhaseResult, _causes, focus
+from bootstrap.health import View, log_index, log_probe, reminders, status
+from bootstrap.phases import Context, PhaseResult, causes, focus
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.plan import Phase
 
@@ -18,7 +18,7 @@ def run(context: Context, phase: Phase) -> PhaseResult:
         context.cluster, context.progress_of(phase.name), roles=roles, nodes=nodes, dead=list(context.dead)
     )
     if error := verdict.error():
-        _causes.explain_checks(context, verdict, error)
+        causes.explain_checks(context, verdict, error)
         raise error
     notes = (f"{verdict.passed} checks passed", *_canary(context.cluster))
     return PhaseResult(notes=notes, warnings=(*verdict.warnings, *_risks(context.cluster)))
@@ -27,13 +27,13 @@ def run(context: Context, phase: Phase) -> PhaseResult:
 def _risks(cluster: Cluster) -> list[str]:
     """Return what no run corrects, and an operator should not learn only from `status`."""
     view = View(cluster, logins=status.logins(cluster.env))
-    found = (*_reminders.of_certificates(view), *_reminders.of_backups(view))
+    found = (*reminders.of_certificates(view), *reminders.of_backups(view))
     return [each.text + (each.next_step and f": {each.next_step}") for each in found if each.next_step != view.converge]
 
 
 def _canary(cluster: Cluster) -> tuple[str, ...]:
     """Return the latency of the log canary that the checks of role logs have just sent."""
-    last = canary.kept(cluster.env) if cluster.with_role(log_index.ROLE) else None
+    last = log_probe.kept(cluster.env) if cluster.with_role(log_index.ROLE) else None
     if last is None:
         return ()
     at, seconds = last

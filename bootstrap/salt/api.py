@@ -23,7 +23,7 @@ from bootstrap.salt.events import Mailbox
 from bootstrap.salt.returns import FailedState, NodeReturn, walk
 from bootstrap.topology import engines
 from bootstrap.topology.model import ADMIN_ROLE
-from utopia.names import some
+from utopia.model.names import some
 
 if TYPE_CHECKING:
     from bootstrap.state.certificates import Authority

@@ -12,8 +12,8 @@ from typing import Any
 from urllib.error import HTTPError, URLError
 
 from bootstrap.base.errors import SaltError
-from bootstrap.ssh._tunnel import web
-from bootstrap.ssh._tunnel.errors import behind
+from bootstrap.ssh.tunnel import web
+from bootstrap.ssh.tunnel.errors import behind
 
 _EXPIRED = 10  # OpenSSL's X509_V_ERR_CERT_HAS_EXPIRED
 

@@ -14,6 +14,7 @@ from typing import Any
 
 import yaml
 
+from bootstrap.base import paths
 from bootstrap.salt.keys import KeyPair
 from bootstrap.topology.model import CA_FILE, OWN_STATES
 
@@ -28,6 +29,13 @@ ARTIFACTS = "/srv/utopia/artifacts"
 ACCEPTED = "/etc/salt/pki/master/minions"
 TLS = "/etc/utopia/tls"
 EXTENSIONS = "/var/cache/salt/minion/extmods"
+# The folder in services/node/ of each component that has one.
+_PROGRAMS = {
+    "access-log": "access_log",
+    "log-canary": "log_watch",
+    "node-proof": "self_check",
+    "wireguard": "wireguard",
+}
 API_USER = "bootstrap"
 _USERS = "/etc/salt/api-users"
 _HEAD = "# Managed by bootstrap - edit bootstrap/salt/files.py\n"
@@ -69,8 +77,13 @@ _OPTIONS = {"minion": " --disable-keepalive", "master": "", "api": ""}
 
 
 def states(folder: Path) -> dict[str, tuple[bytes, int]]:
-    """Return the states under `folder` as the master serves them."""
-    files = {}
+    """Return the states under `folder` as the master serves them, with the programs of their components."""
+    files = {
+        f"{STATES}/{component}/files/{path.name}": (path.read_bytes(), 0o644)
+        for component, program in _PROGRAMS.items()
+        if (folder / component).is_dir()
+        for path in sorted((paths.NODE_PROGRAMS / program).glob("*.py"))
+    }
     for path in sorted(folder.rglob("*")):
         relative = path.relative_to(folder)
         hidden = any(part.startswith((".", "__pycache__")) for part in relative.parts)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bootstrap.base import paths
-from utopia import atomic
+from utopia.base import atomic
 
 _BITS = 2048
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from bootstrap.artifacts.store import Artifact
-from bootstrap.salt import _damage
+from bootstrap.salt import damage
 from bootstrap.salt.files import ACCEPTED, ARTIFACTS, PILLAR, STATES, Files
 from bootstrap.topology.backup import TOPOLOGY
 
@@ -23,7 +23,7 @@ echo "== tree"; find {STATES} {PILLAR} {ACCEPTED} {TOPOLOGY} -type f 2>/dev/null
 echo "== artifacts"; find {ARTIFACTS} -type f -printf '%s %p\\n' -o -type l -printf '%l %p\\n' 2>/dev/null || true
 echo "== unknown"; for state in pre denied rejected; do ls -1 {ACCEPTED}_$state 2>/dev/null || true; done
 echo "== damaged"
-{_damage.FIND}"""
+{damage.FIND}"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +101,7 @@ def take_from_cache(artifacts: Iterable[Artifact]) -> str:
 def _from_store(artifact: Artifact) -> str:
     draft = f"{served(artifact)}.utopia-new"
     copy = f"cp -- {artifact.path} {draft}\nmv -fT {draft} {served(artifact)}"
-    return f"{copy}\n{_damage.checked(served(artifact))}\necho {artifact.sha256}"
+    return f"{copy}\n{damage.checked(served(artifact))}\necho {artifact.sha256}"
 
 
 def _from_image(artifact: Artifact) -> str:
@@ -110,7 +110,7 @@ def _from_image(artifact: Artifact) -> str:
         f'if [ -f "$cached" ] && echo "{artifact.sha256}  $cached" | sha256sum --check --status; then\n'
         f'  cp -- "$cached" {served(artifact)}.utopia-new\n'
         f"  mv -fT {served(artifact)}.utopia-new {served(artifact)}\n"
-        f"  {_damage.checked(served(artifact))}\n"
+        f"  {damage.checked(served(artifact))}\n"
         f"  echo {artifact.sha256}\nfi"
     )
 

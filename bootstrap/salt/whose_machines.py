@@ -9,8 +9,8 @@ import ssl
 from typing import TYPE_CHECKING
 
 from bootstrap.base import paths
-from bootstrap.salt import _damage
-from bootstrap.ssh import _tunnel
+from bootstrap.salt import damage
+from bootstrap.ssh import tunnel
 from bootstrap.state import state_folder
 from bootstrap.state.certificates import ca_name, is_issued_by, issuer_name
 from bootstrap.topology import parts
@@ -32,7 +32,7 @@ def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
     ours = paths.state_path(cluster.env) / "ca" / "ca.crt"
     for admin in cluster.with_role(ADMIN_ROLE):
         if admin in parts.existing(cluster).nodes and not (
-            _tunnel.carries(str(admin.address)) or admin.address.is_loopback
+            tunnel.carries(str(admin.address)) or admin.address.is_loopback
         ):
             continue  # the command calls no service, and from here this address may be another machine's
         port = cluster.port(ADMIN_ROLE, _SERVED)
@@ -47,7 +47,7 @@ def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
 def refuse_by_file(cluster: Cluster, hosts: Hosts) -> None:
     """Do the same check with the CA file on the admin node, before any service runs. Raise SaltError."""
     admin = cluster.with_role(ADMIN_ROLE)[0].name
-    read = hosts.run(admin, f"sha256sum {CA_FILE} && {_damage.CA_IS_WHOLE}", sudo=True, stdin="", timeout=20)
+    read = hosts.run(admin, f"sha256sum {CA_FILE} && {damage.CA_IS_WHOLE}", sudo=True, stdin="", timeout=20)
     ours = paths.state_path(cluster.env) / "ca" / "ca.crt"
     if read.ok:
         wanted = ours.read_bytes() if ours.is_file() else b""
@@ -59,7 +59,7 @@ def shown(address: str, port: int, seconds: float, *, direct: bool = False) -> b
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     try:
-        with _tunnel.connect((address, port), seconds, direct=direct) as plain, context.wrap_socket(plain) as spoken:
+        with tunnel.connect((address, port), seconds, direct=direct) as plain, context.wrap_socket(plain) as spoken:
             return ssl.DER_cert_to_PEM_cert(spoken.getpeercert(binary_form=True) or b"").encode()
     except OSError:
         return None

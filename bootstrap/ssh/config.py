@@ -12,7 +12,7 @@ from pathlib import Path
 from bootstrap.base import paths
 from bootstrap.base.errors import UnreachableError
 from bootstrap.topology.model import Machine
-from utopia import atomic
+from utopia.base import atomic
 
 _COMMON = """\
 Host *

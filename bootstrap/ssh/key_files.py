@@ -9,7 +9,7 @@ from pathlib import Path
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import serialization
 
-from utopia import pem_file, reading_files
+from utopia.base import pem_file, reading_files
 
 _AGENT = "ssh-add it, and write driver.agent: true"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from bootstrap.base import paths
-from utopia import atomic
+from utopia.base import atomic
 
 
 def ensure(env: str) -> Path:

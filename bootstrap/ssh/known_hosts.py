@@ -15,7 +15,7 @@ from pathlib import Path
 
 from bootstrap.base import paths
 from bootstrap.topology.model import Machine
-from utopia import atomic
+from utopia.base import atomic
 
 
 def record(env: str, machines: Iterable[Machine]) -> Path:

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, UnreachableError
 from bootstrap.base.process import Result
-from bootstrap.ssh import _tunnel
+from bootstrap.ssh import tunnel
 from bootstrap.topology import firewall
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
-from utopia import atomic
+from utopia.base import atomic
 
 if TYPE_CHECKING:
     from bootstrap.ssh.hosts import Hosts
@@ -109,8 +109,8 @@ def _compare_outer_address(cluster: Cluster) -> None:
     addresses = (
         str(node.address) for node in (*cluster.with_role(ADMIN_ROLE), *cluster.nodes) if node.name in filtered
     )
-    asked = next(filter(_tunnel.carries, addresses), None)
-    if asked and _tunnel.output(asked, _IS_STRANGER).endswith("stranger\n"):
+    asked = next(filter(tunnel.carries, addresses), None)
+    if asked and tunnel.output(asked, _IS_STRANGER).endswith("stranger\n"):
         atomic.write(paths.state_dir(cluster.env) / _ADMITTED, _OUTDATED + "\n")
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from bootstrap.base import paths
-from utopia import atomic, pem_file
+from utopia.base import atomic, pem_file
 
 FILE = "shared/accepted-certificates"  # in the state folder: a SHA-256 in each line
 

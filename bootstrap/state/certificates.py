@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING
 
 from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
-from bootstrap.state import _name_constraints
-from utopia import atomic, pem_file
+from bootstrap.state import name_constraints
+from utopia.base import atomic, pem_file
 
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
@@ -77,7 +77,7 @@ class Authority:
     def permit(self, domain: str) -> None:
         """Add a corrected domain to a limited CA. Its key stays, so its certificates remain valid."""
         issuer = self.issuer_pem
-        names = _name_constraints.permitted(issuer)
+        names = name_constraints.permitted(issuer)
         if names and domain not in names:
             self._trust(self.ca_pem.replace(issuer, self._self_signed(self._key(), [domain, *names])))
 
@@ -125,7 +125,7 @@ class Authority:
         return crt.read_bytes(), key.read_bytes()
 
     def _renew(self, node: str, names: list[GeneralName]) -> None:
-        certificate, private = self._sign(node, _name_constraints.usable(names, self.issuer_pem))
+        certificate, private = self._sign(node, name_constraints.usable(names, self.issuer_pem))
         atomic.write(self._folder / f"{node}.key", private)
         atomic.write(self._folder / f"{node}.crt", certificate)
 
@@ -172,7 +172,7 @@ class Authority:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
         left = certificate.not_valid_after_utc - _now()
         return (
-            set(names) == set(_name_constraints.usable(wanted, self.issuer_pem))
+            set(names) == set(name_constraints.usable(wanted, self.issuer_pem))
             and left > datetime.timedelta(days=RENEW_DAYS)
             and private.public_key() == certificate.public_key()
         )
@@ -181,7 +181,7 @@ class Authority:
         from cryptography.hazmat.primitives.asymmetric import ec
 
         key = ec.generate_private_key(ec.SECP256R1())
-        names = _name_constraints.wanted(self._cluster) if self._cluster else []
+        names = name_constraints.wanted(self._cluster) if self._cluster else []
         # The key first: after an interruption between the two, both are created again, and nothing trusts them yet.
         atomic.write(self._folder / f"{stem}.key", _key_pem(key))
         atomic.write(self._folder / f"{stem}.crt", self._self_signed(key, names))

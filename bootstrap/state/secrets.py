@@ -15,11 +15,11 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.state import accepted_certificates, secrets_key
-from bootstrap.topology import _heartbeat, backup, edge_certificates, other_registries
+from bootstrap.topology import backup, edge_certificates, heartbeat, other_registries
 from bootstrap.topology.finding import FileFinding
 from services.backup.repository.destination import s3_keys
 from services.backup.repository.errors import InvalidError
-from utopia import atomic, pem_file, reading_files
+from utopia.base import atomic, pem_file, reading_files
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
 _VARIABLE = re.compile(r"""\s*(#.*|[A-Za-z_][A-Za-z0-9_]*=(?!["' ])[^\0]*)?""")  # or a comment, or nothing
@@ -170,7 +170,7 @@ def _misshapen(env: str, name: str, text: str) -> str:
             s3_keys(text)
     except InvalidError:
         return "must be one line, ACCESS_KEY:SECRET_KEY"
-    return "must be text in UTF-8" if "\ufffd" in text else _heartbeat.problem(name, text)
+    return "must be text in UTF-8" if "\ufffd" in text else heartbeat.problem(name, text)
 
 
 def _against_certificate(env: str, text: str) -> str:

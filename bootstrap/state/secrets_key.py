@@ -17,7 +17,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError
 from services.common import secret_keys
 from services.common.secret_keys import agent_key, key_id, transport_key
-from utopia import atomic
+from utopia.base import atomic
 
 NAME = "secrets-key"  # in the role table, for schedulers
 OF_AGENT = "agent-secrets-key"  # in the role table; it has no file, because each agent gets another one

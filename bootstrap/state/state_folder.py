@@ -11,11 +11,11 @@ from typing import Any
 from bootstrap import __version__
 from bootstrap.base import paths
 from bootstrap.base.errors import SaltError, UsageError
-from bootstrap.state import _uninstalled, shared_files
+from bootstrap.state import shared_files, uninstalled
 from bootstrap.state.certificates import is_previous
 from bootstrap.topology import older, release_record
 from bootstrap.topology.model import Cluster
-from utopia import atomic
+from utopia.base import atomic
 
 _FILE = "environment.json"
 _OWNER = "owner"  # format 2 has the facts below this key, format 1 at the top
@@ -24,7 +24,7 @@ _OWNER = "owner"  # format 2 has the facts below this key, format 1 at the top
 def claim(cluster: Cluster) -> None:
     """Record the environment that the folder belongs to. Raise like `check`."""
     check(cluster)
-    _uninstalled.forget(cluster.env)
+    uninstalled.forget(cluster.env)
     before, facts = _read(cluster.env), _facts(cluster)
     if before == facts or (before and before["path"] != facts["path"] and Path(before["path"]).exists()):
         return  # a changed copy of the same environment runs; the folder still belongs to the original

@@ -9,7 +9,7 @@ from bootstrap.topology import component_settings, logins, registry, sites, tree
 from bootstrap.topology.model import CA_FILE, Cluster, Node, Role
 from services.backup.repository import destination as destinations
 from services.backup.repository.destination import S3_OPTIONS
-from utopia.names import data_folder
+from utopia.model.names import data_folder
 
 ROLE, COMPONENT = "backup", "utopia-backup"
 LOGIN = {"user": "operator", "secret": "backup-operator"}  # reads the status and metrics

@@ -34,8 +34,8 @@ from bootstrap.topology.older import names as older_names
 from bootstrap.topology.rules import roles as role_table
 from bootstrap.topology.rules import settings as setting_rules
 from bootstrap.topology.rules.nodes import is_environment_name
-from utopia import atomic
-from utopia.suggestions import nearest
+from utopia.base import atomic
+from utopia.base.suggestions import nearest
 
 _FLUENT_PACKAGE = "fluent-package"
 _FILE = "cluster.yaml"

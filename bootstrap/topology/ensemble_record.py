@@ -11,7 +11,7 @@ from pathlib import Path
 
 from bootstrap.base import paths
 from bootstrap.topology.model import Cluster
-from utopia import atomic
+from utopia.base import atomic
 
 ROLE = "zookeeper"
 _FILE = "zookeeper-members.json"

@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from bootstrap.topology import (
-    _heartbeat,
     backup,
     compact,
     component_settings,
@@ -19,6 +18,7 @@ from bootstrap.topology import (
     edge_address,
     edge_certificates,
     firewall,
+    heartbeat,
     links,
     logins,
     other_registries,
@@ -111,7 +111,7 @@ class Plan:
 
 def make(cluster: Cluster) -> Plan:
     """Derive everything from a validated cluster."""
-    unused = {console.ROLE: console.unused_secrets(cluster), scraping.SERVER_ROLE: _heartbeat.unused_secrets(cluster)}
+    unused = {console.ROLE: console.unused_secrets(cluster), scraping.SERVER_ROLE: heartbeat.unused_secrets(cluster)}
     if not cluster.with_role(registry.ROLE):
         unused[_AGENT] = {registry.PULL["secret"]}
     if not cluster.with_role(backup.ROLE):

@@ -17,8 +17,8 @@ import yaml
 
 from bootstrap.topology import misread
 from bootstrap.topology.finding import FileFinding, Keys
-from utopia import yaml_file
-from utopia.reading_files import UnreadableError
+from utopia.base import yaml_file
+from utopia.base.reading_files import UnreadableError
 
 _LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # the C parser is ten times as fast, if available
 _JINJA = re.compile(r"\{\{|\{%|\{#")

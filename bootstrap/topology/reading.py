@@ -9,12 +9,12 @@ from typing import Any
 
 from bootstrap.base.events import amount
 from bootstrap.topology import component_settings, ranges, salt_port
-from bootstrap.topology._addresses import is_name, resolve
+from bootstrap.topology.addresses import is_name, resolve
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, unknown
 from bootstrap.topology.model import BASE_ROLE, Role
-from utopia.suggestions import nearest
+from utopia.base.suggestions import nearest
 
 _TOP = (
     "driver",

@@ -8,7 +8,7 @@ from bootstrap.topology import component_settings, edge_address
 from bootstrap.topology.model import Cluster
 
 ROLE = COMPONENT = "wireguard"
-CONTROL = "/usr/lib/utopia/wireguard/control.py"  # salt/wireguard/files
+CONTROL = "/usr/lib/utopia/wireguard/control.py"  # services/node/wireguard
 SERVICE = "utopia-wireguard"
 TUNNELS = ("even-keys", "odd-keys")  # ports of the role. Only a rotation uses both
 

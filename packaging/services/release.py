@@ -21,21 +21,33 @@ from bootstrap.base import paths
 FILE = "utopia-services_1.tar"
 SCRIPT = "package/dist/htmx.min.js"
 SHARED = (  # used by all services
-    *("services/common/", "utopia/__init__.py", "utopia/names.py", "utopia/suggestions.py"),
-    *("utopia/pem_file.py", "utopia/reading_files.py", "utopia/screen/__init__.py", "utopia/screen/harmless.py"),
+    *(f"utopia/{package}/__init__.py" for package in ("base", "base/older", "client", "model")),
+    *("utopia/base/older/module_paths.py", "utopia/base/older/module_paths.tsv"),
+    *("services/common/", "utopia/__init__.py", "utopia/model/names.py", "utopia/base/suggestions.py"),
+    *(
+        "utopia/base/pem_file.py",
+        "utopia/base/reading_files.py",
+        "utopia/client/screen/__init__.py",
+        "utopia/client/screen/harmless.py",
+    ),
 )
-DEFINITION = ("utopia/variables.py", "utopia/definition/", "utopia/image_name.py", "utopia/yaml_file.py")
+DEFINITION = (
+    "utopia/model/variables.py",
+    "utopia/model/definition/",
+    "utopia/model/image_name.py",
+    "utopia/base/yaml_file.py",
+)
 SCHEDULERS_STORE = tuple(
     f"services/scheduler/{part}"
     for part in ("__init__.py", "clock.py", "definitions/", "instances/", "secrets/", "storage/")
 )
 # Used by one service, besides its own folder.
 MORE = {
-    "backup": ("utopia/atomic.py", "utopia/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
+    "backup": ("utopia/base/atomic.py", "utopia/base/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
     "console": ("utopia/", "wheels/", "scripts/", "manual/"),
-    "links": ("utopia/atomic.py",),
-    "router": ("utopia/atomic.py", *DEFINITION),
-    "scheduler": ("utopia/atomic.py", *DEFINITION),
+    "links": ("utopia/base/atomic.py",),
+    "router": ("utopia/base/atomic.py", *DEFINITION),
+    "scheduler": ("utopia/base/atomic.py", *DEFINITION),
 }
 PYTHON = "/opt/utopia/services/python/bin/python"
 # -P and a path relative to the program: no other Python files can be imported, and `current` may change.
@@ -84,6 +96,8 @@ def release(services: Path, cli: Path, script: bytes = b"") -> dict[str, tuple[b
         files[f"scripts/{Path(SCRIPT).name}"] = (script, 0o644)
     for entry in sorted(services.glob("*/__main__.py")):
         name = entry.parent.name
+        if name == "database":  # it runs only in images
+            continue
         files[f"bin/utopia-{name}"] = (LAUNCHER.format(name=name).encode(), 0o755)
         files[f"parts/utopia-{name}"] = (f"{part(files, name)}\n".encode(), 0o644)
     return files

@@ -7,20 +7,20 @@ heading certificates: Certificates
 heading company_login: Logins and people
 heading config: Config and secrets
 heading data: Data and backups
-heading _projects: Applications
+heading projects: Applications
 heading databases: Data and backups
 heading deployments: Deployments
 heading exec: Runs and shells
 heading people: Logins and people
 heading reading: Applications
 heading calls: Calls between applications
-heading _reminders: About the console
+heading reminders: About the console
 heading robots: Logins and people
 heading rules: House rules
 heading runs: Runs and shells
-heading _sets: Deployments
+heading sets: Deployments
 heading previews: Deployments
-heading _generated_secrets: Config and secrets
+heading generated_secrets: Config and secrets
 heading secrets: Config and secrets
 heading waivers: House rules
 heading webhooks: Webhooks
@@ -110,13 +110,13 @@ body runs.job: A job of `utopia.yaml`, instead of `command`.
 body runs.timeout: "Seconds for `command`. Default: one hour"
 body deployments.expected_apps: "For `deploy` and `remove`: the other applications that you deploy or remove."
 body deployments.preview: "For `deploy`: the preview that the file joins. The path then has `NAME-preview--PREVIEW`."
-body _sets.members: The applications in their order; at most 500 with their databases, and 16 MiB.
-body _sets.members[].app: "`TEAM/NAME`."
-body _sets.members[].request: Its `deploy` or `remove`.
-body _sets.members[].ticket: A place in `turns`, which the console keeps until this member starts.
-body _sets.images: The image for each database whose entry in a plan's `databases` has `build`.
-body _sets.wait: Seconds for which each member waits for other deployments.
-body _sets.verdict: Start the next member only after the watch of the one before.
+body sets.members: The applications in their order; at most 500 with their databases, and 16 MiB.
+body sets.members[].app: "`TEAM/NAME`."
+body sets.members[].request: Its `deploy` or `remove`.
+body sets.members[].ticket: A place in `turns`, which the console keeps until this member starts.
+body sets.images: The image for each database whose entry in a plan's `databases` has `build`.
+body sets.wait: Seconds for which each member waits for other deployments.
+body sets.verdict: Start the next member only after the watch of the one before.
 body previews.seconds: From now until the platform deletes the preview; at most 30 days.
 body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one. It has the
   free resources of hosts, and the quota that each TEAM/NAME takes."
@@ -124,8 +124,8 @@ body deployments.expected_secrets: "For the plan of `deploy`: secrets that you w
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
 body runs.entrypoint: "The words before `command`, instead of the image's `ENTRYPOINT`. Default: `entrypoint` of utopia.yaml"
 body runs.memory: "MiB for `command`. Default: the application's"
-body _generated_secrets.places: The secrets that get the same value, such as `web/SECRET_KEY`. One is of the application in the path.
-body _generated_secrets.previews: Set the value that previews get. The right to open a preview is enough.
+body generated_secrets.places: The secrets that get the same value, such as `web/SECRET_KEY`. One is of the application in the path.
+body generated_secrets.previews: Set the value that previews get. The right to open a preview is enough.
 body secrets.names: The names of secrets.
 body secrets.set: The value of each secret by name, in base64.
 body secrets.unset: The names of secrets to remove.

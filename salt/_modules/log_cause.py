@@ -31,7 +31,7 @@ _CAUSES = [
         r"(?i:\b(failed|invalid|unable|cannot|unknown|denied|refused)\b)",
     )
 ]
-# bootstrap/phases/_stores.py looks for the lines of `_of_store`. Often, only the frames of a trace show what was read.
+# bootstrap/phases/stores.py looks for the lines of `_of_store`. Often, only the frames of a trace show what was read.
 _LAST_WORDS = re.compile(r"Unexpected exception, exiting abnormally|fatal exception while booting Elasticsearch")
 _DAMAGE = re.compile(r"\.loadDataBase\(|\.(CorruptIndex|CorruptState|IndexFormatTooOld)Exception\b")
 _NO_DAMAGE = re.compile(

@@ -281,7 +281,7 @@ def _why_red():
         lost = __salt__["elasticsearch.lost_indices"]()
     except OSError as error:  # the roll still has to know the mode
         return f"; its shards are unknown: {error}"
-    return f"; no member has an intact copy of {','.join(lost)}" if lost else ""  # see bootstrap/phases/_stores.py
+    return f"; no member has an intact copy of {','.join(lost)}" if lost else ""  # see bootstrap/phases/stores.py
 
 
 def _logs():

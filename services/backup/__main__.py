@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any
 
 from services.backup import commands, lines, parts, retention, status, store, take
-from services.backup._damage import record, repair
+from services.backup.damage import record, repair
 from services.backup.repository.errors import BackupError, InvalidError
 from services.backup.repository.manifest import is_name
 from services.backup.settings import Settings, load

@@ -9,8 +9,8 @@ from functools import partial
 from typing import Any
 
 from services.backup import parts, status, store
-from services.backup._archive import places, restoring
-from services.backup._damage import checking, record
+from services.backup.archive import places, restoring
+from services.backup.damage import checking, record
 from services.backup.parts import Contents, Part, Say, Stored
 from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import (

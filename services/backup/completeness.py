@@ -20,9 +20,9 @@ from services.scheduler.definitions import stored
 from services.scheduler.definitions.command import RELEASE_LABEL
 from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.store import Entry
-from utopia.definition import labels
-from utopia.image_name import ImageName
-from utopia.names import data_folder
+from utopia.model.definition import labels
+from utopia.model.image_name import ImageName
+from utopia.model.names import data_folder
 
 _AUTHORITY = ("ca/ca.crt", "ca/ca.key")  # signs the certificates of routes and of the registry
 _KEYS = "secrets/secrets-key"

@@ -21,15 +21,15 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
-from services.backup._archive import restoring, summaries
-from services.backup._archive.archiver import Archiver
+from services.backup.archive import restoring, summaries
+from services.backup.archive.archiver import Archiver
 from services.backup.data import history
 from services.backup.data.agents import Json
 from services.backup.data.preparing import OF_A_TEAM
 from services.backup.repository.errors import BackupError, NoSuchBackupError
 from services.backup.settings import Settings
 from services.common import settings as documents
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 log = logging.getLogger(__name__)
 

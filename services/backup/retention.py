@@ -6,9 +6,9 @@ import time
 from collections.abc import Collection, Iterable
 
 from services.backup import status, store
-from services.backup._archive import places
-from services.backup._archive.expiry import Expiry
-from services.backup._damage import checking, record
+from services.backup.archive import places
+from services.backup.archive.expiry import Expiry
+from services.backup.damage import checking, record
 from services.backup.parts import Say
 from services.backup.repository.catalogue import DRAFT, MANIFEST, STREAM, Catalogue, Entry
 from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError

@@ -11,8 +11,8 @@ from typing import Any
 from aiohttp import web
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
-from services.backup import _same_disk, console_api, schedule, status
-from services.backup._archive.archiver import Archiver
+from services.backup import console_api, same_disk, schedule, status
+from services.backup.archive.archiver import Archiver
 from services.backup.settings import Settings
 from services.common import daemon, http_server, logins
 from services.common.settings import SettingsError, address
@@ -49,7 +49,7 @@ async def serve(settings: Settings, config: str) -> None:
 
 def application(settings: Settings, readers: Mapping[str, str], archiver: Archiver | None = None) -> web.Application:
     """Return the routes."""
-    disks = _same_disk.Watch(settings)
+    disks = same_disk.Watch(settings)
 
     async def current(request: web.Request) -> dict[str, Any]:
         if not logins.allowed(request.headers.get("Authorization", ""), readers):

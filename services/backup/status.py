@@ -9,14 +9,14 @@ from dataclasses import asdict
 from typing import Any
 
 from services.backup import store
-from services.backup._archive import summaries
-from services.backup._damage import record
-from services.backup._damage.rounds import Round
+from services.backup.archive import summaries
+from services.backup.damage import record
+from services.backup.damage.rounds import Round
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BackupError
 from services.backup.repository.manifest import PLATFORM, Manifest
 from services.backup.settings import Settings, interval
-from utopia import atomic
+from utopia.base import atomic
 
 log = logging.getLogger(__name__)
 PAUSE_SECONDS = 900  # before the first backup, while a new environment is set up, and after a failed one

@@ -17,14 +17,14 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from services.backup import _earlier_boot
-from services.backup._damage import copies, files, record, witness
+from services.backup import earlier_boot
+from services.backup.damage import copies, files, record, witness
 from services.backup.parts import Say
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BusyError, HeldError, NoRepositoryError
 from services.backup.repository.restic import Restic
 from services.backup.settings import Settings
-from utopia import atomic
+from utopia.base import atomic
 
 TAKE, LOAD, USE, REPAIR = "take.lock", "load.lock", "use.lock", "repair.lock"
 _SEEN, _REVISION = "repository", "revision"
@@ -109,7 +109,7 @@ def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
     with lock(settings, USE, shared=True) as held:
         with lock(settings, "create.lock"):
             catalogue = _existing_or_new(settings, held, say)
-        _earlier_boot.unlock(catalogue.restic)
+        earlier_boot.unlock(catalogue.restic)
         yield catalogue
 
 
@@ -119,7 +119,7 @@ def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
     refuse_if_held(settings)
     with lock(settings, REPAIR, shared=True, seconds=0), lock(settings, USE, seconds=seconds) as held:
         catalogue = _catalogue(settings, held)
-        _earlier_boot.unlock(catalogue.restic)
+        earlier_boot.unlock(catalogue.restic)
         yield catalogue
 
 
@@ -141,7 +141,7 @@ def restic(settings: Settings, *locks: int) -> Restic:
     """Return restic with our cache. The damage that it meets is recorded."""
     folder = records(settings)
     observer = witness.Witness(folder, partial(note_change, settings))
-    return Restic(settings.access, _earlier_boot.cache(folder / "restic-cache"), locks, observer)
+    return Restic(settings.access, earlier_boot.cache(folder / "restic-cache"), locks, observer)
 
 
 def clean_cache(settings: Settings) -> None:

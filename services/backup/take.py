@@ -14,7 +14,7 @@ from services.backup.repository.errors import BackupError, FullError, InvalidErr
 from services.backup.repository.manifest import Manifest, Missing, is_name
 from services.backup.settings import Settings
 from services.backup.writer import Writer
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 DATA = "data"
 _LOCK_SECONDS = 2.0  # the status holds the lock for a moment

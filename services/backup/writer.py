@@ -15,8 +15,8 @@ from services.backup.repository.catalogue import MANIFEST, STREAM, Catalogue, En
 from services.backup.repository.errors import DamagedError, NewerFormatError, PartError
 from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, Missing, Stream, name_at
 from services.backup.settings import Settings
-from utopia import atomic
-from utopia.sizes import byte_size
+from utopia.base import atomic
+from utopia.base.sizes import byte_size
 
 _PROGRESS_SECONDS = 5.0
 

@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from utopia import pem_file
+from utopia.base import pem_file
 
 MOST_BYTES = 64 * 1024
 MOST_NAMES = 250  # they are one line in HAProxy's list, which has 64 KB

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-from utopia.definition.health_request import OPEN_SECONDS
+from utopia.model.definition.health_request import OPEN_SECONDS
 
 
 async def confirm(reader: asyncio.StreamReader) -> None:

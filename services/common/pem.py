@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ssl
 
-from utopia import pem_file
+from utopia.base import pem_file
 
 
 def is_certificate(text: object) -> bool:

@@ -15,7 +15,7 @@ from dataclasses import MISSING, dataclass, field, fields, is_dataclass
 from pathlib import Path
 from typing import Any, TypeVar
 
-from utopia.suggestions import nearest
+from utopia.base.suggestions import nearest
 
 T = TypeVar("T")
 _PLAIN: Mapping[type, str] = {bool: "true or false", int: "a whole number", float: "a number", str: "a text"}

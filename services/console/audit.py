@@ -9,7 +9,7 @@ from typing import Any
 
 import orjson
 
-from utopia.errors import UtopiaError
+from utopia.base.errors import UtopiaError
 
 _journal = logging.getLogger("audit")
 

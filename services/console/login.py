@@ -7,7 +7,7 @@ from aiohttp.typedefs import Handler
 
 from services.common.accounts import tokens
 from services.common.accounts.people import Person
-from services.console.api import _reminders, _scope
+from services.console.api import reminders, scope
 from services.console.api.requests import CONSOLE, PERSON
 from services.console.errors import ConsoleError, Exit
 from services.console.pages import session
@@ -41,7 +41,7 @@ async def check(request: web.Request, handler: Handler) -> web.StreamResponse:
     resource = request.match_info.route.resource
     if resource is None or resource.canonical not in OPEN | _COMPANY:
         request[PERSON] = await (session.check(request) if _from_browser(request) else _person(request))
-        await _scope.find(request, request.app[CONSOLE].store, request[PERSON])
+        await scope.find(request, request.app[CONSOLE].store, request[PERSON])
         if request.method != hdrs.METH_GET:
             await recovery.restored(request.app[CONSOLE])  # the rest of a restore would overwrite the change
     elif resource.canonical in _NEED_ACCOUNTS:
@@ -60,7 +60,7 @@ async def _person(request: web.Request) -> Person:
     console = request.app[CONSOLE]
     if scheme.lower() == "bearer" and (person := await tokens.owner(console.store, token.strip())):
         return person
-    if person := _reminders.first_operator(request):
+    if person := reminders.first_operator(request):
         return person
     if token:
         await recovery.refuse_if_lost(console)

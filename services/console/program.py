@@ -14,16 +14,16 @@ from services.common.settings import address, secret
 from services.common.zookeeper.connection import Connection
 from services.common.zookeeper.election import Election
 from services.common.zookeeper.sessions import Sessions
-from services.console._rollout import conductor
-from services.console._sets import conduct as sets
 from services.console.autoscaling import loop as autoscaling
-from services.console.data import _loss, preview_end
+from services.console.data import loss, preview_end
 from services.console.errors import AwayError
-from services.console.platform import _fenced
+from services.console.platform import fencing
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.records import running
+from services.console.rollout import conductor
 from services.console.server import application
+from services.console.sets import conduct as sets
 from services.console.settings import Settings
 from services.console.state.store import Store
 from services.console.webhooks import courier
@@ -96,12 +96,12 @@ async def _one_term(console: Console, connection: Connection, own_name: str) -> 
 
 async def _conduct(console: Console, election: Election) -> None:
     await election.elected.wait()
-    console = _fenced.for_leader(console, election.confirm)
-    _fenced.TERM.set(election.confirm)
+    console = fencing.for_leader(console, election.confirm)
+    fencing.TERM.set(election.confirm)
     try:
         async with asyncio.TaskGroup() as group:
             group.create_task(preview_end.run(console))
-            group.create_task(_loss.run(console))
+            group.create_task(loss.run(console))
             group.create_task(sets.run(console))
             group.create_task(courier.run(console))
             group.create_task(autoscaling.run(console))

@@ -10,17 +10,17 @@ from services.common.accounts.accounts import Accounts
 from services.common.accounts.attempts import Attempts
 from services.console import failed_requests, login
 from services.console.api import (
-    _projects,
-    _reminders,
-    _sets,
     about,
     data,
     deployments,
     limits,
     paths,
     people,
+    projects,
     reading,
+    reminders,
     robots,
+    sets,
     streams,
     welcome,
 )
@@ -90,7 +90,7 @@ MOST_BYTES = 1024 * 1024  # of a request's body
 def application(console: Console, operator_password: str = "") -> web.Application:
     """Return the HTTP application. Without its password, the first operator cannot log in."""
     app = web.Application(
-        middlewares=[failed_requests.answered, limits.limited, paths.checked, login.check, _projects.checked],
+        middlewares=[failed_requests.answered, limits.limited, paths.checked, login.check, projects.checked],
         client_max_size=MOST_BYTES,
     )
     app[CONSOLE] = console
@@ -102,15 +102,15 @@ def application(console: Console, operator_password: str = "") -> web.Applicatio
     app.on_shutdown.append(_end_streams)
     exec_api.add_to(app)
     rules_api.add_to(app)
-    _reminders.add_to(app, operator_password)
+    reminders.add_to(app, operator_password)
     if console.settings.login:  # other environments do not load its libraries
         from services.console.pages import company_login
 
         company_login.add_to(app, console.settings.login)
     for module in (
         *MODULES,
-        _projects,
-        _sets,
+        projects,
+        sets,
         calls_api,
         certificates_api,
         databases_api,

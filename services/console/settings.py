@@ -10,7 +10,7 @@ from services.common import settings
 from services.common.peers import Agents, Endpoints
 from services.common.pem import is_certificate
 from services.console.webhook_addresses import entry_problem
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 _HTTPS = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][!-~]*)?")
 _EMAIL = re.compile(r"[\w.'+!#^~-]+@[\w.-]+", re.ASCII)

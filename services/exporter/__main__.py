@@ -8,7 +8,7 @@ import sys
 
 from services.common import daemon, http_server, logins
 from services.common.settings import address
-from services.exporter import _connections
+from services.exporter import connections
 from services.exporter.server import application
 from services.exporter.settings import Settings, load
 
@@ -30,7 +30,7 @@ async def check(settings: Settings) -> None:
 async def serve(settings: Settings) -> None:
     """Serve until SIGTERM or SIGINT. Raise OSError if the address or the certificate cannot be used."""
     tls = daemon.server_tls(settings.certificate, settings.key)
-    async with _connections.kept(), http_server.listening(application(settings), *address(settings.bind), tls=tls):
+    async with connections.kept(), http_server.listening(application(settings), *address(settings.bind), tls=tls):
         await daemon.until_signal(asyncio.Event().wait())
 
 

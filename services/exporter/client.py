@@ -9,9 +9,9 @@ from typing import Any
 import aiohttp
 import orjson
 
-from services.common import _trust
+from services.common import trust
 from services.common.settings import secret
-from services.exporter import _connections
+from services.exporter import connections
 from services.exporter.settings import Endpoint
 
 SECONDS = 8.0  # for all metrics of one component; Prometheus waits for ten
@@ -22,10 +22,10 @@ async def get(endpoint: Endpoint, path: str = "", body: Any = None, *, fresh: bo
     headers = {"Accept-Encoding": "identity"}  # the answer does not leave this machine
     if endpoint.login_file:
         headers["Authorization"] = "Basic " + base64.b64encode(secret(endpoint.login_file).encode()).decode()
-    context: ssl.SSLContext | bool = _trust.context(endpoint.ca) if endpoint.ca else True
+    context: ssl.SSLContext | bool = trust.context(endpoint.ca) if endpoint.ca else True
     url, timeout = endpoint.url + path, aiohttp.ClientTimeout(total=SECONDS)
     async with (
-        _connections.session(fresh=fresh) as session,
+        connections.session(fresh=fresh) as session,
         session.get(url, headers=headers, timeout=timeout, json=body, ssl=context, allow_redirects=False) as answer,
     ):
         if answer.status != 200:

@@ -18,7 +18,6 @@ from services.exporter import client
 from services.exporter.metrics import CONTENT_TYPE, Metrics
 from services.exporter.settings import Endpoint, Settings
 from services.exporter.sources import (
-    _operation,
     certificates,
     containers,
     elasticsearch,
@@ -26,7 +25,8 @@ from services.exporter.sources import (
     log_index,
     log_shipper,
     mesos,
-    proof,
+    operation,
+    self_check,
     snapshots,
     zookeeper,
 )
@@ -85,7 +85,7 @@ def sources(settings: Settings) -> Mapping[str, Source]:
 def _of_host(settings: Settings) -> dict[str, Source]:
     found: dict[str, Source] = {}
     if settings.proof:
-        found["node-proof"] = lambda metrics: proof.collect(metrics, settings.proof)
+        found["node-proof"] = lambda metrics: self_check.collect(metrics, settings.proof)
     if settings.tls_ports:
         found["certificates"] = _certificates(settings.tls_ports, settings.tls_ca)
     if settings.units:
@@ -98,7 +98,7 @@ def _of_host(settings: Settings) -> dict[str, Source]:
 
         found["markers"] = markers
     if settings.operation:
-        found["operation"] = lambda metrics: _operation.collect(metrics, settings.operation)
+        found["operation"] = lambda metrics: operation.collect(metrics, settings.operation)
     return found
 
 

@@ -12,7 +12,7 @@ import orjson
 from services.common import links
 from services.links.containers import Container
 from services.links.settings import Settings
-from utopia import atomic
+from utopia.base import atomic
 
 log = logging.getLogger(__name__)
 

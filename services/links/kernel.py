@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from services.common.links import NETWORK
-from services.links import _sets, table
+from services.links import sets, table
 
 _SECONDS = 60
 _CALL = re.compile(r"(?:([0-9a-f:]{17}) \. )?([0-9.]+) \. (6|17) \. (\d+) [^,}]*?packets (\d+)")
@@ -43,7 +43,7 @@ async def load(transaction: str) -> None:
 
 async def recorded() -> dict[Call, int]:
     """Return the number of attempts of each refused call. The kernel forgets one after a minute without any."""
-    filled = [name for name in table.RECORDS if not _sets.is_empty(name)]
+    filled = [name for name in table.RECORDS if not sets.is_empty(name)]
     listed = [await _run("nft", "--numeric", f"list set {table.NAME} {name}") for name in filled]
     return {
         Call(caller, address, "tcp" if protocol == "6" else "udp", int(port)): int(count)

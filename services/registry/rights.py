@@ -6,7 +6,7 @@ import re
 
 from services.common.accounts.people import PREVIEW, Person, may
 from services.registry.errors import RegistryError, denied
-from utopia.names import has_preview_images
+from utopia.model.names import has_preview_images
 
 READING = ("GET", "HEAD")
 # All paths of the API have this form. So docker-registry cannot understand a path in another way than this module.

@@ -17,7 +17,7 @@ from services.router.marathon.watcher import Watcher
 from services.router.reach import Reach
 from services.router.rules.routes import Routes
 from services.router.settings import SettingsError
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 log = logging.getLogger(__name__)
 

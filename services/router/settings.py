@@ -10,8 +10,8 @@ from typing import Any
 from services.common import rights, settings
 from services.common.rights import Rights
 from services.common.settings import SettingsError
-from services.router.haproxy._proxies import proxy_problem
 from services.router.haproxy.model import HOST
+from services.router.haproxy.proxies import proxy_problem
 from services.router.tls.names import is_domain
 
 __all__ = ["Settings", "SettingsError", "load", "parse", "secret"]

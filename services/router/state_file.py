@@ -19,7 +19,7 @@ from services.router.marathon import view
 from services.router.rules import inherited
 from services.router.rules.codec import Rule
 from services.router.rules.kept import Memory
-from utopia import atomic
+from utopia.base import atomic
 
 log = logging.getLogger(__name__)
 

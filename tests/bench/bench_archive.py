@@ -29,10 +29,10 @@ from labs import archive_lab  # noqa: E402
 from labs.archive_lab import Lab, Postgres, docker  # noqa: E402
 
 from services.backup import store  # noqa: E402
-from services.backup._archive import merging, places  # noqa: E402
-from services.backup._archive.blocks import line  # noqa: E402
+from services.backup.archive import merging, places  # noqa: E402
+from services.backup.archive.blocks import line  # noqa: E402
 from services.backup.data import history  # noqa: E402
-from services.backup.repository import _batches  # noqa: E402
+from services.backup.repository import batches  # noqa: E402
 
 LEAST_SHARE, MOST_TIMES, NOISE = 0.9, 12.0, 1.25
 MEMORY = 1024
@@ -115,15 +115,15 @@ def week(lab: Lab, options: argparse.Namespace) -> bool:
     def add(minutes: int, *, is_merged: bool = False) -> float:
         nonlocal count
         first, count = count + 1, count + minutes
-        batch = _batches.Batch("shop/db", 1, first, count, time.time(), str(count))
+        batch = batches.Batch("shop/db", 1, first, count, time.time(), str(count))
         with TemporaryFile() as file:
-            file.write(_batches.HEADER)
+            file.write(batches.HEADER)
             for number in range(first, count + 1):
                 entry = {"number": number, "previous": str(number - 1), "id": str(number), "name": f"{number:024X}"}
                 file.write(line({**entry, "bytes": SEGMENT}) + os.urandom(SEGMENT))
             began = time.monotonic()
             if is_merged:
-                _batches.store(store.restic(settings), settings.lineage, batch, file)
+                batches.store(store.restic(settings), settings.lineage, batch, file)
             else:
                 writing.upload(batch, file)
         return time.monotonic() - began

@@ -52,7 +52,7 @@ def fill(folder: Path, mib: int) -> None:
 
 def program(record: Path, module: str, *arguments: str, connection: socket.socket | None = None) -> str:
     """Run a program, which appends its peak in KiB to `record`. Return its output."""
-    environment = {**os.environ, "PYTHONPATH": f"{ROOT}:{ROOT / 'packaging/mesos/python'}"}
+    environment = {**os.environ, "PYTHONPATH": str(ROOT)}
     command = [sys.executable, "-c", MEASURED, str(record), module, *arguments]
     done = subprocess.run(command, stdin=connection, env=environment, capture_output=True, text=True, check=False)
     if done.returncode:
@@ -62,7 +62,7 @@ def program(record: Path, module: str, *arguments: str, connection: socket.socke
 
 def measure(work: Path, mib: int) -> None:
     def serve(connection: socket.socket, *_: object) -> None:  # as systemd does
-        program(work / "agent.peak", "utopia_mesos.data_server", str(work / "agent.json"), connection=connection)
+        program(work / "agent.peak", "services.agent.server", str(work / "agent.json"), connection=connection)
 
     def step(*arguments: str) -> dict[str, object]:
         began = time.monotonic()

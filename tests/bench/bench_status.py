@@ -16,7 +16,7 @@ from dataclasses import replace
 from ipaddress import IPv4Address
 
 from bootstrap.cli.status import screen
-from bootstrap.health import proof, status
+from bootstrap.health import self_check, status
 from bootstrap.topology import config
 from bootstrap.topology.model import Cluster, Node, Port
 
@@ -51,11 +51,11 @@ async def serve(cluster: Cluster, active: list[Node], ready: threading.Event) ->
         writer.write(b'HTTP/1.0 200 OK\r\n\r\n{"problems": {}, "unproven": {}, "failing": {}}')
         writer.close()
 
-    proof.PROOF_PORT = PORT + 2
+    self_check.PROOF_PORT = PORT + 2
     addresses = [str(node.address) for node in cluster.nodes]
     async with (
         await asyncio.start_server(ssh, addresses, PORT),
-        await asyncio.start_server(proven, addresses, proof.PROOF_PORT),
+        await asyncio.start_server(proven, addresses, self_check.PROOF_PORT),
         await asyncio.start_server(master, addresses[0], PORT + 1),
     ):
         ready.set()

@@ -24,12 +24,12 @@ from real_servers import databases
 from labs import backup_data
 from labs.backup_site import ONLY_LAST, Site, quick_repository
 from services.backup import server, store
-from services.backup._archive import archiver, follower
+from services.backup.archive import archiver, follower
 from services.backup.data.agents import BLOCK, Agents
-from services.backup.repository import _batches
+from services.backup.repository import batches
 from services.common import http_server
-from utopia import definition
-from utopia.databases.server import Server
+from utopia.model import definition
+from utopia.model.databases.server import Server
 
 SECONDS = 240
 _USER = 5000  # of the image
@@ -43,7 +43,7 @@ def docker(*words, given=None):
 
 def quick_recent(site):
     """Create the repository for new batches with a cheap key."""
-    quick_repository(site.destination / "wal", _batches.recent(store.restic(site.settings)).access.derived_password)
+    quick_repository(site.destination / "wal", batches.recent(store.restic(site.settings)).access.derived_password)
 
 
 def next_second():

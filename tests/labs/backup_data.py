@@ -19,7 +19,7 @@ from bootstrap.state.certificates import Authority
 from services.backup import settings
 from services.backup.parts import Source, Stored
 from services.backup.repository.manifest import Missing, Stream
-from utopia import definition
+from utopia.model import definition
 
 NAME = "20260101-000000"
 

@@ -14,7 +14,7 @@ import yaml
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup
 from labs import lab
-from utopia import atomic
+from utopia.base import atomic
 
 Change = Callable[[dict[str, Any]], None]
 

@@ -7,18 +7,18 @@ import random
 from dataclasses import replace
 
 from samples.release_documents import SETTINGS
-from utopia_mesos import data_hold
-from utopia_mesos.data_folders import Folder
 
 from labs.console_lab import HOST, utopia_yaml
+from services.agent.data import hold
+from services.agent.data.folders import Folder
 from services.common.zookeeper.connection import Connection
-from services.console._rollout import conductor
 from services.console.data import move_plan, restore_plan
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.records import data_hosts
 from services.console.releases import requests, stream
 from services.console.releases.request import Request
+from services.console.rollout import conductor
 from services.console.state.store import Store
 
 OLD, NEW = "agent-01", "agent-02"
@@ -88,5 +88,5 @@ class Case:
         """Check where the instance runs, and the `content` of the folder on OLD."""
         tasks = self.lab.marathon(f"/v2/apps/{self.app}?embed=app.tasks")["app"]["tasks"]
         assert [(each["host"], each["state"]) for each in tasks] == [(host, "TASK_RUNNING")], self.texts
-        assert (self.remembered, data_hold.holder(self.old)) == (host, "")
+        assert (self.remembered, hold.holder(self.old)) == (host, "")
         assert (self.old.path / "file").read_bytes() == content

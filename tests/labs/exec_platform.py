@@ -30,14 +30,14 @@ from services.console import audit
 from services.console.api import limits
 from services.console.server import application
 from services.console.settings import Agents
-from utopia.console import client, environments
-from utopia.console.environments import Environment
+from utopia.client.console import client, environments
+from utopia.client.console.environments import Environment
 
 # The real program, but it waits for a console on a busy machine.
 UTOPIA = [
     sys.executable,
     "-c",
-    "import sys; from utopia import cli; from utopia.console import client as c; "
+    "import sys; from utopia import cli; from utopia.client.console import client as c; "
     "c.AWAY_SECONDS = c.CONNECT_SECONDS = c.QUIET_SECONDS = 60.0; sys.exit(cli.main())",
 ]
 

@@ -12,7 +12,7 @@ from stand_ins.shop_console import task
 from stand_ins.small_console import serving, token_of
 
 from services.console.api import limits
-from services.console.data._at_risk import asking, report
+from services.console.data.at_risk import asking, report
 from services.console.settings import Agents
 
 

@@ -1,4 +1,4 @@
-"""The application of e2e/test_links.py. It answers with $WHO, and calls others.
+"""The application of e2e/applications/test_links.py. It answers with $WHO, and calls others.
 
     serve           HTTP on 8080 and 9000, and UDP on 5353
     call PLACE...   print the answer of each HOST:PORT, HOST:PORT/udp or NAME@HOST:PORT (with the header Host)

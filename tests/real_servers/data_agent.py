@@ -7,7 +7,6 @@ import logging
 import shutil
 import socket
 import socketserver
-import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -16,9 +15,8 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-sys.path.insert(0, str(Path(__file__).parents[2] / "packaging/mesos/python"))
-
-from utopia_mesos import data_folders, data_loss, data_server
+from services.agent import server as data_server
+from services.agent.data import folders, loss
 
 CONSOLE = "192.0.2.11"  # in the certificate of a console
 BACKUP = "192.0.2.10"  # in that of the backup service
@@ -44,7 +42,7 @@ class Agent:
         """Delete the folder by hand, if there is one, and create it as a start does."""
         if (self.root / app).exists():
             shutil.rmtree(self.root / app)
-        with data_loss.watched(data_folders.Folder(self.root, app)):
+        with loss.watched(folders.Folder(self.root, app)):
             self.store(app)
 
 

@@ -12,10 +12,11 @@ from functools import cache
 from samples.debian_image import base
 
 from bootstrap.base import engine as docker_engine
-from utopia import definition
-from utopia.databases import _tags, building, server
-from utopia.definition.databases import ENGINES
-from utopia.machine import container, docker, local
+from utopia.client.databases import building
+from utopia.client.machine import container, docker, local
+from utopia.model import definition
+from utopia.model.databases import server, tags
+from utopia.model.definition.databases import ENGINES
 
 
 @cache
@@ -41,7 +42,7 @@ class Database:
         app = definition.read(wanted.file(), "", "")
         app = replace(app, config={**app.config, "UTOPIA_UPGRADE": mark})
         options = local.options(app, {"PASSWORD": password.encode()})
-        with container.started(image(self.engine, _tags.of(wanted, self.old)), options) as self.now:
+        with container.started(image(self.engine, tags.of(wanted, self.old)), options) as self.now:
             try:
                 local.wait_until_healthy(self.now, app)
                 yield self.now

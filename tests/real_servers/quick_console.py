@@ -3,10 +3,10 @@
 import sys
 
 from services.console.__main__ import main
-from services.console._rollout import conductor
 from services.console.autoscaling import loop
 from services.console.data import preview_end
 from services.console.releases import stream
+from services.console.rollout import conductor
 
 PAUSES = (
     (conductor, "LIST_SECONDS", 0.2),

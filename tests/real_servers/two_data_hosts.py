@@ -27,8 +27,8 @@ def running(folder: Path, *names: str) -> Iterator[tuple[dict[str, data_agent.Ag
     files, own = (folder / "agent", folder / "ca"), str(folder / "console")
     with data_agent.running(*files) as one, data_agent.running(*files) as two, pytest.MonkeyPatch.context() as patch:
         patch.setattr("services.console.data.agents.SECONDS", 120.0)  # for a busy machine
-        patch.setattr("utopia_mesos.data_server.WORK_SECONDS", 60.0)
-        patch.setattr("utopia_mesos.data_copies.SYNC", "/bin/true")  # all tests write to this disk
+        patch.setattr("services.agent.server.WORK_SECONDS", 60.0)
+        patch.setattr("services.agent.data.copies.SYNC", "/bin/true")  # all tests write to this disk
         agents = dict(zip(names, (one, two), strict=True))
         (folder / "agents").write_text(json.dumps({name: agent.url for name, agent in agents.items()}))
         yield agents, {"certificate": own, "key": own, "agents": Agents(str(folder / "agents"), str(folder / "ca"))}

@@ -17,8 +17,8 @@ from real_servers import two_data_hosts
 from real_servers.databases import Database, image
 from services.console.explain import reports
 from services.console.platform.shared import Shared
-from utopia import definition
-from utopia.machine import container, docker, local
+from utopia.client.machine import container, docker, local
+from utopia.model import definition
 
 DISK = 360  # MiB
 CLIENTS = {  # by TCP, and statements follow
@@ -115,7 +115,7 @@ def running(engine, version, folder):
         agents["agent-1"].docker_socket = Path(address.strip().removeprefix("unix://"))
         agents["agent-1"].store(made.server.id)  # not the small disk, so only the probe sees that one
         patch = stack.enter_context(pytest.MonkeyPatch.context())
-        patch.setattr("services.console.explain._databases.asking._SECONDS", 60.0)  # for a busy machine
+        patch.setattr("services.console.explain.databases.asking._SECONDS", 60.0)  # for a busy machine
         made.console = database_console.console(made.server, **settings)
         made.becomes("")
         yield made

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from releases import files
 
-TABLE = Path(__file__).parents[2] / "utopia" / "_abbreviations" / "released.py"
+TABLE = Path(__file__).parents[2] / "utopia/base/older/abbreviations/released.py"
 # 0.4.0 declared these abbreviations as hidden options, so its record lists them.
 DECLARED = {"--a": "--app", "--f": "--file", "--ho": "--host-key", "--hos": "--host-key"}
 _HEAD = '''"""The released options of each command. `e|nv`: `--env` can be as short as `--e`.

@@ -60,8 +60,9 @@ def main() -> None:
     stored = state_folder.story(accepted["topologies"]["small"])
     files.write(options.version, "state-folder", {"stored": stored, "answers": state_folder.answers(stored)})
     files.write(options.version, "settings", accepted)
-    files.write(options.version, "python", python.offered())
-    files.write(options.version, "packaging", python.packaged())
+    if number[:2] <= (0, 5):  # later releases offer no further Python names: docs/reference/interfaces.md
+        files.write(options.version, "python", python.offered())
+        files.write(options.version, "packaging", python.packaged())
     files.write(options.version, "command-lines", command_lines.accepted())
     files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
     abbreviations.TABLE.write_text(abbreviations.table())

@@ -16,8 +16,6 @@ from labs.older_release import COMMITS
 from releases import files
 from releases.probes import python
 
-import bootstrap
-import services
 from bootstrap.base import paths
 
 # A later release gave these other fields, and only one form can stay. The changelog lists them. Add nothing newer.
@@ -110,10 +108,4 @@ def test_every_call_of_a_check_still_works(version: str) -> None:
                     old = [*(each.arg for each in check.args.args), *(f".{each.arg}" for each in check.args.kwonlyargs)]
                     if not python.works(getattr(module, check.name, None), " ".join(old)):
                         broken.append(f"{module.__name__}.{check.name}{old}")
-    assert not broken, "keep these calls with contracts/older_calls.py"
-
-
-def test_the_module_paths_of_0_1_0_give_the_modules_of_today() -> None:
-    moved = bootstrap.MOVED | services.MOVED
-    assert [old for old, new in moved.items() if importlib.import_module(old) is not importlib.import_module(new)] == []
-    assert [new for new in moved.values() if importlib.import_module(new).__name__ != new] == []
+    assert not broken, "keep these calls with contracts/older/calls.py"

@@ -6,12 +6,10 @@ import json
 import tempfile
 from pathlib import Path
 
-from real_servers import data_agent  # noqa: F401 - it makes utopia_mesos importable
-from utopia_mesos import data_stream
-
+from services.agent.data import stream
 from services.backup import store
 from services.backup.parts import Source
-from services.backup.repository import _batches
+from services.backup.repository import batches
 from services.backup.repository.catalogue import MANIFEST, Entry
 from services.backup.repository.manifest import APPLICATION, name_at
 from services.backup.repository.restic import Restic
@@ -21,19 +19,19 @@ def source(app, database, host, start=0):
     """Return a backup's stream. With `start`, it is the base of the period that begins then."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "15_first").mkdir()
-        blocks = list(data_stream.pack(Path(folder)))
+        blocks = list(stream.pack(Path(folder)))
     facts = {"host": host, "command": True, "changed": 0, "entries": 2, "database": database}
     return Source(app, blocks, facts | ({"archive": {"mark": str(start), "at": start}} if start else {}))
 
 
 def store_wal(settings, app, start, end):
     """Store the WAL of a period."""
-    mark = {"number": 1, "name": _batches.MARK, "id": str(start), "previous": "", "time": start, "bytes": 0}
+    mark = {"number": 1, "name": batches.MARK, "id": str(start), "previous": "", "time": start, "bytes": 0}
     segment = {"number": 2, "name": "0" * 24, "id": str(end), "previous": str(start), "time": end, "bytes": 3}
-    batch = _batches.Batch(app, start * 1000, 1, 2, end, str(end), (str(start),))
+    batch = batches.Batch(app, start * 1000, 1, 2, end, str(end), (str(start),))
     with tempfile.TemporaryFile() as file:
-        file.write(_batches.HEADER + f"{json.dumps(mark)}\n{json.dumps(segment)}\nWAL".encode())
-        _batches.store(Restic(settings.access), settings.lineage, batch, file)
+        file.write(batches.HEADER + f"{json.dumps(mark)}\n{json.dumps(segment)}\nWAL".encode())
+        batches.store(Restic(settings.access), settings.lineage, batch, file)
     store.note_change(settings)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bootstrap.artifacts import apt_sources, debian_system
 from bootstrap.base import paths
-from utopia.machine import docker
+from utopia.client.machine import docker
 
 
 def write_context(folder: Path) -> None:

@@ -14,7 +14,7 @@ from services.scheduler.definitions import reading, stored
 from services.scheduler.definitions.reading import Policy
 from services.scheduler.secrets.change import Change
 from services.scheduler.secrets.vault import Vault
-from utopia import definition
+from utopia.model import definition
 
 REGISTRY = "registry.old.example:5000"
 IMAGE = f"shop/db@sha256:{'a' * 64}"

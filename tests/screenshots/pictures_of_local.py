@@ -27,12 +27,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from clients.real_browser import chromium
 from labs.lab import SPEC, say
 
-from bootstrap.cli import _login
+from bootstrap.cli.shared import login as shared_login
 from bootstrap.topology import config
 from bootstrap.topology.model import Cluster
 from screenshots.pictures import DOCS, logged_in, picture
-from utopia.console import environments
-from utopia.console.client import Console
+from utopia.client.console import environments
+from utopia.client.console.client import Console
 
 TEAM = "store"
 USUAL = {"team": TEAM, "port": 8080, "health": "/health", "memory": 48, "cpu": 0.1, "update": {"watch": 0}}
@@ -96,7 +96,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=75, help="of requests before the picture")
     parser.add_argument("folder", type=Path, nargs="?")
     args, cluster = parser.parse_args(), config.load(SPEC)
-    if problem := _login.ensure(cluster) if cluster.lab else "it is not a local cluster":
+    if problem := shared_login.ensure(cluster) if cluster.lab else "it is not a local cluster":
         sys.exit(f"Cannot use {cluster.env}: {problem}. Run `make cluster` first.")
     login = environments.saved()[cluster.env]
     if any(row["team"] == TEAM for row in Console(login).get("/v1/apps")["apps"]):

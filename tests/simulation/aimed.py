@@ -4,7 +4,7 @@ import asyncio
 from functools import partial
 from itertools import product
 
-from services.console.records import _steps as steps
+from services.console.records import steps
 
 _ROLL = (steps.NEW, steps.SENDING, steps.WATCHING)
 _STEPS = {

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from labs.older_release import OlderRelease
 
-from services.console.records._steps import TRANSITIONS
+from services.console.records.steps import TRANSITIONS
 from simulation.scenarios import SCENARIOS
 from simulation.workload import THEMES
 

@@ -7,7 +7,7 @@ from functools import partial
 from unittest import mock
 
 import services
-from services.console.records import _steps as steps
+from services.console.records import steps
 from simulation.cluster.daemons import CONSOLES
 from simulation.workload import FILES
 from simulation.world import CART, WORKER

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import subprocess
 
-from bootstrap.operations._uninstall.on_host import steps
-from bootstrap.operations._uninstall.on_host.host import Host
+from bootstrap.operations.uninstall.on_host import steps
+from bootstrap.operations.uninstall.on_host.host import Host
 
 SINCE = 1_700_000_000
 

@@ -15,8 +15,8 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from real_servers import data_agent
-from utopia_mesos import data_stream
 
+from services.agent.data import stream as data_stream
 from services.console.settings import Endpoints
 
 

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from utopia import _trial
-from utopia._trial import Observed, Trial
+from utopia.init import trial
+from utopia.init.trial import Observed, Trial
 
 WEB = Observed(app="", state="listens", port=8080, ports=(8080,), is_http=True, path="/", status=200, peak=20)
 WORKER = Observed(app="", state="runs", peak=20)
@@ -20,5 +20,5 @@ def script(monkeypatch, *mains, notes=(), **others):
         parts = ({"release": DONE} if app.release else {}) | {"web": main} | dict.fromkeys(app.processes, WORKER)
         return Trial(tuple(replace(each, app=app.id, process=name) for name, each in (parts | others).items()), notes)
 
-    monkeypatch.setattr(_trial, "run", run)
+    monkeypatch.setattr(trial, "run", run)
     return tried

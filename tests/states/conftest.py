@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import salt_venv
+from harness import salt_venv, served_states
 from samples.more_topologies import one_host, with_aggregators, with_backup, with_originals
 
 from bootstrap.base import paths
@@ -86,7 +86,7 @@ def _bake() -> dict[str, Any]:
 
 
 @pytest.fixture(scope="session")
-def render() -> Iterator[Render]:
+def render(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Render]:
     """Return a function that renders states: (salt folder, minions) -> answer per minion.
 
     Each folder has its own renderer in the Salt venv, which starts with the first use.
@@ -97,7 +97,10 @@ def render() -> Iterator[Render]:
 
         def run(folder: Path, minions: Mapping[str, Any]) -> dict[str, Rendered]:
             if folder not in renderers:
-                command = [str(python), "-W", "ignore", str(RUNNER), str(folder)]
+                served = (
+                    served_states.write(folder, tmp_path_factory.mktemp("salt")) if folder == paths.SALT else folder
+                )
+                command = [str(python), "-W", "ignore", str(RUNNER), str(served)]
                 process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
                 renderers[folder] = running.enter_context(process)
             renderer = renderers[folder]

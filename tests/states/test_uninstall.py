@@ -8,8 +8,8 @@ import pytest
 from stand_ins.folder_host import FolderHost
 
 from bootstrap.base import paths
-from bootstrap.operations._uninstall import footprint
-from bootstrap.operations._uninstall.on_host import units
+from bootstrap.operations.uninstall import footprint
+from bootstrap.operations.uninstall.on_host import units
 from bootstrap.preflight import shared
 from bootstrap.salt import files as salt_files
 from bootstrap.salt.keys import KeyPair

@@ -19,17 +19,16 @@ from bootstrap.topology import config
 # Why a file may need more -> patterns below bootstrap/.
 EXCEPTIONS = {
     "runs on a node": "*/on_node.py */on_admin.py */on_host.py */on_host/*.py preflight/*probe.py "
-    "../services/backup/_earlier_boot.py ../services/backup/_damage/files.py",
+    "../services/backup/earlier_boot.py ../services/backup/damage/files.py",
     "names folders of nodes": "contracts/test_*.py topology/rules/backup.py",
     "local machines": "base/engine.py preflight/host_facts.py operations/rehearsal/start.py drivers/baking.py "
     "drivers/disk.py drivers/docker*.py drivers/image*.py drivers/libvirt.py drivers/qemu*.py drivers/vagrant*.py",
     "builds, which the admin node can do": "artifacts/admin_store.py artifacts/apt_sources.py artifacts/builders.py "
-    "artifacts/_image_sources.py artifacts/fetching.py cli/artifacts.py",
+    "artifacts/image_sources.py artifacts/fetching.py cli/artifacts.py",
     "creates a mirror": "artifacts/mirror.py artifacts/package_key.py artifacts/package_repository.py",
     "runs restic, which `--via` moves to a host": "backups/source.py ../services/backup/repository/restic.py",
-    "runs an application in the developer's Docker": "../utopia/machine/*.py",
-    "asks Git, if it is installed": "../utopia/compose/_naming/origin.py",
-    "runs in the container of a database": "../utopia/databases/image/database/*.py",
+    "runs an application in the developer's Docker": "../utopia/client/machine/*.py",
+    "asks Git, if it is installed": "../utopia/init/compose/naming/origin.py",
 }
 NAMES = re.compile(
     r"os\.(sched_[gs]et.*|pidfd.*|memfd.*|eventfd.*|.*xattr|pipe2|fdatasync|posix_fa.*|splice|copy_file_range|waitid"

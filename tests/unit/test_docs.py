@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from bootstrap.base import paths
-from utopia import definition
+from utopia.model import definition
 
 DOCS = paths.CHECKOUT / "docs"
 FOLDERS = ("bootstrap", "examples", "molecule", "packaging", "pillar", "salt", "services", "utopia", "vagrant")

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from utopia import definition
-from utopia.definition import databases
+from utopia.model import definition
+from utopia.model.definition import databases
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
 FILES = sorted(EXAMPLES.rglob("utopia.yaml"))

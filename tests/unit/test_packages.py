@@ -1,4 +1,4 @@
-"""The packages of `bootstrap`, the console and the scheduler are layers: each imports only those below it.
+"""The packages of `bootstrap`, `utopia`, the console and the scheduler are layers: each imports only those below it.
 
 docs/packages.py has the order for `bootstrap`.
 """
@@ -6,6 +6,7 @@ docs/packages.py has the order for `bootstrap`.
 from __future__ import annotations
 
 import ast
+import re
 import runpy
 from functools import cache
 from graphlib import CycleError, TopologicalSorter
@@ -14,9 +15,8 @@ from pathlib import Path
 
 import pytest
 
-import services
 from bootstrap.base import paths
-from services.console.moved import MOVED
+from utopia.base.older.module_paths import MOVED
 
 DRAWING = runpy.run_path(str(paths.CHECKOUT / "docs" / "packages.py"))
 LAYERS, ROOT = DRAWING["LAYERS"], DRAWING["ROOT"]
@@ -45,7 +45,10 @@ def test_the_picture_shows_the_imports_of_today() -> None:
     assert DRAWING["PICTURE"].read_text() == DRAWING["draw"](), "run: python docs/packages.py"
 
 
+PACKAGES = ("bootstrap", "services", "utopia")
+BELOW_ALL = ("utopia.__version__", "services.console.older.names")  # they need nothing else of their package
 # Packages and single modules, from the top to the bottom.
+UTOPIA_LAYERS = ("__init__", "cli", "init", "client", "model", "base")
 CONSOLE_LAYERS = (
     *("__init__", "__main__", "program", "server", "failed_requests", "login"),
     *(
@@ -54,10 +57,10 @@ CONSOLE_LAYERS = (
         "api",
         "company",
         "exec",
-        "_rollout",
+        "rollout",
         "data",
         "autoscaling",
-        "_sets",
+        "sets",
         "releases",
         "config",
         "explain",
@@ -66,7 +69,7 @@ CONSOLE_LAYERS = (
         "runs",
     ),
     *("logs", "records", "platform", "state"),
-    *("audit", "defects", "errors", "phrases", "settings", "webhook_addresses", "moved"),
+    *("audit", "defects", "errors", "phrases", "settings", "webhook_addresses"),
 )
 SCHEDULER_LAYERS = (
     *("__init__", "__main__", "api", "core", "measuring", "drains", "launching", "recovery", "deployments", "runs"),
@@ -95,25 +98,66 @@ def _imports(file: Path) -> list[str]:
     return names
 
 
-@pytest.mark.parametrize(("service", "order"), [("console", CONSOLE_LAYERS), ("scheduler", SCHEDULER_LAYERS)])
-def test_a_service_imports_downwards_and_by_the_paths_of_today(service: str, order: tuple[str, ...]) -> None:
-    folder, old = paths.CHECKOUT / "services" / service, {*MOVED, *services.MOVED}
+def _all_imports(*packages: str) -> list[tuple[str, str]]:
+    files = (file for package in packages for file in (paths.CHECKOUT / package).rglob("*.py"))
+    return [(str(file.relative_to(paths.CHECKOUT)), name) for file in files for name in _imports(file)]
+
+
+@pytest.mark.parametrize(
+    ("package", "order"),
+    [("services/console", CONSOLE_LAYERS), ("services/scheduler", SCHEDULER_LAYERS), ("utopia", UTOPIA_LAYERS)],
+)
+def test_a_package_imports_downwards(package: str, order: tuple[str, ...]) -> None:
+    folder, prefix = paths.CHECKOUT / package, f"{package.replace('/', '.')}."
     layers = {file: file.relative_to(folder).parts[0].removesuffix(".py") for file in folder.rglob("*.py")}
     assert set(layers.values()) == set(order)
     wrong = [
         f"{file.relative_to(folder)} imports {name}"
         for file, layer in layers.items()
         for name in _imports(file)
-        if name.startswith(f"services.{service}.")
-        if {name, name.rpartition(".")[0]} & old or order.index(name.split(".")[2]) < order.index(layer)
+        if name.startswith(prefix) and name not in BELOW_ALL
+        if order.index(name.removeprefix(prefix).partition(".")[0]) < order.index(layer)
     ]
     assert not wrong
+
+
+def test_the_others_use_only_the_base_the_model_and_the_client_of_utopia() -> None:
+    shared = ("utopia.base.", "utopia.model.", "utopia.client.", "utopia.__version__")
+    used = [(file, name) for file, name in _all_imports("bootstrap", "services") if name.startswith("utopia.")]
+    beyond = [(file, name) for file, name in used if not name.startswith(shared)]
+    assert beyond == [("bootstrap/base/developer_cli.py", "utopia.cli.main")]
+
+
+@pytest.mark.parametrize(
+    ("package", "installed"),
+    [
+        ("utopia", ("utopia",)),
+        ("services", ("services", "utopia")),
+        ("services/agent", ("services.agent.", "utopia.base.channels")),
+        ("services/database", ("services.database.",)),
+        ("services/node", ()),
+    ],
+)
+def test_a_program_imports_only_what_is_installed_with_it(package: str, installed: tuple[str, ...]) -> None:
+    ours = [(file, name) for file, name in _all_imports(package) if name.partition(".")[0] in PACKAGES]
+    assert [(file, name) for file, name in ours if not name.startswith(installed)] == []
+
+
+def test_the_product_imports_by_the_paths_of_today() -> None:
+    found = _all_imports(*PACKAGES, "packaging", "reference")
+    assert [(file, name) for file, name in found if name in MOVED or name.rpartition(".")[0] in MOVED] == []
+
+
+def test_modules_and_packages_have_plain_names() -> None:
+    folders = (*PACKAGES, "packaging", "reference", "tests")
+    files = (file.relative_to(paths.CHECKOUT) for each in folders for file in (paths.CHECKOUT / each).rglob("*.py"))
+    assert [file for file in files if re.search("/_[^_]", str(file))] == []
 
 
 def test_no_modules_import_each_other_in_a_loop() -> None:
     files = {
         f"{_package(file.parent)}.{file.stem}".removesuffix(".__init__"): file
-        for package in ("bootstrap", "services", "utopia", "packaging/mesos/python/utopia_mesos")
+        for package in PACKAGES
         for file in (paths.CHECKOUT / package).rglob("*.py")
     }
     graph = {

@@ -1,4 +1,4 @@
-"""Define the commands of `utopia`, one file each.
+"""Define the commands of `utopia`, one file or folder each.
 
 A command module has `HELP` (one line), `add_arguments(parser)` and `run(args, screen) -> int`, which returns the exit
 status. Heavy imports belong into `run`, so that every command starts fast.
@@ -15,15 +15,16 @@ from collections.abc import Sequence
 from itertools import takewhile
 from pathlib import Path
 
-from utopia import __version__, file_access
-from utopia._target import Target
-from utopia.cli import _lost_output
-from utopia.cli._parser import Parser, common, parse
-from utopia.completion import REQUEST, candidates
-from utopia.console import _ending
-from utopia.errors import Exit, UsageError, UtopiaError
-from utopia.screen.output import Screen
-from utopia.suggestions import suggest
+from utopia import __version__
+from utopia.base import command_line, file_access
+from utopia.base.completion import REQUEST, candidates
+from utopia.base.errors import Exit, UsageError, UtopiaError
+from utopia.base.suggestions import suggest
+from utopia.cli.shared import lost_output
+from utopia.cli.shared.parser import Parser, common, parse
+from utopia.client.console import ending
+from utopia.client.screen.output import Screen
+from utopia.model.target import Target
 
 _ORDER = (  # in the help: from the first day to the rare cases
     *("login", "init", "validate", "run", "plan", "deploy", "status", "why", "logs", "calls"),
@@ -34,7 +35,7 @@ _ORDER = (  # in the help: from the first day to the rare cases
 
 def command_names() -> list[str]:
     """Return every command, in the order of the help."""
-    names = [file.stem for file in Path(__file__).parent.glob("[!_]*.py")]
+    names = command_line.commands_in(Path(__file__).parent, but=("older", "sets", "shared"))
     return sorted(names, key=lambda name: _ORDER.index(name) if name in _ORDER else len(_ORDER))
 
 
@@ -88,7 +89,7 @@ def _run(words: list[str], screen: Screen) -> int:
         return Exit.OK
     names = command_names()
     if words[0] == REQUEST:
-        from utopia.console import environments
+        from utopia.client.console import environments
 
         Screen().lines(candidates({name: parser_of(name) for name in names}, words[1:], environments.saved))
         return Exit.OK
@@ -99,9 +100,9 @@ def _run(words: list[str], screen: Screen) -> int:
     secrets = next((f"--{name}" for name in ("local", "previews") if getattr(args, name, False)), "")
     screen.target = Target(args.env, args.file, args.app, team, secrets=secrets)
     try:
-        return _lost_output.run(args, screen)
+        return lost_output.run(args, screen)
     finally:
-        for warning in _ending.take():
+        for warning in ending.take():
             screen.warn_last(warning, ())
         screen.finish()
 

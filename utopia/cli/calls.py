@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.errors import Exit
-from utopia.screen.output import Screen
+from utopia.base.errors import Exit
+from utopia.client.screen.output import Screen
 
 HELP = "Show who calls whom, and which calls a closed environment refuses"
 
@@ -17,12 +17,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return PROBLEM if a call is not allowed, or if the calls of a host are not known."""
-    from utopia.cli import _context
-    from utopia.names import some
-    from utopia.screen import layout
+    from utopia.cli.shared import context
+    from utopia.client.screen import layout
+    from utopia.model.names import some
 
-    console = _context.console(args)
-    app = "" if args.all else _context.reported(args, screen)
+    console = context.console(args)
+    app = "" if args.all else context.reported(args, screen)
     scope = [] if args.all else [app] if app else console.get("/v1/me")["teams"]
     found = console.get("/v1/calls", {"of": ",".join(scope)})
     screen.json(found)

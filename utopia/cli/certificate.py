@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import common
-from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
-from utopia.screen.output import Screen
+from utopia.base.errors import DeclinedError, Exit, UsageError, UtopiaError
+from utopia.cli.shared.parser import common
+from utopia.client.screen.output import Screen
 
 HELP = "Add, list, renew or remove certificates for your host names"
 
@@ -42,10 +42,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _add(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    team, files = _context.team(args), dict.fromkeys([*args.files, *([args.key] if args.key else [])])
-    added = _context.console(args).post(f"/v1/certificates/{team}", {"pem": "\n".join(map(_read, files))})
+    team, files = context.team(args), dict.fromkeys([*args.files, *([args.key] if args.key else [])])
+    added = context.console(args).post(f"/v1/certificates/{team}", {"pem": "\n".join(map(_read, files))})
     screen.json(added)
     screen.line(f"Added the certificate {added['name']} on {added['environment']}. It ends on {_day(added['ends'])}.")
     screen.line(f"It is for these routes of team {team}: {', '.join(added['routes'])}")
@@ -55,10 +55,10 @@ def _add(args: argparse.Namespace, screen: Screen) -> int:
 def _list(args: argparse.Namespace, screen: Screen) -> int:
     import time
 
-    from utopia.cli import _context
-    from utopia.screen import layout
+    from utopia.cli.shared import context
+    from utopia.client.screen import layout
 
-    document = _context.console(args).get("/v1/certificates")
+    document = context.console(args).get("/v1/certificates")
     found = [each for each in document["certificates"] if not args.team or each["team"] in (args.team, "")]
     screen.json({**document, "certificates": found})
     rows = [
@@ -79,9 +79,9 @@ def _list(args: argparse.Namespace, screen: Screen) -> int:
 def _remove(args: argparse.Namespace, screen: Screen) -> int:
     from urllib.parse import quote
 
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    team, console = _context.team(args), _context.console(args)
+    team, console = context.team(args), context.console(args)
     if screen.asks and not args.yes and (before := console.get("/v1/certificates"))["production"]:
         question = f"Remove the certificate {args.name} and its key on {before['environment']}?"
         if not screen.confirm(question):
@@ -95,9 +95,9 @@ def _remove(args: argparse.Namespace, screen: Screen) -> int:
 def _renew(args: argparse.Namespace, screen: Screen) -> int:
     from urllib.parse import quote
 
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    console, names, renewals = _context.console(args), [args.name], []
+    console, names, renewals = context.console(args), [args.name], []
     if args.all:
         document = console.get("/v1/certificates")
         names = [each["name"] for each in document["certificates"] if each["source"] == "acme" and each["serves"]]
@@ -114,7 +114,7 @@ def _renew(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _read(name: str) -> str:
-    from utopia import pem_file
+    from utopia.base import pem_file
 
     if "-----" in name:
         raise UsageError("expected the name of a file, not its content; nothing was changed", "use --key - < FILE")

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from utopia import completion
-from utopia.errors import Exit
-from utopia.screen.output import Screen
+from utopia.base import completion
+from utopia.base.errors import Exit
+from utopia.client.screen.output import Screen
 
 HELP = completion.HELP
 add_arguments = completion.add_arguments

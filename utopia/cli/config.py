@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from utopia.cli._parser import common, wait_option, yes_option
-from utopia.errors import Exit, UsageError, UtopiaError
-from utopia.screen.output import Screen
-from utopia.suggestions import nearest
+from utopia.base.errors import Exit, UsageError, UtopiaError
+from utopia.base.suggestions import nearest
+from utopia.cli.shared.parser import common, wait_option, yes_option
+from utopia.client.screen.output import Screen
 
 HELP = "Show or change variables, as one release"
 _INSIST = "or add --plain to store it as config, where the team can read it, also in the history"
@@ -61,10 +61,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _read(args: argparse.Namespace, *parts: str, **query: str) -> Any:
-    from utopia.cli import _context
-    from utopia.console.client import app_path
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
 
-    return _context.console(args).get(app_path(_context.app(args), "config", *parts), query)
+    return context.console(args).get(app_path(context.app(args), "config", *parts), query)
 
 
 def _with_values(args: argparse.Namespace, *parts: str) -> Any:
@@ -77,8 +77,8 @@ def _with_values(args: argparse.Namespace, *parts: str) -> Any:
 
 
 def _list(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia import env_file
-    from utopia.screen import settings
+    from utopia.client.screen import settings
+    from utopia.model import env_file
 
     document = _with_values(args) if args.export else _read(args)
     screen.json(document)
@@ -114,7 +114,7 @@ def _exactly(screen: Screen, lines: list[str]) -> None:
 
 
 def _history(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia.screen import settings
+    from utopia.client.screen import settings
 
     document = _read(args, "history")
     screen.json(document)
@@ -123,8 +123,8 @@ def _history(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _set(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia import variables
-    from utopia.rules.of_safety import looks_secret
+    from utopia.model import variables
+    from utopia.model.rules.of_safety import looks_secret
 
     edits: dict[str, str] = {}
     problems = []
@@ -151,12 +151,13 @@ def _unset(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _import(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia import env_file, variables
-    from utopia.cli import _context, _variables
-    from utopia.definition.databases import urls
-    from utopia.rules.of_safety import looks_secret
+    from utopia.cli.shared import context
+    from utopia.cli.shared import variables as shared_variables
+    from utopia.model import env_file, variables
+    from utopia.model.definition.databases import urls
+    from utopia.model.rules.of_safety import looks_secret
 
-    app = _variables.described(args, _context.environment(args).name)
+    app = shared_variables.described(args, context.environment(args).name)
     is_secret: dict[str, bool] = {}  # of each name that cannot become config
 
     def check(name: str, value: str) -> str:
@@ -175,7 +176,7 @@ def _import(args: argparse.Namespace, screen: Screen) -> int:
         return problem
 
     try:
-        found = _variables.chosen(args.source, check, args.skipped, only=False)
+        found = shared_variables.chosen(args.source, check, args.skipped, only=False)
     except UtopiaError as error:
         if is_secret:
             error.next_steps = _split(args, is_secret)
@@ -207,12 +208,12 @@ def _redo(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _change(args: argparse.Namespace, screen: Screen, edits: Mapping[str, str | None]) -> int:
-    from utopia.cli import _context
-    from utopia.cli._deployment import Deployment
-    from utopia.console.client import app_path
-    from utopia.screen import settings
+    from utopia.cli.deploy.deployment import Deployment
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
+    from utopia.client.screen import settings
 
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     request = {"config": edits, "why": args.why, **_file(args)}
     wait = 0 if args.later else args.wait
     deployment = Deployment(
@@ -241,7 +242,7 @@ def _change(args: argparse.Namespace, screen: Screen, edits: Mapping[str, str | 
 
 def _file(args: argparse.Namespace) -> dict[str, str]:
     """Return utopia.yaml for the request, if there is one. The console checks that it does not set the same names."""
-    from utopia import yaml_file
+    from utopia.base import yaml_file
 
     with contextlib.suppress(OSError, yaml_file.NotTextError):  # with `--app`, no file is needed
         return {"file": yaml_file.read(Path(args.file)), "path": args.file}

@@ -6,8 +6,8 @@ import argparse
 import sys
 from contextlib import closing, nullcontext
 
-from utopia.errors import UsageError
-from utopia.screen.output import Screen
+from utopia.base.errors import UsageError
+from utopia.client.screen.output import Screen
 
 HELP = "Open a shell in a running instance, or run a command there"
 READER_GONE = 141  # the status that a shell reports for SIGPIPE
@@ -28,10 +28,10 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     import base64
     import json
 
-    from utopia.cli import _context
-    from utopia.console import exec_messages, exec_session, websocket
-    from utopia.console.client import app_path
-    from utopia.screen import streams
+    from utopia.cli.shared import context
+    from utopia.client.console import exec_messages, exec_session, websocket
+    from utopia.client.console.client import app_path
+    from utopia.client.screen import streams
 
     def as_document(number: int, data: bytes) -> None:
         document = {"stdout" if number == 1 else "stderr": base64.b64encode(data).decode()}
@@ -40,7 +40,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     screen.as_json = args.json  # a later `--json` belongs to the command
     streams.fill_closed()
     command = _command(args.command)
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     terminal = streams.is_terminal() and not (args.json or args.no_terminal)
     term = exec_messages.term() if terminal else ""
     request = {"command": command, "process": args.process, "instance": args.instance, "term": term}
@@ -60,7 +60,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _command(words: list[str]) -> tuple[str, ...]:
-    from utopia.console.exec_messages import command_problem
+    from utopia.client.console.exec_messages import command_problem
 
     command = tuple(words[1:] if words[:1] == ["--"] else words)
     if problem := command_problem(command):

@@ -6,14 +6,14 @@ import argparse
 import re
 from typing import TYPE_CHECKING, Any
 
-from utopia.errors import UsageError
-from utopia.names import is_label
-from utopia.screen.output import Screen
+from utopia.base.errors import UsageError
+from utopia.client.screen.output import Screen
+from utopia.model.names import is_label
 
 if TYPE_CHECKING:
     import socket
 
-    from utopia.console.client import Console
+    from utopia.client.console.client import Console
 
 HELP = "Bring a port of a running instance to this computer"
 _LOOPBACK = "127.0.0.1"
@@ -32,13 +32,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Forward until Ctrl-C."""
-    from utopia.cli import _context
-    from utopia.console.forwarding import Forwarding
+    from utopia.cli.shared import context
+    from utopia.client.console.forwarding import Forwarding
 
-    console = _context.console(args)
+    console = context.console(args)
     app, (local, port) = _app(args, console), args.ports
     if args.name:
-        _context.aim(args, screen, app)
+        context.aim(args, screen, app)
 
     def connected(started: dict[str, Any]) -> None:
         address = f"{_LOOPBACK}:{listener.getsockname()[1]}"
@@ -67,16 +67,16 @@ def _ports(text: str) -> tuple[int | None, int]:
 
 def _app(args: argparse.Namespace, console: Console) -> str:
     """Return TEAM/NAME. The default team is that of `--app` or the file, or else the only one of the login."""
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
     name: str | None = args.name
     if name is None:
-        return _context.app(args)
+        return context.app(args)
     if not all(map(is_label, name.split("/", 1))):
         raise UsageError(f"expected NAME or TEAM/NAME, found {name!r}", "utopia status --all    lists all applications")
-    if app := _context.target(args, name).app:
+    if app := context.target(args, name).app:
         return app
-    teams = _context.teams_of_set(args) or console.get("/v1/me")["teams"]
+    teams = context.teams_of_set(args) or console.get("/v1/me")["teams"]
     if len(teams) != 1:
         steps = (f"utopia forward {team}/{name} {args.ports[1]}" for team in teams or ["TEAM"])
         raise UsageError(f"there is no {args.file} that names the team of {name}", *steps)

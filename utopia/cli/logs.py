@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import duration
-from utopia.errors import Exit
-from utopia.screen.output import Screen
+from utopia.base.command_line import duration
+from utopia.base.errors import Exit
+from utopia.client.screen.output import Screen
 
 HELP = "Show the log lines of all instances, old and new"
 
@@ -23,13 +23,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Print lines of the application to standard output, and all others to standard error."""
-    from utopia.cli import _context
-    from utopia.console import log_lines
-    from utopia.console.client import app_path
-    from utopia.console.following import BACK, LOST
-    from utopia.screen import reports
+    from utopia.cli.shared import context
+    from utopia.client.console import log_lines
+    from utopia.client.console.client import app_path
+    from utopia.client.console.following import BACK, LOST
+    from utopia.client.screen import reports
 
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     query = {"since": args.since, "grep": args.grep, "release": args.release, "instance": args.instance}
     query |= {"process": args.process} if args.process else {}
     for document in log_lines.read(console, app_path(app, "logs"), {**query, "follow": int(args.follow)}):

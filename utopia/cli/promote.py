@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import duration
-from utopia.screen.output import Screen
+from utopia.base.command_line import duration
+from utopia.client.screen.output import Screen
 
 HELP = "Give all requests to the release that runs as a canary"
 
@@ -23,11 +23,11 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the deployment."""
-    from utopia.cli import _context
-    from utopia.cli._deployment import Deployment
-    from utopia.console.client import app_path
+    from utopia.cli.deploy.deployment import Deployment
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
 
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     found = console.post(app_path(app, "deployments/current/promote"), {"release": args.release})
     screen.json({"promoted": found})
     screen.line(f"Promoting release {found['release']} of {app} on {console.environment.name}.")

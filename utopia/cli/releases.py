@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from utopia.errors import Exit
-from utopia.screen.output import Screen
+from utopia.base.errors import Exit
+from utopia.client.screen.output import Screen
 
 HELP = "List who deployed what, when, why, and the result"
 
@@ -18,11 +18,11 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Print a table."""
-    from utopia.cli import _context
-    from utopia.console.client import app_path
-    from utopia.screen import reports
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
+    from utopia.client.screen import reports
 
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     query = {"diff": ",".join(map(str, args.diff))} if args.diff else {}
     document = console.get(app_path(app, "releases"), query)
     screen.json(document)

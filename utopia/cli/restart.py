@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from utopia import renamed
-from utopia.cli._parser import wait_option, yes_option
-from utopia.screen.output import Screen
+from utopia.base.older import renamed
+from utopia.cli.shared.parser import wait_option, yes_option
+from utopia.client.screen.output import Screen
 
 HELP = "Replace the instances, as a deployment does; changed secrets go live"
 
@@ -24,13 +24,13 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the change."""
-    from utopia.cli import _context
-    from utopia.cli._deployment import Deployment
+    from utopia.cli.deploy.deployment import Deployment
+    from utopia.cli.shared import context
 
     deployment = Deployment(
         screen=screen,
-        console=_context.console(args),
-        app=_context.app(args),
+        console=context.console(args),
+        app=context.app(args),
         wait=args.wait,
         verdict=args.verdict,
         yes=getattr(args, "yes", False),

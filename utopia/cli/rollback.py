@@ -5,9 +5,10 @@ from __future__ import annotations
 import argparse
 import re
 
-from utopia.cli._parser import duration, wait_option, yes_option
-from utopia.errors import UsageError
-from utopia.screen.output import Screen
+from utopia.base.command_line import duration
+from utopia.base.errors import UsageError
+from utopia.cli.shared.parser import wait_option, yes_option
+from utopia.client.screen.output import Screen
 
 HELP = "Return to the last good release. During a deployment or a canary: stop it"
 
@@ -26,8 +27,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the deployment."""
-    from utopia.cli import _context, _set_watch
-    from utopia.cli._deployment import Deployment
+    from utopia.cli.deploy.deployment import Deployment
+    from utopia.cli.sets import watch
+    from utopia.cli.shared import context
 
     if (name := getattr(args, "stop_set", None)) is not None:
         if (
@@ -39,12 +41,12 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         ):
             what = "--stop-set takes 16 hexadecimal digits, and no application or release; nothing was changed"
             raise UsageError(what, "utopia rollback --help")
-        return _set_watch.stop(screen, _context.console(args), name)
+        return watch.stop(screen, context.console(args), name)
     request = {"do": "rollback", "release": args.release, "only": args.only or "", "why": args.why}
     deployment = Deployment(
         screen=screen,
-        console=_context.console(args),
-        app=_context.app(args),
+        console=context.console(args),
+        app=context.app(args),
         timeout=args.timeout,
         yes=getattr(args, "yes", False),
     )

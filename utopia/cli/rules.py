@@ -5,9 +5,9 @@ from __future__ import annotations
 import argparse
 import time
 
-from utopia.cli._parser import common
-from utopia.errors import Exit, UtopiaError
-from utopia.screen.output import Screen
+from utopia.base.errors import Exit, UtopiaError
+from utopia.cli.shared.parser import common
+from utopia.client.screen.output import Screen
 
 HELP = "Show the house rules and your quota, or request an exception"
 
@@ -33,13 +33,13 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 def _show(args: argparse.Namespace, screen: Screen) -> None:
     from dataclasses import asdict
 
-    from utopia.cli import _context
-    from utopia.console import saved_rules
-    from utopia.rules import reading
-    from utopia.rules.book import Book
-    from utopia.screen import rules
+    from utopia.cli.shared import context
+    from utopia.client.console import saved_rules
+    from utopia.client.screen import rules
+    from utopia.model.rules import reading
+    from utopia.model.rules.book import Book
 
-    console = _context.console(args)
+    console = context.console(args)
     saved = saved_rules.fetch(console)
     if problem := saved_rules.save(saved):
         screen.warn(problem)
@@ -64,12 +64,12 @@ def _show(args: argparse.Namespace, screen: Screen) -> None:
 def _ask(args: argparse.Namespace, screen: Screen) -> None:
     from urllib.parse import quote
 
-    from utopia.cli import _context
-    from utopia.console.client import app_path
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
 
-    app = _context.app(args)
+    app = context.app(args)
     path = f"{app_path(app)}/exceptions/{quote(args.rule, safe='')}/request"
-    answer = _context.console(args).post(path, {"until": args.until, "why": args.why})
+    answer = context.console(args).post(path, {"until": args.until, "why": args.why})
     screen.json(answer)
     screen.line(f"Requested an exception from {args.rule} for {app} until {args.until}.")
     screen.line(f"next: ask an operator to run `utopia admin waive grant {app} {args.rule}`")

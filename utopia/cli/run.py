@@ -9,14 +9,14 @@ from contextlib import contextmanager
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from utopia.cli._parser import tag
-from utopia.errors import Exit, UtopiaError
-from utopia.screen.output import Screen
+from utopia.base.errors import Exit, UtopiaError
+from utopia.cli.shared.parser import tag
+from utopia.client.screen.output import Screen
 
 if TYPE_CHECKING:
-    from utopia.console.environments import Environment
-    from utopia.definition import Application
-    from utopia.machine.container import Container
+    from utopia.client.console.environments import Environment
+    from utopia.client.machine.container import Container
+    from utopia.model.definition import Application
 
 HELP = "Run the application on this machine, as on the platform"
 _KILLED = 137  # the exit status after SIGKILL
@@ -31,16 +31,17 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Show the log until Ctrl-C."""
-    from utopia.cli import _context, _image
-    from utopia.machine import _signals, docker, local, secrets
+    from utopia.cli.deploy import image as deploy_image
+    from utopia.cli.shared import context
+    from utopia.client.machine import docker, local, secrets, signals
 
-    saved = _context.environment(args)
-    app = _context.checked(args, screen, _context.text(args), saved.name)
-    _context.warn_of_app(args, screen, app.id)
+    saved = context.environment(args)
+    app = context.checked(args, screen, context.text(args), saved.name)
+    context.warn_of_app(args, screen, app.id)
     app, given = _configured(app, args) if args.config else (app, {})
     values = secrets.needed(app, given)  # before the build, which takes long
     image = _chosen(args, screen, app, saved)
-    _image.check_volumes(screen, app, image)
+    deploy_image.check_volumes(screen, app, image)
     screen.line(local.summary(app, saved.name))
     if stored := [name for name in values if name not in given]:
         screen.line(f"  {', '.join(stored)} from `utopia secret set --local NAME` (only on this machine)")
@@ -49,7 +50,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         screen.line(f"  {path} is kept between runs; to empty it: {docker.command_name()} volume rm {volume}")
     if app.disk:
         screen.line("  `disk` is a limit only on the platform")
-    with _signals.hangup_interrupts(), _started(screen, app, saved, image, values=values, original=original) as running:
+    with signals.hangup_interrupts(), _started(screen, app, saved, image, values=values, original=original) as running:
         health, shown = "", 0
         try:
             health = local.wait_until_healthy(running, app, saved.domains, screen.warn)
@@ -88,9 +89,9 @@ def _started(
     """Run the databases, and then the application, for the time of the block."""
     from dataclasses import replace
 
-    from utopia.cli._request import registry_of
-    from utopia.databases import running as databases
-    from utopia.machine import container, local
+    from utopia.cli.deploy.request import registry_of
+    from utopia.client.databases import running as databases
+    from utopia.client.machine import container, local
 
     with databases.started(screen, app, registry_of(saved, saved.registry)) as (passwords, network):
         options = local.options(app, values | passwords, original)
@@ -107,10 +108,10 @@ def _configured(app: Application, args: argparse.Namespace) -> tuple[Application
     """Return the application with the variables of `--config`, and the values that it has for `secrets`."""
     from dataclasses import replace
 
-    from utopia.cli import _variables
-    from utopia.definition.databases import urls
+    from utopia.cli.shared import variables
+    from utopia.model.definition.databases import urls
 
-    given = _variables.from_file(args.config, wanted=lambda name: not (name == "PORT" and app.port))
+    given = variables.from_file(args.config, wanted=lambda name: not (name == "PORT" and app.port))
     secret = {name: given.pop(name).encode() for name in app.secrets if name in given}
     if both := sorted(given.keys() & {*app.config, *urls(app)}):
         what = f"{args.config} and {args.file} both set {', '.join(both)}"
@@ -119,7 +120,7 @@ def _configured(app: Application, args: argparse.Namespace) -> tuple[Application
 
 
 def _show(screen: Screen, at: float, text: str) -> None:
-    from utopia.screen import layout
+    from utopia.client.screen import layout
 
     screen.json({"at": at, "text": text})
     screen.verbatim([f"{layout.time_of_day(at)}  {text}"])
@@ -127,15 +128,15 @@ def _show(screen: Screen, at: float, text: str) -> None:
 
 def _chosen(args: argparse.Namespace, screen: Screen, app: Application, saved: Environment) -> str:
     """Build or pull the image that `deploy` would use."""
-    from utopia.cli import _image
-    from utopia.cli._request import registry_of
-    from utopia.machine import images
+    from utopia.cli.deploy import image as deploy_image
+    from utopia.cli.deploy.request import registry_of
+    from utopia.client.machine import images
 
-    folder, registry = _image.folder_of(args), registry_of(saved, saved.registry)
+    folder, registry = deploy_image.folder_of(args), registry_of(saved, saved.registry)
     if not (args.build or args.tag):
-        _image.explain(screen, app, folder)
-    if args.build or (not args.tag and _image.is_built_here(app, folder)):
-        return _image.built(screen, app, folder, registry)
+        deploy_image.explain(screen, app, folder)
+    if args.build or (not args.tag and deploy_image.is_built_here(app, folder)):
+        return deploy_image.built(screen, app, folder, registry)
     if not (app.image or (args.tag and saved.registry)):
         step = "choose an environment with a registry: -e NAME" if args.tag else "add a Dockerfile"
         raise UtopiaError(

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.cli._parser import wait_option, yes_option
-from utopia.errors import Exit, UsageError
-from utopia.screen.output import Screen
+from utopia.base.errors import Exit, UsageError
+from utopia.cli.shared.parser import wait_option, yes_option
+from utopia.client.screen.output import Screen
 
 HELP = "Set the number of instances. 0 stops the application"
 
@@ -23,16 +23,16 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return the result of the last change. The first one that fails is the last."""
-    from utopia.cli import _context
-    from utopia.cli._deployment import Deployment
+    from utopia.cli.deploy.deployment import Deployment
+    from utopia.cli.shared import context
 
     wanted = [_wanted(word) for word in (args.instances, *args.more)]
     if len({process or "web" for process, _ in wanted}) < len(wanted):
         raise UsageError("a process has two numbers", "utopia scale N", "utopia scale PROCESS=N OTHER=N")
     deployment = Deployment(
         screen=screen,
-        console=_context.console(args),
-        app=_context.app(args),
+        console=context.console(args),
+        app=context.app(args),
         wait=args.wait,
         yes=getattr(args, "yes", False),
     )

@@ -6,9 +6,9 @@ import argparse
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NoReturn
 
-from utopia.cli._parser import Parser, common
-from utopia.errors import DeclinedError, Exit, UsageError, UtopiaError
-from utopia.screen.output import Screen
+from utopia.base.errors import DeclinedError, Exit, UsageError, UtopiaError
+from utopia.cli.shared.parser import Parser, common
+from utopia.client.screen.output import Screen
 
 HELP = "Set, list or remove secrets; no one can read them back"
 
@@ -77,21 +77,22 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _list(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia.cli import _context, _preview_secrets
-    from utopia.console.client import app_path
-    from utopia.machine import secrets
-    from utopia.screen import layout, settings
-    from utopia.variables import secret_steps
+    from utopia.cli.preview import secrets as preview_secrets
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
+    from utopia.client.machine import secrets
+    from utopia.client.screen import layout, settings
+    from utopia.model.variables import secret_steps
 
-    app = _context.app(args)
+    app = context.app(args)
     if args.local:
         names = sorted(secrets.read(app))
         screen.json({"app": app, "secrets": [{"name": name} for name in names]})
         screen.lines(names or [f"{app} has no secrets on this machine."])
         return Exit.OK
     if getattr(args, "previews", False):
-        return _preview_secrets.show(screen, _context.console(args), app)
-    document = _context.console(args).get(app_path(app, "secrets"))
+        return preview_secrets.show(screen, context.console(args), app)
+    document = context.console(args).get(app_path(app, "secrets"))
     screen.json(document)
     screen.lines(settings.secrets(document))
     for text in document.get("reminders", ()):
@@ -107,11 +108,11 @@ def _is_behind(secret: Mapping[str, Any]) -> bool:
 
 
 def _delete_values(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia.cli import _context
-    from utopia.console.client import app_path
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
 
     _check_names(args.names)
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     before = console.get(app_path(app, "secrets"))
     question = f"Delete {_DELETED[args.how]} of {', '.join(args.names)} for {app} on {before['environment']}?"
     if before["production"] and screen.asks and not args.yes and not screen.confirm(question):
@@ -127,10 +128,10 @@ def _delete_values(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _set(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia.cli import _secret_value
+    from utopia.cli.shared import secret_value
 
     _check_names([args.name])
-    return _change(args, screen, [args.name], lambda: {args.name: _secret_value.read(args.name, exact=args.exact)})
+    return _change(args, screen, [args.name], lambda: {args.name: secret_value.read(args.name, exact=args.exact)})
 
 
 def _unset(args: argparse.Namespace, screen: Screen) -> int:
@@ -139,19 +140,19 @@ def _unset(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _import(args: argparse.Namespace, screen: Screen) -> int:
-    from utopia import env_file, variables
-    from utopia.cli import _variables
+    from utopia.cli.shared import variables as shared_variables
+    from utopia.model import env_file, variables
 
     def check(name: str, value: str) -> str:
         return env_file.usual_problem(name, value) or variables.secret_problem(value.encode())
 
     _check_names(args.only)
-    found = _variables.chosen(args.source, check, args.only, only=bool(args.only))
+    found = shared_variables.chosen(args.source, check, args.only, only=bool(args.only))
     return _change(args, screen, list(found), lambda: {name: value.encode() for name, value in found.items()})
 
 
 def _check_names(names: Sequence[str]) -> None:
-    from utopia import variables
+    from utopia.model import variables
 
     for name in names:
         if "=" in name:
@@ -166,15 +167,16 @@ def _change(
     """Set what `read` returns, or remove the names if it returns nothing. No one types a value in vain."""
     import base64
 
-    from utopia.cli import _context, _preview_secrets
-    from utopia.console.client import app_path
+    from utopia.cli.preview import secrets as preview_secrets
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
 
-    app, listed = _context.app(args), ", ".join(names)
+    app, listed = context.app(args), ", ".join(names)
     if args.local:
         return _change_here(screen, app, names, read())
     if getattr(args, "previews", False):
-        return _preview_secrets.change(screen, _context.console(args), app, names, read)
-    console, path = _context.console(args), app_path(app, "secrets")
+        return preview_secrets.change(screen, context.console(args), app, names, read)
+    console, path = context.console(args), app_path(app, "secrets")
     before = console.get(path)
     question = f"{'Delete' if args.action is _unset else 'Set'} {listed} for {app} on {before['environment']}?"
     if before["production"] and screen.asks and not args.yes and not screen.confirm(question):
@@ -192,8 +194,8 @@ def _change(
 def _report(
     args: argparse.Namespace, screen: Screen, after: Mapping[str, Any], rows: Sequence[Mapping[str, Any]]
 ) -> None:
-    from utopia.cli import _variables
-    from utopia.screen import layout, settings
+    from utopia.cli.shared import variables as shared_variables
+    from utopia.client.screen import layout, settings
 
     where = f"{after['app']} on {after['environment']}"
     screen.lines(f"{each['name']} is set for {where} (revision {each['revision']})." for each in rows)
@@ -214,7 +216,7 @@ def _report(
         screen.line(f"{text} {settings.older(older)}." if older else text)
         steps.append("utopia restart    use it now")
     if unused := [each["name"] for each in rows if not each["used"]]:
-        app = _variables.described(args, after["environment"])
+        app = shared_variables.described(args, after["environment"])
         if unlisted := [name for name in unused if not app or name not in app.secrets]:
             steps.append(f"list {', '.join(unlisted)} under `secrets` in {args.file}, then deploy")
         else:
@@ -223,7 +225,7 @@ def _report(
 
 
 def _change_here(screen: Screen, app: str, names: Sequence[str], values: Mapping[str, bytes]) -> int:
-    from utopia.machine import secrets
+    from utopia.client.machine import secrets
 
     known = secrets.read(app)
     if missing := [name for name in names if not values and name not in known]:

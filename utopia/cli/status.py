@@ -7,8 +7,8 @@ import time
 from pathlib import Path
 from typing import Any
 
-from utopia.errors import UtopiaError
-from utopia.screen.output import Screen
+from utopia.base.errors import UtopiaError
+from utopia.client.screen.output import Screen
 
 HELP = "Show all applications of your teams, or one with its instances"
 _PAUSE = 2.0  # s between updates
@@ -22,10 +22,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return PROBLEM if an application has one."""
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    console = _context.console(args)
-    app = "" if args.all and not args.app else _context.reported(args, screen)
+    console = context.console(args)
+    app = "" if args.all and not args.app else context.reported(args, screen)
     members = {} if app else _members(args, screen)
     while True:
         document, lines, status = _one(console, app) if app else _every(console, members)
@@ -38,29 +38,32 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def _one(console: Any, app: str) -> tuple[Any, list[str], int]:
-    from utopia.console.client import app_path
-    from utopia.screen import _verdict, reports
+    from utopia.client.console.client import app_path
+    from utopia.client.screen import reports
+    from utopia.client.screen import verdict as screen_verdict
 
-    document = _verdict.with_databases(console.get(app_path(app)))
+    document = screen_verdict.with_databases(console.get(app_path(app)))
     lines = reports.one_app(console.environment.name, document)
-    return document, lines, _verdict.of([document]).status
+    return document, lines, screen_verdict.of([document]).status
 
 
 def _members(args: argparse.Namespace, screen: Screen) -> dict[str, str]:
     """Return the file of each application in this folder's set. A broken file must not prevent the report."""
-    from utopia.cli import _context, _set
+    from utopia.cli.sets import reading
+    from utopia.cli.shared import context
 
     found = {}
-    for path in map(Path.as_posix, _set.paths(Path()) if args.all or _set.paths(Path(), 0) else ()):
+    for path in map(Path.as_posix, reading.paths(Path()) if args.all or reading.paths(Path(), 0) else ()):
         try:
-            found[_context.identity(_context.text(_set.changed(args, file=path)), path)] = path
+            found[context.identity(context.text(reading.changed(args, file=path)), path)] = path
         except UtopiaError:
             screen.warn(f"{path} names no application; see `utopia validate --all`")
     return found
 
 
 def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
-    from utopia.screen import _verdict, reports
+    from utopia.client.screen import reports
+    from utopia.client.screen import verdict as screen_verdict
 
     teams = console.get("/v1/me")["teams"]
     listed = console.get("/v1/apps", {"files": ",".join(list(members)[:20]) or "any"})
@@ -75,7 +78,7 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
     for name in dict.fromkeys(queued.values()):
         rest = ", ".join(app for app in queued if queued[app] == name)
         of_set += ["", f"A set is in progress, and still has {rest}.", f"to stop it: utopia rollback --stop-set {name}"]
-    verdict = _verdict.of(own, listed=True)
+    verdict = screen_verdict.of(own, listed=True)
     if not own:
         none = "Your teams have no applications." if apps else "There are no applications."
         return own, [none, *(of_set or ["next: utopia init"])], verdict.status
@@ -83,7 +86,7 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
 
 
 def _of_set(members: dict[str, str], apps: dict[str, Any], queued: dict[str, str]) -> list[str]:
-    from utopia.screen import layout, reports
+    from utopia.client.screen import layout, reports
 
     states = {name: app["problem"] or f"{reports.healthy(app)} healthy" for name, app in apps.items()}
     states = dict.fromkeys(queued, "waits for its turn") | states

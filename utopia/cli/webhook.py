@@ -6,10 +6,10 @@ import argparse
 from collections.abc import Mapping
 from typing import Any
 
-from utopia import reading_files
-from utopia.cli._parser import common
-from utopia.errors import Exit, UsageError
-from utopia.screen.output import Screen
+from utopia.base import reading_files
+from utopia.base.errors import Exit, UsageError
+from utopia.cli.shared.parser import common
+from utopia.client.screen.output import Screen
 
 HELP = "Send results of deployments and failed jobs to your team's chat"
 
@@ -35,18 +35,18 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Do one action."""
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
     if args.words:
         why = "the address is a secret: the shell's history and other users of this machine could see an argument"
         raise UsageError("`utopia webhook` takes only options; nothing was changed", *_WAYS, lines=[why])
-    return int(args.action(args, screen, f"/v1/webhooks/{_context.team(args)}"))
+    return int(args.action(args, screen, f"/v1/webhooks/{context.team(args)}"))
 
 
 def _set(args: argparse.Namespace, screen: Screen, path: str) -> int:
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    console = _context.console(args)
+    console = context.console(args)
     is_on = console.get(path)["allowed"]  # no one types an address in vain
     after = console.request("PUT", path, {"url": _address() if is_on else ""})
     screen.json(after)
@@ -56,9 +56,9 @@ def _set(args: argparse.Namespace, screen: Screen, path: str) -> int:
 
 
 def _show(args: argparse.Namespace, screen: Screen, path: str) -> int:
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    state = _context.console(args).get(path)
+    state = context.console(args).get(path)
     screen.json(state)
     hook, allowed = state["webhook"], [f"allowed: {each}" for each in state["allowed"]]
     screen.lines(_facts(state) if hook else [f"There is no webhook of {_subject(state)}."])
@@ -72,18 +72,18 @@ def _show(args: argparse.Namespace, screen: Screen, path: str) -> int:
 
 
 def _test(args: argparse.Namespace, screen: Screen, path: str) -> int:
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    after = _context.console(args).post(f"{path}/test", {})
+    after = context.console(args).post(f"{path}/test", {})
     screen.json(after)
     screen.line(f"The receiver of {_subject(after)} has accepted a test message.")
     return Exit.OK
 
 
 def _remove(args: argparse.Namespace, screen: Screen, path: str) -> int:
-    from utopia.cli import _context
+    from utopia.cli.shared import context
 
-    after = _context.console(args).delete(path)
+    after = context.console(args).delete(path)
     screen.json(after)
     screen.line(f"Removed the webhook of {_subject(after)}.")
     return Exit.OK
@@ -104,7 +104,7 @@ def _address() -> str:
 
 
 def _facts(state: Mapping[str, Any]) -> list[str]:
-    from utopia.screen import layout
+    from utopia.client.screen import layout
 
     hook, failure = state["webhook"], state["webhook"]["failure"]
     rows = [

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.errors import Exit
-from utopia.screen.output import Screen
+from utopia.base.errors import Exit
+from utopia.client.screen.output import Screen
 
 HELP = "Explain what is wrong with an application, and how to fix it"
 
@@ -16,11 +16,11 @@ def add_arguments(_parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, screen: Screen) -> int:
     """Return PROBLEM if there is one."""
-    from utopia.cli import _context
-    from utopia.console.client import app_path
-    from utopia.screen import reports
+    from utopia.cli.shared import context
+    from utopia.client.console.client import app_path
+    from utopia.client.screen import reports
 
-    console, app = _context.console(args), _context.app(args)
+    console, app = context.console(args), context.app(args)
     document = console.get(app_path(app, "why"))
     screen.json(document)
     screen.lines(reports.why(app, console.environment.name, document))

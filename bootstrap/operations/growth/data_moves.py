@@ -7,12 +7,12 @@ from dataclasses import replace
 
 from bootstrap.base.errors import RefusedError
 from bootstrap.phases import Context
-from bootstrap.ssh import _tunnel
+from bootstrap.ssh import tunnel
 from bootstrap.topology import console
-from utopia.console.client import Console, app_path
-from utopia.console.environments import Environment
-from utopia.console.following import follow
-from utopia.errors import UtopiaError
+from utopia.base.errors import UtopiaError
+from utopia.client.console.client import Console, app_path
+from utopia.client.console.environments import Environment
+from utopia.client.console.following import follow
 
 
 def move(context: Context, address: str, app: str, say: Callable[[str], None]) -> bool:
@@ -24,8 +24,8 @@ def move(context: Context, address: str, app: str, say: Callable[[str], None]) -
     place = Environment(context.cluster.env, url, ca=context.authority.ca_pem.decode())
     try:
         login = {"name": "operator", "password": context.secrets.value("console-operator")}
-        token = Console(place, connect=_tunnel.connect).post("/v1/login", login)["token"]
-        api = Console(replace(place, token=token), connect=_tunnel.connect)
+        token = Console(place, connect=tunnel.connect).post("/v1/login", login)["token"]
+        api = Console(replace(place, token=token), connect=tunnel.connect)
         plan = api.post(app_path(app, "plan"), {"do": "move", "to": ""})
         started = plan["running"] or api.post(
             app_path(app, "deployments"), {"do": "move", "to": plan["move"]["to"], "base": plan["base"]}

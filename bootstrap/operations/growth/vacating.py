@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from bootstrap.health import proof
+from bootstrap.health import self_check
 from bootstrap.health.mesos import AGENT
 from bootstrap.operations.growth import checks, data_moves, retiring
 from bootstrap.phases import Context, PhaseResult
@@ -88,7 +88,7 @@ def _agents(stage: Stage, context: Context, phase: Phase) -> list[str]:
     others = [node for node in cluster.nodes if node.name in stage.after[AGENT] and node.name not in context.absent]
 
     def unproven() -> list[str]:
-        found = proof.problems_now(cluster, others)
+        found = self_check.problems_now(cluster, others)
         if scheduler.can_drain(cluster):  # it learns the results some seconds later
             found = scheduler.client(context).ask("GET", "/v2/drains").get("failing", {}) | found
         lines = [f"{node.name}: {found[node.name]}" for node in others if node.name in found]

@@ -16,13 +16,13 @@ from bootstrap.operations.restore.request import own_lineage
 from bootstrap.operations.run import run_operation
 from bootstrap.phases.execute import Outcome
 from bootstrap.preflight import host_facts
-from bootstrap.state import _found_damage
+from bootstrap.state import found_damage
 from bootstrap.topology import backup, plan, pure_yaml
 from bootstrap.topology.model import Cluster
 from services.backup.parts.topology import MAIN
 from services.backup.repository.errors import DamagedError
 from services.backup.repository.manifest import Manifest
-from utopia import reading_files
+from utopia.base import reading_files
 
 
 def run(real: Cluster, report: Report) -> tuple[Manifest, dict[str, list[str]], Outcome]:
@@ -47,7 +47,7 @@ def run(real: Cluster, report: Report) -> tuple[Manifest, dict[str, list[str]], 
         outcome = run_operation(context, phases, report, log=log)
     if outcome.errors:
         if isinstance(cause := outcome.errors[0].__cause__, DamagedError):
-            _found_damage.note(real.env, source.access.destination, str(cause))
+            found_damage.note(real.env, source.access.destination, str(cause))
         raise _failure(outcome.errors[0], chosen, log)
     return chosen, {part: context.differences.get(part, []) for part in parts}, outcome
 

@@ -11,7 +11,7 @@ from bootstrap.base.errors import BackupError, RefusedError, UsageError
 from bootstrap.base.report import Report
 from bootstrap.drivers.docker import DockerDriver
 from bootstrap.health import images
-from bootstrap.operations import LATEST, _new_hosts
+from bootstrap.operations import LATEST, new_hosts
 from bootstrap.operations.node import start
 from bootstrap.operations.node.order import Operation
 from bootstrap.operations.restore import plans
@@ -69,7 +69,7 @@ class Admin(Proposal):
             write_state(request, contents)
         request.written(contents, contents.release)
         cluster = config.load(str(request.path))
-        cluster = _new_hosts.record(cluster, request.report, replaced=[state_copy.admin_of(cluster)])
+        cluster = new_hosts.record(cluster, request.report, replaced=[state_copy.admin_of(cluster)])
         context, phases = self._replacement(cluster)
         restored_folder.give(request.env, request.given(context.cluster))
         outcome = start.run(context, phases, request.report)

@@ -27,8 +27,8 @@ from services.backup.parts.topology import MAIN
 from services.backup.repository.destination import S3_OPTIONS, Access
 from services.backup.repository.manifest import Manifest
 from services.backup.settings import problem
-from utopia import atomic, reading_files
-from utopia.names import some
+from utopia.base import atomic, reading_files
+from utopia.model.names import some
 
 
 @dataclass(frozen=True, slots=True)

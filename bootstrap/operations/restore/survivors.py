@@ -7,17 +7,17 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 from bootstrap import drivers
-from bootstrap.drivers import _routes
+from bootstrap.drivers import routes
 from bootstrap.operations.restore import bare
 from bootstrap.salt import whose_machines
-from bootstrap.ssh import _tunnel
+from bootstrap.ssh import tunnel
 from bootstrap.state import restored_folder, shared_files, unfinished_restore
 from bootstrap.state.certificates import is_issued_by
 from bootstrap.state.node_records import Facts
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import parts, release_record
 from bootstrap.topology.model import ADMIN_ROLE, Cluster
-from utopia.names import some
+from utopia.model.names import some
 
 # role -> a port that shows a certificate of the environment's CA. The edge's is open to every computer.
 _PORTS = {ADMIN_ROLE: "salt-api", "marathon": "http", "ingress": "https"}
@@ -56,9 +56,9 @@ def answering(cluster: Cluster, folders: Iterable[Mapping[str, bytes]]) -> list[
 def _answers(cluster: Cluster, ca: bytes, node: str, facts: Facts) -> list[str]:
     address = str(facts["address"])
     ports = [cluster.port(role, port) for role, port in _PORTS.items() if role in facts["roles"]]
-    with _routes.recorded(cluster, node, facts):
+    with routes.recorded(cluster, node, facts):
         lines = [_answer(node, address, port, ca) for port in ports]
-        if not _tunnel.trouble(address):
+        if not tunnel.trouble(address):
             return lines
     # A restore may come from a computer without a login there. A certificate is public, and nothing is sent.
     return [_answer(node, facts["host"].get("address", address), port, ca, direct=True) for port in ports]

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from bootstrap.backups._databases import Saved
+from bootstrap.backups.databases import Saved
 from bootstrap.backups.source import Contents
 from bootstrap.base.errors import BackupError
 from bootstrap.base.events import amount, brief
 from bootstrap.health.mesos import AGENT
-from bootstrap.operations import _new_hosts
-from bootstrap.operations.restore import _databases, plans, survivors
+from bootstrap.operations import new_hosts
+from bootstrap.operations.restore import databases as restore_databases
+from bootstrap.operations.restore import plans, survivors
 from bootstrap.operations.restore.proposal import Proposal
 from bootstrap.operations.restore.request import Request
 from bootstrap.operations.restore.steps import Restoration
@@ -20,7 +21,7 @@ from bootstrap.state import restored_folder, state_folder, unfinished_restore
 from bootstrap.topology import backup, plan
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.plan import Phase
-from utopia.sizes import byte_size
+from utopia.base.sizes import byte_size
 
 
 class Whole(Proposal):
@@ -42,9 +43,9 @@ class Whole(Proposal):
         agents = {node.name for node in self.cluster.with_role(AGENT)}
         hosts = request.source.data_hosts(contents.manifest)
         placed = [each for app, each in databases.items() if app not in hosts or hosts[app] in agents]
-        self.effects += [_databases.taken(each, newest=newest) for each in placed]
-        self.newer = [line for each in placed if (line := _databases.left_out(each, request.env, newest=newest))]
-        self.newer += filter(None, map(_databases.doubt, databases.values()))
+        self.effects += [restore_databases.taken(each, newest=newest) for each in placed]
+        self.newer = [line for each in placed if (line := restore_databases.left_out(each, request.env, newest=newest))]
+        self.newer += filter(None, map(restore_databases.doubt, databases.values()))
         self.newer += [
             f"{app} has a newer backup of its own, which this restore leaves out. "
             f"To load it afterwards: utopia data restore {name} -a {app} -e {request.env}"
@@ -69,7 +70,7 @@ class Whole(Proposal):
         request, contents, report = self._request, self._contents, self._request.report
         request.source.verify(contents.manifest, self._parts, newest=request.args.newest)
         written = request.written(contents, contents.release_anew)
-        self.cluster = _new_hosts.record(written, report, anew=contents.release_anew)
+        self.cluster = new_hosts.record(written, report, anew=contents.release_anew)
         context = Restoration(plan.make(self.cluster), report.progress, contents, request.given(self.cluster))
         context.newest = request.args.newest
         outcome = run_operation(context, self.phases(), report)

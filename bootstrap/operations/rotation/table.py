@@ -14,7 +14,7 @@ from bootstrap.topology import backup, logins, role_table, trees, wireguard
 from bootstrap.topology.model import Cluster, Password, Role
 from bootstrap.topology.model import Door as Door  # noqa: PLC0414 - released under this path
 from bootstrap.topology.plan import Plan
-from utopia.suggestions import nearest
+from utopia.base.suggestions import nearest
 
 ALL, PASSWORDS, KEYS = "all", "passwords", "keys"
 EXECUTOR_KEY, SALT_API, CONSOLE = "mesos-executor-key", "salt-api", "console-operator"

@@ -8,7 +8,7 @@ from functools import partial
 from bootstrap.base.errors import SaltError, StateFailedError, all_or_raise
 from bootstrap.operations.updates import packages
 from bootstrap.operations.updates.packages import Found
-from bootstrap.phases import Context, _causes, role
+from bootstrap.phases import Context, causes, role
 from bootstrap.phases.live import services, waiting
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Phase
@@ -46,7 +46,7 @@ def _begin(context: Context, node: str, plain: Sequence[str], ours: Sequence[str
             next_step=f"bootstrap ssh {node} -- systemctl --failed; correct that, and the same command continues",
         )
     except StateFailedError as error:
-        _causes.add_broken_units(context, [node], error, plain)
+        causes.add_broken_units(context, [node], error, plain)
         raise
 
 

@@ -14,7 +14,7 @@ from bootstrap.phases.live import index, members
 from bootstrap.phases.live.saved_copies import SavedCopies
 from bootstrap.phases.live.scheduler import Scheduler
 from bootstrap.topology import backup, registry
-from utopia.names import data_folder
+from utopia.model.names import data_folder
 
 _ROOT = shlex.quote(data_folder(""))
 # Names with a dot in front are unfinished copies. NAME@LABEL is a folder that a restore has set aside.

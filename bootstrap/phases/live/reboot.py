@@ -7,7 +7,7 @@ from functools import partial
 
 from bootstrap.base.errors import HostKeyError, MachinesError, SaltError, UnreachableError, all_or_raise
 from bootstrap.drivers import docker
-from bootstrap.health import proof
+from bootstrap.health import self_check
 from bootstrap.phases import Context
 from bootstrap.phases.live import index, safety, services, waiting
 from bootstrap.phases.live.drain import drain
@@ -121,7 +121,7 @@ def _await_boots(context: Context, phase: str, old: Mapping[str, str]) -> None:
 def _await_proofs(context: Context, phase: str, names: Sequence[str]) -> None:
     nodes = [node for node in context.cluster.nodes if node.name in names]
     waiting.until_nothing(
-        lambda: [f"{name}: {why}" for name, why in proof.problems_now(context.cluster, nodes).items()],
+        lambda: [f"{name}: {why}" for name, why in self_check.problems_now(context.cluster, nodes).items()],
         partial(context.progress, phase),
         seconds=_PROOF_SECONDS * engines.slowness(context.cluster),
         what=f"{', '.join(names)} booted, but did not pass the proof",

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from bootstrap.base.errors import NotReadyError, SaltError
-from bootstrap.phases import Context, _causes
+from bootstrap.phases import Context, causes
 from bootstrap.phases.live import waiting
 from bootstrap.topology import role_table
 from bootstrap.topology.model import Cluster, Node
@@ -68,7 +68,7 @@ def await_ready(context: Context, phase: str, nodes: Sequence[Node]) -> None:
             next_step=f"bootstrap ssh {nodes[0].name} -- journalctl -b -p warning; then run the same command again",
         )
     except NotReadyError as error:
-        _causes.add_broken_units(context, [name for name, _ in probes], error)
+        causes.add_broken_units(context, [name for name, _ in probes], error)
         raise
 
 

@@ -15,12 +15,12 @@ from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import marks, scheduler, waiting
 from bootstrap.phases.live.scheduler import ADOPT_SECONDS
 from bootstrap.phases.live.scheduler import PROVIDER as OURS
-from bootstrap.phases.switch import _first_view, definitions, overlap
+from bootstrap.phases.switch import definitions, first_view, overlap
 from bootstrap.state import handover
 from bootstrap.state.handover import Handover
 from bootstrap.topology import trees
 from services.common.zookeeper import restore_mark
-from utopia import atomic
+from utopia.base import atomic
 
 THEIRS = "marathon"
 REFUSED = "refused-applications.json"  # in the state folder
@@ -71,7 +71,7 @@ def prepare(context: Context, found: Handover) -> Handover:
         return found
     latest = found if found.is_final else _listed(context, THEIRS if found.new == OURS else OURS)
     if found.new == OURS and not found.is_final:
-        _first_view.leave(context, scheduler.client(context, THEIRS))
+        first_view.leave(context, scheduler.client(context, THEIRS))
     tree = trees.path(marathon.ROLE)
     with marks.session_of(context, tree) as client:
         if found.new == OURS:

@@ -1,4 +1,4 @@
-"""Install and call the program of salt/wireguard/files over SSH, which works without a tunnel."""
+"""Install and call the program of services/node/wireguard over SSH, which works without a tunnel."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from bootstrap.salt import units
 from bootstrap.salt.files import files_hash
 from bootstrap.topology import wireguard
 from bootstrap.topology.wireguard import CONTROL, SERVICE
-from utopia.names import some
+from utopia.model.names import some
 
 _REACH_SECONDS = 30  # several handshakes
 _SECONDS = 180
@@ -40,7 +40,8 @@ class Nodes:
     def __init__(self, context: Context) -> None:
         self._context = context
         source = paths.SALT / wireguard.COMPONENT / "files"
-        self._files = {f"{_PROGRAM}/{file.name}": (file.read_bytes(), 0o755) for file in source.glob("*.py")}
+        program = paths.NODE_PROGRAMS / "wireguard"
+        self._files = {f"{_PROGRAM}/{file.name}": (file.read_bytes(), 0o755) for file in program.glob("*.py")}
         self._files |= {f"{_UNITS}/{file.name}": (file.read_bytes(), 0o644) for file in source.glob("*.service")}
         self.changed: set[str] = set()
 

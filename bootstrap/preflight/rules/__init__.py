@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 
 from bootstrap.preflight.finding import HostFinding
-from bootstrap.preflight.rules import _exposure, capacity, foreign, guest, identity, network, own_docker, system
+from bootstrap.preflight.rules import capacity, exposure, foreign, guest, identity, network, own_docker, system
 from bootstrap.preflight.subject import Fleet, Subject
 
 NodeRule = Callable[[Subject], Iterator[HostFinding]]
@@ -43,8 +43,8 @@ NODE: Mapping[str, NodeRule] = {
 }
 FLEET: Mapping[str, FleetRule] = {
     "clock": identity.clock,
-    "engine-fixes": _exposure.engine_fixes,
-    "public-network": _exposure.public_network,
+    "engine-fixes": exposure.engine_fixes,
+    "public-network": exposure.public_network,
     "same-machine": identity.same_machine,
     "reachability": network.reachability,
     "source-address": network.source_address,

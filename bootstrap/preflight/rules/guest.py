@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bootstrap.preflight import _provider_images, shared
+from bootstrap.preflight import provider_images, shared
 from bootstrap.preflight.finding import HostFinding
 from bootstrap.preflight.subject import Subject
 from bootstrap.topology import component_settings, firewall
 from bootstrap.topology.model import BASE_ROLE
-from utopia.names import some
+from utopia.model.names import some
 
 _ORIGINALS = "/var/lib/utopia/originals"
 _OPEN_UDP = (68, 123, 546)  # as in salt/firewall/files/firewall.nft, with all ports from _ANSWERS_FROM
@@ -82,7 +82,7 @@ def own_settings(subject: Subject) -> Iterator[HostFinding]:
     }
     last = {(kind, key): (path, value) for kind, path, key, value in subject.facts.owner.settings}
     for (kind, key), (path, value) in last.items():
-        if (path, key, value) in _provider_images.SETTINGS:
+        if (path, key, value) in provider_images.SETTINGS:
             continue
         if key in ours[kind] and value.split() != str(ours[kind][key]).split():
             yield subject.error(
@@ -108,7 +108,7 @@ def own_network(subject: Subject) -> Iterator[HostFinding]:
         f"{row.port}/{row.protocol} of {row.process or 'the kernel'}": row
         for row in facts.listening
         if not (row.loopback or row.port in known or row.process in _NOT_MISSED)
-        and _provider_images.AGENT_PORTS.get(row.port) != row.process
+        and provider_images.AGENT_PORTS.get(row.port) != row.process
         and not (row.protocol == "udp" and (row.port in _OPEN_UDP or row.port >= _ANSWERS_FROM))
     }
     accept = "or accept that with `waivers: {own-network: REASON}`"

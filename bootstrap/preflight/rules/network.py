@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bootstrap.preflight.finding import ERROR, HostFinding
 from bootstrap.preflight.subject import Fleet, Subject
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE
-from utopia.names import some
+from utopia.model.names import some
 
 ARTIFACTS_PORT = "artifacts"
 MESOS = frozenset({"mesos-master", "mesos-agent"})

@@ -1,11 +1,11 @@
-"""List the settings that stored data depends on. tests/unit/topology/pinned/free.yaml lists all others."""
+"""List the settings that stored data depends on. tests/unit/bootstrap/topology/pinned/free.yaml lists all others."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
 from bootstrap.topology import role_table
-from utopia.names import data_folder
+from utopia.model.names import data_folder
 
 # Shell conditions that hold on a node with such data.
 SCHEDULER_RAN = "systemctl is-enabled -q utopia-scheduler || systemctl is-enabled -q marathon"

@@ -13,7 +13,6 @@ Rule = Callable[[Draft], Iterator[FileFinding]]
 def rules() -> tuple[Rule, ...]:
     """Return all rules, in the order of their findings in the output."""
     from bootstrap.topology.rules import (
-        _trusted_proxies,
         backup,
         bridge,
         drivers,
@@ -34,6 +33,7 @@ def rules() -> tuple[Rule, ...]:
         providers,
         resources,
         settings,
+        trusted_proxies,
         versions,
         waivers,
         webhooks,
@@ -71,7 +71,7 @@ def rules() -> tuple[Rule, ...]:
         edge_address.address,
         edge_certificates.certificates,
         edge_certificates.acme,
-        _trusted_proxies.proxies,
+        trusted_proxies.proxies,
         webhooks.settings,
         other_registries.settings,
         marathon_flags.flags,

@@ -6,11 +6,12 @@ import re
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network
 
-from bootstrap.topology import _addresses, ranges
+from bootstrap.topology import addresses as topology_addresses
+from bootstrap.topology import ranges
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.finding import FileFinding
 from bootstrap.topology.model import CREATING_DRIVERS
-from utopia.names import some
+from utopia.model.names import some
 
 _LABEL = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?")
 _OTHER_RANGE = re.compile(r"[{(<]([0-9]+)(?:\.\.+|[-:,])([0-9]+)[})>]")  # as shells and other tools write it
@@ -212,5 +213,5 @@ def _rented(draft: Draft) -> set[IPv4Address]:
         address
         for entry in draft.entries
         for name, address in zip(entry.names, entry.addresses, strict=False)
-        if name in with_outer or entry.host_names or _addresses.is_public(address)
+        if name in with_outer or entry.host_names or topology_addresses.is_public(address)
     }

@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from bootstrap.topology import _addresses, ranges
+from bootstrap.topology import addresses, ranges
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import FileFinding, Keys, unknown
@@ -98,7 +98,7 @@ def _address(fields: Fields, pattern: str) -> None:
     text = fields.text("address")
     if text is None:
         return
-    if not (_addresses.is_name(text) or _addresses.is_address(text)):
+    if not (addresses.is_name(text) or addresses.is_address(text)):
         fields.add("address", text, "is neither a host name nor an IPv4 address", "write it without user and port")
     elif ranges.is_range(pattern):
         fields.add("address", text, "belongs to one host, not to a range", "give each of these hosts its own entry")

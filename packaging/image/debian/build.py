@@ -15,7 +15,7 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from bootstrap.artifacts import _image_sources, apt_sources, debian_system
+from bootstrap.artifacts import apt_sources, debian_system, image_sources
 from bootstrap.base.errors import ArtifactError
 
 FILE = "utopia-debian_1.tar"
@@ -56,7 +56,7 @@ def _apt_files() -> dict[str, bytes]:
     release = apt_sources.release()
     own = apt_sources.of_release(release)
     is_named = own and apt_sources.FOLDER_VARIABLE in os.environ
-    sources = _image_sources.files(own, release.codename, {} if is_named else _image_sources.public(release.codename))
+    sources = image_sources.files(own, release.codename, {} if is_named else image_sources.public(release.codename))
     return sources | {"apt.conf.d/60-utopia": apt_sources.acquire_options().encode()}
 
 

@@ -10,6 +10,8 @@ from pathlib import Path
 from . import binaries, source
 
 HERE = Path(__file__).resolve().parent.parent
+_CHECKOUT = HERE.parents[1]
+_AGENT = _CHECKOUT / "services/agent"
 NAME = "utopia-mesos"
 VERSION = "1.11.0-1"
 HOME = Path("usr/lib/utopia-mesos")
@@ -40,16 +42,9 @@ def lay_out(root: Path) -> None:
     """Write everything except the compiled parts: executors, helpers, documentation, control files."""
     libexec = root / HOME / "libexec"
     libexec.mkdir(parents=True, exist_ok=True)
-    for script in sorted((HERE / "libexec").iterdir()):
+    for script in sorted((_AGENT / "libexec").iterdir()):
         shutil.copy(script, libexec / script.name)
-    modules = root / HOME / "python/utopia_mesos"
-    modules.mkdir(parents=True)
-    for module in sorted((HERE / "python/utopia_mesos").glob("*.py")):
-        shutil.copy(module, modules / module.name)
-    shared = root / HOME / "python/utopia"  # both ends of `utopia forward` run the same code
-    shared.mkdir()
-    (shared / "__init__.py").touch()
-    shutil.copy(HERE.parents[1] / "utopia/channels.py", shared)
+    _copy_modules(root / HOME / "python")
     documentation = root / "usr/share/doc" / NAME
     documentation.mkdir(parents=True)
     shutil.copy(HERE / "debian/copyright", documentation / "copyright")
@@ -60,6 +55,21 @@ def lay_out(root: Path) -> None:
     (control / "control").write_text(text.format(name=NAME, version=VERSION, size=size))
     for maintainer_script in ("postinst", "prerm"):
         shutil.copy(HERE / "debian" / maintainer_script, control / maintainer_script)
+
+
+def _copy_modules(folder: Path) -> None:
+    base = _CHECKOUT / "utopia/base"  # both ends of `utopia forward` run the same channels.py
+    for module in (*_AGENT.rglob("*.py"), base / "channels.py", *base.glob("older/module_paths.*")):
+        relative = module.relative_to(_CHECKOUT)
+        for package in reversed(relative.parents[:-1]):
+            (folder / package).mkdir(parents=True, exist_ok=True)
+            (folder / package / "__init__.py").touch()
+        shutil.copy(module, folder / relative)
+    older = folder / "utopia_mesos"
+    older.mkdir()
+    shutil.copy(HERE / "python/utopia_mesos/__init__.py", older)
+    # Executors survive an upgrade. Those of older releases start this file by its path when their task ends.
+    shutil.copy(_AGENT / "executor/docker/log.py", older / "docker_log.py")
 
 
 def _pack(root: Path, target: Path) -> Path:

@@ -1,7 +1,7 @@
 // mesos-docker-executor and agent-inspect: lets the agent's fork server run the program of this name.
 //
 // This process stands for the forked one. It has the arguments, the environment and the exit status, and each ends with
-// the other. python/utopia_mesos/fork_server.py is the other side. Without a server, it becomes the program itself.
+// the other. services/agent/executor/fork_server.py is the other side. Without a server, it becomes the program itself.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 """Remove images that no container has used for a time, and more of them while the disk is short of space.
 
 Docker does not record the last use. So each run notes the images of all containers, and those that the Mesos agent
-has looked for (packaging/mesos/libexec/agent-docker). An image that is seen for the first time counts as used.
+has looked for (services/agent/libexec/agent-docker). An image that is seen for the first time counts as used.
 """
 
 import fcntl

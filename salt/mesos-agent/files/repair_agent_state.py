@@ -26,7 +26,7 @@ class DamagedError(Exception):
     """The bytes are not what Mesos wrote."""
 
 
-# Not `utopia_mesos.protobuf`: that reader skips integers and accepts the field 0, so it reads unwritten bytes as a
+# Not the agent's protobuf.py: that reader skips integers and accepts the field 0, so it reads unwritten bytes as a
 # message. It is also a part of the package of Mesos, which may be damaged too, or may be another build.
 def varint(data: bytes, at: int) -> tuple[int, int]:
     """Return protobuf's integer at a position, and the position after it."""

@@ -1,4 +1,4 @@
-"""Send requests about `data` folders to the agents. utopia_mesos/data_backups.py and data_moves.py describe them."""
+"""Send requests about `data` folders to the agents. services/agent/data/backups.py and moves.py describe them."""
 
 from __future__ import annotations
 

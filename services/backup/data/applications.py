@@ -15,13 +15,13 @@ from typing import Any
 
 from services.backup.repository.errors import PartError
 from services.backup.settings import Settings
-from services.common import _trust, edge_report, logins
+from services.common import edge_report, logins, trust
 from services.common.settings import SettingsError
-from utopia.definition import labels
-from utopia.names import data_folder
+from utopia.model.definition import labels
+from utopia.model.names import data_folder
 
 SECONDS = 30.0
-_DATABASE = "utopia-database"  # the label of utopia/databases/server.py
+_DATABASE = "utopia-database"  # the label of utopia/model/databases/server.py
 _BINDING = ("IS", "CLUSTER")  # operators of a constraint that names one host
 
 
@@ -107,7 +107,7 @@ def _get(settings: Settings, path: str) -> Any:
         raise PartError("the settings have no `scheduler`")
     try:
         login = logins.load_first(settings.scheduler.login_file) if settings.scheduler.login_file else None
-        tls = _trust.context(settings.scheduler.ca)
+        tls = trust.context(settings.scheduler.ca)
     except (SettingsError, OSError) as error:
         raise PartError(f"no access to the scheduler: {error}", "run `bootstrap cluster`") from error
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))

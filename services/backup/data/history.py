@@ -9,8 +9,8 @@ from datetime import UTC, datetime
 from functools import partial
 
 from services.backup import store, take
-from services.backup._archive import expiry, places
-from services.backup._damage import record
+from services.backup.archive import expiry, places
+from services.backup.damage import record
 from services.backup.data.agents import BLOCK, Json
 from services.backup.data.saving import PART
 from services.backup.parts import Say, data

@@ -10,7 +10,7 @@ from services.backup.data.agents import AgentError, Agents, Json
 from services.backup.data.preparing import Outcome
 from services.backup.parts import Contents, Source
 from services.backup.repository.manifest import Missing
-from utopia.screen import harmless
+from utopia.client.screen import harmless
 
 PART = "data"
 OUTPUT_LINES = 20

@@ -20,7 +20,7 @@ from services.backup.parts import Say, Source, Stored
 from services.backup.repository.errors import PartError
 from services.backup.repository.manifest import Missing
 from services.backup.settings import Settings
-from utopia.sizes import byte_size
+from utopia.base.sizes import byte_size
 
 LOADED_AT_ONCE = 3  # each has a restic process on the admin node
 

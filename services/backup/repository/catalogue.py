@@ -16,7 +16,7 @@ from services.backup.repository import manifest
 from services.backup.repository.errors import DamagedError, NoSuchBackupError
 from services.backup.repository.manifest import PLATFORM, Manifest, Stream
 from services.backup.repository.restic import FILE, Restic, Run
-from utopia import atomic
+from utopia.base import atomic
 
 BLOCK = 1 << 20
 # Values of the tag `utopia`. A draft is the manifest that a backup has until applications' data is in it.

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.backup.repository.errors import InvalidError
-from utopia import reading_files
+from utopia.base import reading_files
 
 FORMS = "an absolute folder, sftp:user@host:/path, sftp://user@host:port//path or s3:https://host/bucket/prefix"
 _HOST = r"(?P<host>[A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])"

@@ -57,7 +57,7 @@ class _Repetitions:
 
 
 class _Observer(Protocol):
-    """Learns what happens to a repository. _damage/witness.py describes the methods."""
+    """Learns what happens to a repository. damage/witness.py describes the methods."""
 
     def expected(self, restic: Restic) -> set[str]: ...
 

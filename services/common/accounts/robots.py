@@ -10,7 +10,7 @@ from typing import NamedTuple
 from services.common.accounts import hashes
 from services.common.accounts.people import ACTIONS, PREVIEW, PREVIEWS, TEAM, Person, is_name
 from services.common.zookeeper.documents import Documents, record
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 FOLDER = "robots"
 DAY = 24 * 3600

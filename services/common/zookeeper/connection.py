@@ -19,7 +19,7 @@ from kazoo.retry import KazooRetry
 from kazoo.security import CREATOR_ALL_ACL
 
 from services.common.zookeeper import client
-from services.common.zookeeper._transactions import UnknownResultError, Write
+from services.common.zookeeper.transactions import UnknownResultError, Write
 
 log = logging.getLogger(__name__)
 

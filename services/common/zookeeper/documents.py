@@ -11,8 +11,8 @@ from typing import Any, Protocol, TypeVar
 import orjson
 
 from services.common import settings
-from services.common.zookeeper._transactions import UnknownResultError, Write, fit
 from services.common.zookeeper.connection import AccessError, Connection, SessionLostError
+from services.common.zookeeper.transactions import UnknownResultError, Write, fit
 
 SECONDS = 2.5  # for one method, so that callers report an outage within 3 s
 MOST_BYTES = 512 * 1024

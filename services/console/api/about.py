@@ -10,9 +10,9 @@ from aiohttp import web
 
 import services
 import utopia
-from services.console import moved
 from services.console.api.requests import CONSOLE
 from services.console.errors import ConsoleError, Exit
+from services.console.older import names
 
 WHEELS = Path(services.__file__).parents[1] / "wheels"  # a release contains the wheel of its own `utopia`
 
@@ -74,4 +74,4 @@ ROUTES = (
 
 
 if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)
+    __getattr__ = names.names_of(__name__)

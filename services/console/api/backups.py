@@ -12,12 +12,12 @@ from services.common.accounts.people import belongs
 from services.console import audit
 from services.console.api import streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
-from services.console.data import _exposure, backups
+from services.console.data import backups, exposure
 from services.console.errors import ConsoleError
 from services.console.records import history
 from services.console.records.documents import Json
 from services.console.records.spec import load
-from utopia.databases import server
+from utopia.model.databases import server
 
 ACTION = "backup"
 _NO_ARCHIVE: Json = {"state": "none", "periods": [], "gaps": [], "saved": None, "lag": None, "late": False}
@@ -35,7 +35,7 @@ async def listed(request: web.Request) -> web.Response:
     newest = (load(each.spec).application for each in await history.latest(console.store, app, 1) if each.spec)
     if database := next(map(server.of, newest), None):
         archive = await backups.archive(console.settings, app)
-        found["archive"] = {**(archive or _NO_ARCHIVE), "obstacle": _exposure.obstacle(database, archive)}
+        found["archive"] = {**(archive or _NO_ARCHIVE), "obstacle": exposure.obstacle(database, archive)}
     return web.json_response(found)
 
 

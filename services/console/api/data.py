@@ -5,10 +5,10 @@ from __future__ import annotations
 from aiohttp import web
 
 from services.console.api.requests import CONSOLE, PERSON, app_of, audited, permit
-from services.console.data import _loss, listing, removal
+from services.console.data import listing, loss, removal
 from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.explain import situation
-from services.console.records import _folders
+from services.console.records import folders
 
 ACTION = "remove data"  # no CI token has it
 
@@ -43,14 +43,14 @@ async def _accept(request: web.Request) -> web.Response:
     with audited(request, "accept data", "interrupted", app=app, host="") as facts:
         permit(request, ACTION, request.match_info["team"])
         live = await situation.existing(console, app)
-        host = facts["host"] = _folders.host_of(live)
+        host = facts["host"] = folders.host_of(live)
         if not host:
             steps = (f"utopia data list -a {app}",)
             raise ConsoleError(f"{app} uses no data folder", status=Exit.INVALID, http=409, next_steps=steps)
         may_be_empty = request.query.get("may_be_empty") == "true"
-        if may_be_empty and _folders.engine_of(live):
+        if may_be_empty and folders.engine_of(live):
             raise unchanged(f"{app} is a database, which never empties its folder", 409, f"utopia why -a {app}")
-        accepted = await _loss.accept(console, live, may_be_empty=may_be_empty)
+        accepted = await loss.accept(console, live, may_be_empty=may_be_empty)
     more = {"may_be_empty": True} if may_be_empty else {}
     return web.json_response({"app": app, "host": host, "accepted": accepted, **more})
 

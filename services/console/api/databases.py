@@ -5,7 +5,7 @@ from __future__ import annotations
 from aiohttp import web
 
 from services.console.api.requests import CONSOLE, PERSON, with_environment
-from services.console.explain._databases import documents as databases
+from services.console.explain.databases import documents as databases
 
 
 async def listed(request: web.Request) -> web.Response:

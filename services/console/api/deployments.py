@@ -11,18 +11,18 @@ from aiohttp import web
 from services.common.accounts.people import PREVIEW, belongs, may
 from services.common.numbers import whole
 from services.console import audit
-from services.console.api import _scope, private_logs, streams
+from services.console.api import private_logs, scope, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, body, permit, shown, source
 from services.console.config.editing import audit_names
 from services.console.data import move_plan, restore_plan
-from services.console.data._at_risk import report as at_risk
+from services.console.data.at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
 from services.console.records import turns
 from services.console.records.actions import kind_of
 from services.console.records.documents import Json
 from services.console.records.running import Running
-from services.console.releases import _too_late, promotion, requests, stream
 from services.console.releases import plan as planning
+from services.console.releases import promotion, requests, stream, too_late
 from services.console.releases.request import ACTIONS, Request
 
 _APP = "/v1/apps/{team}/{name}"
@@ -105,7 +105,7 @@ async def turn(request: web.Request) -> web.Response:
     """Take, renew or leave a place among the clients that wait to deploy. Return who is ahead."""
     wanted = await body(request, _Turn)
     action = wanted.do if wanted.do in ACTIONS else "deploy"
-    if kind_of(action).reads_file and await _scope.is_for_preview(request.app[CONSOLE].store, app_of(request)):
+    if kind_of(action).reads_file and await scope.is_for_preview(request.app[CONSOLE].store, app_of(request)):
         action = PREVIEW
     person = permit(request, action, request.match_info["team"])
     place = (request.app[CONSOLE].store, app_of(request), request.match_info["ticket"], person.name)
@@ -149,7 +149,7 @@ async def _stop_release(request: web.Request) -> web.Response:
     except ConsoleError as error:
         if error.http not in (404, 409):
             raise
-        result = await _too_late.result(request.app[CONSOLE], app, number)
+        result = await too_late.result(request.app[CONSOLE], app, number)
     return web.json_response({"release": number, "result": result})
 
 

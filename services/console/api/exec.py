@@ -17,7 +17,7 @@ from aiohttp import WSCloseCode, hdrs, web
 from services.common.accounts import tokens
 from services.common.accounts.people import may
 from services.console import audit, defects
-from services.console.api import _scope, limits, streams
+from services.console.api import limits, scope, streams
 from services.console.api import runs as runs_api
 from services.console.api.requests import CONSOLE, PERSON, app_of, permit, source
 from services.console.errors import AwayError, ConsoleError, Exit
@@ -28,7 +28,7 @@ from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import Instance, short_id
 from services.console.records import recent, unreleased
-from utopia.console import exec_messages as messages
+from utopia.client.console import exec_messages as messages
 
 log = logging.getLogger(__name__)
 
@@ -154,7 +154,7 @@ async def _until_revoked(request: web.Request, action: str) -> NoReturn:
         except AwayError as error:  # people need their sessions most when the platform has trouble
             log.warning("cannot check the login of a session again: %s", error)
             continue
-        if person is None or not may(person, action, request.match_info["team"], _scope.of(request)):
+        if person is None or not may(person, action, request.match_info["team"], scope.of(request)):
             raise ConsoleError(
                 "the login has lost its permission; the command is stopped",
                 status=Exit.NO_PERMISSION,

@@ -9,7 +9,7 @@ from aiohttp.typedefs import Handler
 
 from services.common.accounts.people import is_name
 from services.console.errors import ConsoleError, Exit
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 _OF_THE_APPLICATION = re.compile(r"(?:/v1)?/apps/[^/]+/[^/]+/(config|secrets|jobs|runs|exceptions|backups)(/|$)")
 _CHECKS = {"team": is_label, "name": is_name}  # for these parts of the routes

@@ -14,7 +14,7 @@ from services.common.accounts.robots import Robots
 from services.console import audit
 from services.console.api.requests import CONSOLE, PERSON, body, permit, source
 from services.console.errors import ConsoleError, Exit, unchanged
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 ACCOUNTS = web.AppKey("accounts", Accounts)
 FAILURES = web.AppKey("failures", Attempts)  # by name and address

@@ -17,8 +17,8 @@ from services.console.platform import secrets
 from services.console.records import previews
 from services.console.records.documents import Json
 from services.console.releases.previews import renew
-from utopia.definition.previews import DAYS, MOST_DAYS, name_of, secret_owner
-from utopia.names import is_label
+from utopia.model.definition.previews import DAYS, MOST_DAYS, name_of, secret_owner
+from utopia.model.names import is_label
 
 _ONE = "/v1/previews/{team}/{preview}"
 

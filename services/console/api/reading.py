@@ -12,31 +12,31 @@ from services.common.accounts.people import belongs
 from services.common.numbers import whole
 from services.console.api import private_logs, streams
 from services.console.api.requests import CONSOLE, PERSON, app_of, shown, shown_application, shown_definition
-from services.console.data import _exposure
-from services.console.data._at_risk import report as at_risk
+from services.console.data import exposure as data_exposure
+from services.console.data.at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import (
-    _open_calls,
     changed_secrets,
     drained,
     first_release,
+    open_calls,
     refused_calls,
     reports,
     risks,
     serving,
     situation,
 )
-from services.console.explain._databases import documents as databases
+from services.console.explain.databases import documents as databases
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import OVERLAP
 from services.console.platform import drains
-from services.console.records import _sets, history, recent, specs, workers
+from services.console.records import history, recent, sets, specs, workers
 from services.console.records.documents import Json
 from services.console.records.unreleased import UnreleasedError
 from services.console.releases.stream import verdict as verdict_events
 from services.console.rules import house, waivers, way_back
-from utopia.definition.processes import MAIN
+from utopia.model.definition.processes import MAIN
 
 _APP = "/v1/apps/{team}/{name}"
 _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most
@@ -49,7 +49,7 @@ async def apps(request: web.Request) -> web.Response:
     waiting = drained.reminders(await drains.known(request.app[CONSOLE]))
     ending |= {name: {"reminders": [*ending.get(name, {}).get("reminders", ()), *waiting[name]]} for name in waiting}
     rows = [row | ending.get(f"{row['team']}/{row['name']}", {}) for row in rows]
-    queued = await _sets.queued(request.app[CONSOLE].store)
+    queued = await sets.queued(request.app[CONSOLE].store)
     queued = {name: each for name, each in queued.items() if team in (None, name.partition("/")[0])}
     rows = [row for row in rows if team in (None, row["team"])]
     rows = await _with_files(request, rows) if "files" in request.query else rows
@@ -66,7 +66,7 @@ async def app(request: web.Request) -> web.Response:
         tried = shown_application(request, first_release.settings(name, error.release))
         return web.json_response({**first_release.state(name, error.release), "application": tried})
     spec = await specs.of_app(console, found)
-    if exposure := await _exposure.of(console, spec.application):
+    if exposure := await data_exposure.of(console, spec.application):
         document = {**document, "could_be_lost": exposure}
     private = {
         "definition": shown_definition(request, document["definition"]),
@@ -84,7 +84,7 @@ async def app(request: web.Request) -> web.Response:
         reminders.append("Its archive lags behind. Next: ask an operator to run `bootstrap status`")
     reminders += await changed_secrets.reminders(console, name)
     reminders += [f"{each.text} Next: utopia why" for each in risks.random_name(found)]
-    reminders += [f"{each.text} Next: utopia why" for each in await _open_calls.risks(console, spec.application)]
+    reminders += [f"{each.text} Next: utopia why" for each in await open_calls.risks(console, spec.application)]
     reminders += at_risk.reminders(files)
     private |= {"files_at_risk": files} if files else {}
     reminders += await house.blocking(console, spec)

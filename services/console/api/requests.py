@@ -14,12 +14,12 @@ from services.common import settings
 from services.common.accounts.people import ACTIONS, ON_REQUEST, PREVIEWS, Person, belongs, may
 from services.common.rights import HIDDEN
 from services.console import audit
-from services.console.api import _scope
+from services.console.api import scope as api_scope
 from services.console.errors import ConsoleError, unchanged
 from services.console.platform.context import Console
 from services.console.records import masking
 from services.console.records.changes import without_values
-from utopia.definition import Application, storing
+from utopia.model.definition import Application, storing
 
 CONSOLE = web.AppKey("console", Console)
 PERSON = web.RequestKey("person", Person)  # set by the login, on all paths that need one
@@ -55,7 +55,7 @@ def permit(request: web.Request, action: str, team: str = "", scope: str = "") -
 
     Without a team, only operators may. The default scope is that of the application in the path.
     """
-    person, scope = request[PERSON], scope or _scope.of(request)
+    person, scope = request[PERSON], scope or api_scope.of(request)
     if may(person, action, team, scope):
         return person
     step = "ask an operator"

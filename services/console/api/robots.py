@@ -13,7 +13,7 @@ from services.console import audit
 from services.console.api.people import ACCOUNTS
 from services.console.api.requests import CONSOLE, body, permit, source
 from services.console.errors import ConsoleError, Exit
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 MOST_DAYS = 1000
 

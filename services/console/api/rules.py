@@ -17,9 +17,9 @@ from services.console.platform import marathon_lists
 from services.console.records.documents import Json
 from services.console.rules import house, preview, published, teams, waivers
 from services.console.rules.survey import Found, Survey
-from utopia.rules.book import Book
-from utopia.rules.catalogue import QUOTA
-from utopia.rules.verdict import WAIVED
+from utopia.model.rules.book import Book
+from utopia.model.rules.catalogue import QUOTA
+from utopia.model.rules.verdict import WAIVED
 
 SURVEY = web.AppKey("survey", Survey)
 ACTION = "push rules"

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import orjson
 from aiohttp import web
 
-from services.console.api import _generated_secrets, previews
+from services.console.api import generated_secrets, previews
 from services.console.api.requests import CONSOLE, app_of, audited, body, permit, with_environment
 from services.console.config import secret_checks, secret_reports
 from services.console.config.editing import audit_names
@@ -19,7 +19,7 @@ from services.console.records import secret_state
 from services.console.records.documents import Json
 from services.console.records.facts import gather
 from services.console.releases.from_processes import refuse_worker
-from utopia.definition.previews import secret_owner
+from utopia.model.definition.previews import secret_owner
 
 ACTION = "secret"
 _SECRETS = "/v1/apps/{team}/{name}/secrets"
@@ -116,5 +116,5 @@ ROUTES = (
     web.patch(f"{_SECRETS}/previews", change_for_previews),
     web.post(f"{_SECRETS}/forget", forget),
     web.post(f"{_SECRETS}/revert", revert),
-    web.post(f"{_SECRETS}/generate", _generated_secrets.generate),
+    web.post(f"{_SECRETS}/generate", generated_secrets.generate),
 )

@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING
 from aiohttp import web
 
 from services.common.accounts.accounts import Login
-from services.console import audit, moved
+from services.console import audit
 from services.console.api.people import ACCOUNTS, answer
 from services.console.api.requests import body, source
 from services.console.errors import ConsoleError, Exit
+from services.console.older import names
 
 LEAST_CHARACTERS = 10
 MOST_CHARACTERS = 1000
@@ -59,4 +60,4 @@ ROUTES = (web.post("/v1/welcome/{code}", accepted),)
 
 
 if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)
+    __getattr__ = names.names_of(__name__)

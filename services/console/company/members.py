@@ -10,7 +10,7 @@ from services.console.company import entra
 from services.console.company.refusal import refused
 from services.console.errors import ConsoleError
 from services.console.settings import CompanyLogin
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 PROOFS = ("email_verified", "xms_edov")  # of an e-mail address. Entra ID has only the second, as an optional claim
 _SHOWN = 10  # groups in an error

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from services.common.zookeeper._transactions import Write, put
+from services.common.zookeeper.transactions import Write, put
 from services.console.errors import ConsoleError, Exit
 from services.console.records.documents import key, load
 from services.console.state.store import Store

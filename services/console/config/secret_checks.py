@@ -16,11 +16,11 @@ from services.console.records.documents import LIVE
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec, load
 from services.console.rules.finding import Finding
-from utopia import variables
-from utopia.databases import server
-from utopia.definition import previews
-from utopia.definition.reading_secrets import MOST_SECRETS
-from utopia.suggestions import nearest
+from utopia.base.suggestions import nearest
+from utopia.model import variables
+from utopia.model.databases import server
+from utopia.model.definition import previews
+from utopia.model.definition.reading_secrets import MOST_SECRETS
 
 
 async def findings(console: Console, spec: Spec, do: str, expected: Collection[str] = ()) -> list[Finding]:

@@ -7,13 +7,13 @@ from dataclasses import replace
 from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.platform.secrets import Secret
-from services.console.records import _job_secrets, secret_state
+from services.console.records import job_secrets, secret_state
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.newer_secrets import launches
 from services.console.records.secret_state import Standing
-from utopia.databases import server
-from utopia.definition import previews
+from utopia.model.databases import server
+from utopia.model.definition import previews
 
 _UNUSED: Json = {"older": 0, "live": None, "state": "", "release": None}
 
@@ -52,7 +52,7 @@ def document(facts: Facts, found: list[Secret]) -> Json:
     missing = sorted(used.keys() - {each.name for each in found})
     result = {"app": facts.app, "exists": facts.live is not None, "secrets": rows, "missing": missing}
     result |= {"database": True} if facts.spec and server.of(facts.spec.application) else {}
-    return result | {"reminders": _job_secrets.warnings(facts.record, known.values())}
+    return result | {"reminders": job_secrets.warnings(facts.record, known.values())}
 
 
 def _use(standing: Standing, starts: list[float]) -> Json:

@@ -14,7 +14,7 @@ from services.common.rights import HIDDEN
 from services.console.config.editing import invalid
 from services.console.config.revisions import Edits
 from services.console.records.masking import masked
-from utopia import env_file
+from utopia.model import env_file
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 import aiohttp
 
-from services.console.data import _tickets
+from services.console.data import fencing
 from services.console.platform import data_service
 from services.console.platform.service import Answer
 from services.console.settings import Settings
@@ -41,7 +41,7 @@ class Agents:
 
     async def request(self, method: str, host: str, path: str = "", query: Sequence[tuple[str, str]] = ()) -> Answer:
         """Return the answer: 200, or for one folder also 404 or 409. Raise AgentError."""
-        sending = _tickets.request(self.session, method, self.urls[host], f"/v1/data{path}", path[1:], params=query)
+        sending = fencing.request(self.session, method, self.urls[host], f"/v1/data{path}", path[1:], params=query)
         try:
             async with asyncio.timeout(self.session.timeout.total), sending as response:
                 answer = Answer(response.status, await response.json())

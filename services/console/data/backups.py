@@ -15,7 +15,7 @@ from services.common.peers import Endpoints
 from services.console.data import agents, transfer
 from services.console.data.agents import AgentError
 from services.console.errors import ConsoleError, Exit, unchanged
-from services.console.platform import _backup_service
+from services.console.platform import backup_service
 from services.console.records.documents import Json
 from services.console.settings import Settings
 
@@ -53,7 +53,7 @@ async def listed(settings: Settings, app: str) -> list[Json]:
 
 def is_base(entry: Json) -> bool:
     """Return whether the archive took this backup by itself, as it does after each import, upgrade and restore."""
-    return entry.get("by") == "the archive"  # as in services/backup/_archive/expiry.py
+    return entry.get("by") == "the archive"  # as in services/backup/archive/expiry.py
 
 
 async def archive(settings: Settings, app: str, when: str = "") -> Json | None:
@@ -110,7 +110,7 @@ async def files(settings: Settings, app: str, name: str) -> AsyncIterator[aiohtt
 async def _request(
     settings: Settings, method: str, app: str, path: str, *, body: Json | None = None, seconds: float | None = None
 ) -> AsyncIterator[aiohttp.ClientResponse]:
-    url, tls = _backup_service.access(settings, service(settings), app)
+    url, tls = backup_service.access(settings, service(settings), app)
     limits = aiohttp.ClientTimeout(seconds, sock_connect=transfer.CONNECT_SECONDS, sock_read=transfer.SILENT_SECONDS)
     async with (
         aiohttp.ClientSession(timeout=limits) as session,

@@ -9,7 +9,8 @@ from services.console.data import agents, claims
 from services.console.errors import ConsoleError, Exit
 from services.console.platform import marathon, marathon_lists
 from services.console.platform.context import Console
-from services.console.records import _folders, data_hosts
+from services.console.records import data_hosts
+from services.console.records import folders as records_folders
 from services.console.records.documents import Json
 
 GONE, MISSING, UNFINISHED, FORMER = "host removed", "missing", "unfinished", "former"
@@ -48,7 +49,9 @@ async def folders(console: Console, wanted: Sequence[str], only_host: str = "") 
         host = await data_hosts.read(console.store, app)
         shown = {*unanswered, *(each["host"] for each in found if each["app"] == app)}
         # Otherwise the first start may be still to come.
-        is_due = claims.state(host, live.get(app)) == claims.LEFT or await _folders.had_data(console.store, app, host)
+        is_due = claims.state(host, live.get(app)) == claims.LEFT or await records_folders.had_data(
+            console.store, app, host
+        )
         if host and host not in shown and only_host in ("", host) and (is_due or host not in known.urls):
             found.append({"app": app, "host": host, "bytes": None, "state": MISSING if host in known.urls else GONE})
     if only_host and only_host not in known.urls and not found:

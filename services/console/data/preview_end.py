@@ -16,15 +16,14 @@ from services.console.data import agents, listing, removal
 from services.console.errors import AwayError, ConsoleError
 from services.console.platform import certificates, marathon, recovery, router, secrets
 from services.console.platform.context import Console
-from services.console.records import _sets as sets
-from services.console.records import previews, running, watches, workers
+from services.console.records import previews, running, sets, watches, workers
 from services.console.records.documents import key
 from services.console.records.facts import Facts, gather
 from services.console.records.previews import Preview
 from services.console.records.spec import load
 from services.console.runs import scheduler
 from services.console.state.store import Store
-from utopia.definition import labels, routes
+from utopia.model.definition import labels, routes
 
 log = logging.getLogger(__name__)
 

@@ -9,7 +9,7 @@ from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.service import Answer
-from services.console.records import _database_users, _folders, data_hosts, history, running, watches
+from services.console.records import data_hosts, database_users, folders, history, running, watches
 
 
 async def remove(console: Console, app: str, host: str) -> bool:
@@ -23,12 +23,12 @@ async def remove(console: Console, app: str, host: str) -> bool:
     if job or (watched and live and state == claims.LEFT):  # its rollback could return to this folder
         raise _in_progress(app)
     if live is None or state == claims.STOPPED:
-        await _database_users.refuse_removal(console.store, app)
+        await database_users.refuse_removal(console.store, app)
     answer = await _delete(console, app, host)
     if answer.status == 409:
         raise _in_use(app, host, "a container with this folder still runs", "try again when it has stopped")
-    was_lost = answer.status == 404 and await _folders.had_data(console.store, app, host)
-    await _folders.forget(console.store, app, host)
+    was_lost = answer.status == 404 and await folders.had_data(console.store, app, host)
+    await folders.forget(console.store, app, host)
     if answer.status == 404 and await data_hosts.read(console.store, app) != host and not was_lost:
         raise ConsoleError(
             f"{app} has no data on {host}", status=Exit.USAGE, http=404, next_steps=(f"utopia data list -a {app}",)

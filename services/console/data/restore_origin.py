@@ -11,7 +11,7 @@ from services.console.errors import unchanged
 from services.console.phrases import count, duration
 from services.console.platform.context import Console
 from services.console.records.documents import Json
-from utopia.databases import _times
+from utopia.model.databases import times
 
 LEFT = "left-behind"  # the folder on a host that the application has left
 
@@ -80,7 +80,7 @@ def of_backup(app: str, name: str, found: list[Json]) -> Origin:
         sha256=chosen["sha256"],
         warnings=tuple(warnings),
         paths=tuple(chosen.get("paths", ())),
-        lacks=f"the writes since the backup of {_times.text(int(chosen['at']))}",
+        lacks=f"the writes since the backup of {times.text(int(chosen['at']))}",
     )
 
 

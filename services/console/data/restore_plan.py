@@ -7,15 +7,15 @@ from dataclasses import replace
 
 from services.console.config import state as config_state
 from services.console.data import (
-    _restore_beside,
-    _saved_states,
     agents,
     backups,
     move_plan,
     move_state,
     move_target,
+    restore_beside,
     restore_origin,
     room,
+    saved_states,
 )
 from services.console.data.move_target import Offer
 from services.console.data.restore_origin import Origin
@@ -28,14 +28,14 @@ from services.console.records.changes import Change
 from services.console.records.documents import Journal
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import _switches, draft, from_config, from_processes, plan, requests
+from services.console.releases import draft, from_config, from_processes, plan, requests, switches
 from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import data
 from services.console.rules.finding import Finding, refuse
-from utopia.databases import server
-from utopia.sizes import byte_size
+from utopia.base.sizes import byte_size
+from utopia.model.databases import server
 
 # An older console takes an unknown step for the end of a rollback. It then reports this, and restores nothing.
 _TOO_OLD = {"cause": "the leading console is too old to restore data", "advice": "try again after the upgrade"}
@@ -61,12 +61,12 @@ async def make(console: Console, app: str, request: Request) -> Plan:
 
 async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Origin | None]:
     request.check()
-    if not _saved_states.is_folder(request.backup):
+    if not saved_states.is_folder(request.backup):
         backups.service(console.settings)
     facts = await gather(console, app)
     from_processes.refuse_worker(facts)
     if request.of:
-        return await _restore_beside.make(console, facts, request)
+        return await restore_beside.make(console, facts, request)
     if facts.running:  # clients show it, and can wait for it
         return Plan(facts=facts, draft=Draft(title="restore"), capacity=plan.UNKNOWN), None
     if request.base is not None and request.base != facts.base:
@@ -74,13 +74,13 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     before = draft.live_spec(facts)
     await move_plan.check(console, facts, before, "add `data` to utopia.yaml, and deploy it before the restore")
     origin, offers, images = await asyncio.gather(
-        _saved_states.chosen(console, app, before.application, request),
+        saved_states.chosen(console, app, before.application, request),
         _offers(console, facts, before, request),
         registries.look_up(console.settings, {before.application.image}),
     )
     target = _target(facts, offers, origin.bytes or 0, request.to)
-    spec = data_paths.restored(_switches.restored(replace(before, host=target), facts), origin.paths)
-    spec = replace(spec, application=_saved_states.patient(spec.application, origin))
+    spec = data_paths.restored(switches.restored(replace(before, host=target), facts), origin.paths)
+    spec = replace(spec, application=saved_states.patient(spec.application, origin))
     findings = move_plan.findings(before, spec, request.do, images)
     findings += data.fits_backup(spec, origin.paths, origin.name)
     refuse(findings)

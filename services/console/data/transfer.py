@@ -1,4 +1,4 @@
-"""Send the requests of a move to the agents. utopia_mesos/data_moves.py describes them.
+"""Send the requests of a move to the agents. services/agent/data/moves.py describes them.
 
 The files pass through the console, because an agent has no login at another one.
 """
@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 import aiohttp
 import orjson
 
-from services.console.data import _tickets, agents
+from services.console.data import agents, fencing
 from services.console.data.agents import AgentError
 from services.console.errors import ConsoleError
 from services.console.records.documents import Json
@@ -95,7 +95,7 @@ class Hosts:
             async with (
                 asyncio.timeout(seconds),
                 aiohttp.ClientSession(timeout=limits) as session,
-                _tickets.request(session, method, urls[host], path, self.app, data=body, ssl=tls) as response,
+                fencing.request(session, method, urls[host], path, self.app, data=body, ssl=tls) as response,
             ):
                 await _check(response)
                 yield response

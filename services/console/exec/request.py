@@ -13,8 +13,8 @@ from services.console.platform import marathon
 from services.console.platform.marathon import Instance, short_id
 from services.console.platform.service import Service
 from services.console.runs import scheduler
-from utopia.console import exec_messages as messages
-from utopia.names import is_label
+from utopia.client.console import exec_messages as messages
+from utopia.model.names import is_label
 
 MOST_LISTED = 20  # instances in an error
 _FORMS = {

@@ -10,7 +10,7 @@ from typing import Any
 from services.common.links import Refusal
 from services.console.phrases import count, duration
 from services.console.platform.links import Declared, Links
-from utopia.definition import calls
+from utopia.model.definition import calls
 
 Json = dict[str, Any]
 _WAYS = {"name": "port", "edge": "the edges' port", "host": "the host port", "container": "a container's address, port"}

@@ -11,10 +11,10 @@ from services.console.explain.problem import Problem
 from services.console.phrases import duration
 from services.console.platform import secrets
 from services.console.platform.context import Console
-from services.console.records import _job_secrets, recent, secret_state
+from services.console.records import job_secrets, recent, secret_state
 from services.console.records.documents import Release
 from services.console.records.secret_state import Standing
-from utopia.variables import secret_steps
+from utopia.model.variables import secret_steps
 
 
 async def notes(console: Console, app: str) -> list[dict[str, Any]]:
@@ -48,7 +48,7 @@ async def risks(console: Console, app: str) -> list[dict[str, Any]]:
 async def reminders(console: Console, app: str) -> list[str]:
     """Return a warning for each value that is stored, but not live."""
     release, found = await _standings(console, app)
-    texts = _job_secrets.warnings(release, found) or [each.text for each in found if each.text]
+    texts = job_secrets.warnings(release, found) or [each.text for each in found if each.text]
     return [f"{text}; see `utopia secret list`" for text in texts]
 
 

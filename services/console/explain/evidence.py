@@ -15,7 +15,7 @@ from services.console.platform import registries, router
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import failures, recent, workers
-from utopia.definition import Application, route_options
+from utopia.model.definition import Application, route_options
 
 SECONDS = 1.0  # for each source: `status` must answer without them
 WINDOW = 60  # s of requests that describe the present

@@ -9,7 +9,7 @@ from services.console.errors import ConsoleError
 from services.console.explain.problem import Problem
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import _folders
+from services.console.records import folders
 
 SHORT = "its data folder was lost"
 _SECONDS = 3.0  # `status` must answer without the host
@@ -18,9 +18,9 @@ _KEPT_SECONDS = 30.0  # each request starts a program on the host, and pages ask
 
 async def host(console: Console, app: App) -> str:
     """Return the host that reports such a folder, or an empty text. One that does not answer gives no evidence."""
-    if not (on := _folders.host_of(app)):
+    if not (on := folders.host_of(app)):
         return ""
-    ask = partial(_folders.exchange, console, app)
+    ask = partial(folders.exchange, console, app)
     try:
         if (await console.shared.within(_SECONDS, _key(app), ask, _KEPT_SECONDS))["lost"]:
             forget(console, app)  # the team can accept the folder at any moment, also through another console
@@ -32,7 +32,7 @@ async def host(console: Console, app: App) -> str:
 
 async def of_database(console: Console, app: App) -> Problem | None:
     """Explain the loss that keeps a database from starting, if there is one. Other applications get a new folder."""
-    on = _folders.engine_of(app) and await host(console, app)
+    on = folders.engine_of(app) and await host(console, app)
     return explained(app, on, has_backups=console.settings.has_backups)[0] if on else None
 
 
@@ -43,7 +43,7 @@ def forget(console: Console, app: App) -> None:
 
 def _key(app: App) -> Hashable:
     instances = ((each.id, each.healthy) for each in app.instances)
-    return ("lost data", app.id, _folders.host_of(app), app.failure, *instances)
+    return ("lost data", app.id, folders.host_of(app), app.failure, *instances)
 
 
 def problem(on: str) -> Problem:
@@ -62,7 +62,7 @@ def problem(on: str) -> Problem:
 
 def explained(app: App, on: str, others: Sequence[Problem] = (), *, has_backups: bool = True) -> list[Problem]:
     """Return the loss, and the other problems that it leaves unexplained. No rollback brings data back."""
-    if not (engine := _folders.engine_of(app)):
+    if not (engine := folders.engine_of(app)):
         return [problem(on), *others]
     name = app.id[1:]
     runs = any(each.running for each in app.instances)

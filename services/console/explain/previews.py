@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Collection
 
-from services.console.explain._databases import health
+from services.console.explain.databases import health
 from services.console.platform.context import Console
 from services.console.records import previews, progress
 from services.console.records.addresses import address

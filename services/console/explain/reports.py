@@ -8,10 +8,8 @@ from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from services.console import moved
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import (
-    _open_calls,
     autoscaling,
     canary,
     certificates,
@@ -20,6 +18,7 @@ from services.console.explain import (
     first_release,
     jobs,
     lost_data,
+    open_calls,
     refused_calls,
     serving,
     situation,
@@ -28,12 +27,13 @@ from services.console.explain import (
     usage,
     why,
 )
-from services.console.explain._databases import documents as databases
-from services.console.explain._symptoms import report as symptoms
+from services.console.explain.databases import documents as databases
 from services.console.explain.routing import summary
+from services.console.explain.symptoms import report as symptoms
 from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
 from services.console.logs.attribution import Attribution
+from services.console.older import names as moved
 from services.console.phrases import short_duration
 from services.console.platform import marathon_lists
 from services.console.platform.certificates import verdicts
@@ -43,8 +43,8 @@ from services.console.records import changes, history, recent, running, specs, w
 from services.console.records.addresses import address, tcp_address
 from services.console.records.documents import LIVE, Release
 from services.console.records.spec import Spec
-from utopia.definition import Application
-from utopia.definition.canaries import id_of
+from utopia.model.definition import Application
+from utopia.model.definition.canaries import id_of
 
 Json = dict[str, Any]
 MOST = 50  # applications whose deployments in Marathon are explained
@@ -197,7 +197,7 @@ async def explanation(console: Console, name: str, *, for_team: bool = False, br
 async def _explanation(console: Console, name: str, *, quotes: bool, brief: bool) -> Json:
     began = time.monotonic()
     found = await situation.gather(console, name)
-    document, bypass = why.explain(found), await _open_calls.risks(console, found.settings)
+    document, bypass = why.explain(found), await open_calls.risks(console, found.settings)
     if not (brief and document["problems"]):
         spent = time.monotonic() - began
         document = await symptoms.in_explanation(console, found, document, quotes=quotes, spent=spent)

@@ -8,14 +8,15 @@ from collections.abc import Awaitable
 from typing import TypeVar
 
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.explain import _lost_host, evidence, lost_data, risks, serving, usage
-from services.console.explain._databases import advice
+from services.console.explain import evidence, lost_data, risks, serving, usage
+from services.console.explain import lost_host as explain_lost_host
+from services.console.explain.databases import advice
 from services.console.explain.why import Situation
 from services.console.logs.attribution import Attribution
 from services.console.platform import drains, marathon_lists, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
-from services.console.records import _sets, journals, recent, running, specs, unreleased
+from services.console.records import journals, recent, running, sets, specs, unreleased
 from services.console.records.changes import differences
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Release
 from services.console.records.facts import RELEASE
@@ -39,7 +40,7 @@ async def existing(console: Console, name: str) -> App:
     app = await marathon_lists.app(console, f"/{name}")
     if app is None and (job := await running.job_of(console.store, name)):
         raise StartingError(name, job.release)
-    if app is None and (own := (await _sets.queued(console.store)).get(name)):
+    if app is None and (own := (await sets.queued(console.store)).get(name)):
         steps = ("utopia status --all    see how far the set is", f"utopia rollback --stop-set {own}    stop it")
         raise ConsoleError(f"{name} waits for its turn in a set", status=Exit.IN_PROGRESS, http=404, next_steps=steps)
     if app is None:
@@ -83,7 +84,7 @@ async def gather(console: Console, name: str) -> Situation:
     if not (undone or failure):
         undone = serving.last_failed(releases)
     lost_host, lost_data_on, last_output = await asyncio.gather(  # on a dead host, each takes its whole time
-        _lost_host.problem(console, app), lost_data.host(console, app), evidence.last_output(console, app)
+        explain_lost_host.problem(console, app), lost_data.host(console, app), evidence.last_output(console, app)
     )
     return Situation(
         failure=failure,

@@ -9,7 +9,7 @@ from typing import Any
 
 from services.console.errors import AwayError
 from services.console.explain.error_rates import Requests
-from services.console.logs import _gaps
+from services.console.logs import gaps
 from services.console.logs.lines import moment
 from services.console.phrases import count
 from services.console.platform import log_index
@@ -53,10 +53,10 @@ async def of_app(console: Console, app_id: str) -> str | None:
     try:
         answer, reason = await asyncio.gather(
             console.shared.get(("requests", app_id), lambda: log_index.search(console, query)),
-            _gaps.reason(console, "access", time.time() - MINUTES * 60),
+            gaps.reason(console, "access", time.time() - MINUTES * 60),
         )
     except AwayError as error:
-        return _unknown(_gaps.unanswered(error)) if console.index else None
+        return _unknown(gaps.unanswered(error)) if console.index else None
     total, failed = _counts(answer)
     if reason:
         return _unknown(reason, failed)
@@ -71,7 +71,7 @@ async def during_deployment(console: Console, app: str, since: float) -> str:
     try:
         answer, reason = await asyncio.gather(
             log_index.search(console, _query(moment(since), f"/{app}"), 1.0),
-            _gaps.reason(console, "access", since, 1.0),
+            gaps.reason(console, "access", since, 1.0),
         )
     except AwayError:
         return ""

@@ -7,16 +7,16 @@ import time
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.console import moved
 from services.console.explain import autoscaling, queries
 from services.console.explain.usage import cpu_limit
+from services.console.older import names as moved
 from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.platform.metrics import Sample
 from services.console.records import history, recent
 from services.console.records.documents import Release
-from utopia.definition import Application
+from utopia.model.definition import Application
 
 
 class Period(NamedTuple):

@@ -9,7 +9,7 @@ from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import specs
-from utopia.definition import Application
+from utopia.model.definition import Application
 
 _CPU = 'sum(rate(utopia_app_cpu_seconds_total{{app="{app}"}}[5m]))'
 _STARTS = 'sum(increase(utopia_app_started_total{{app="{app}"}}[1h]))'

@@ -9,9 +9,9 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from services.common import no_contact
-from services.console.explain import _lost_host, drained, failing_hosts, lost_data, restarts, risks, routing, status
-from services.console.explain._databases import advice
-from services.console.explain._databases.steps import reworded
+from services.console.explain import drained, failing_hosts, lost_data, lost_host, restarts, risks, routing, status
+from services.console.explain.databases import advice
+from services.console.explain.databases.steps import reworded
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.explain.serving import outcome
@@ -23,8 +23,8 @@ from services.console.records.changes import Change
 from services.console.records.documents import Release
 from services.console.records.failures import LISTEN
 from services.console.records.progress import serves, still_starting
-from utopia.databases import server
-from utopia.definition import Application
+from utopia.model.databases import server
+from utopia.model.definition import Application
 
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
@@ -285,9 +285,9 @@ def _only_host(situation: Situation) -> list[Problem]:
     app = situation.app
     if situation.lost_host:
         return [situation.lost_host]
-    if not _lost_host.is_unreachable(app):
+    if not lost_host.is_unreachable(app):
         return []
-    return drained.stopped(app, situation.drains) or [_lost_host.explained(app, has_backups=situation.has_backups)]
+    return drained.stopped(app, situation.drains) or [lost_host.explained(app, has_backups=situation.has_backups)]
 
 
 def _lost(situation: Situation) -> list[Problem]:

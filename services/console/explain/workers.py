@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from services.console.explain._symptoms.exits import REPEATS
-from services.console.explain._symptoms.worker import ONLY_ERRORS
-from utopia.definition.canaries import PROCESS
-from utopia.definition.processes import MAIN
+from services.console.explain.symptoms.exits import REPEATS
+from services.console.explain.symptoms.worker import ONLY_ERRORS
+from utopia.model.definition.canaries import PROCESS
+from utopia.model.definition.processes import MAIN
 
 Json = dict[str, Any]
 _ROW = ("healthy", "instances", "release", "memory", "cpu", "problem")

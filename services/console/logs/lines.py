@@ -11,7 +11,7 @@ from typing import Any
 
 from services.common import task_ids
 from services.console.platform.marathon import short_id
-from utopia.definition.processes import MAIN
+from utopia.model.definition.processes import MAIN
 
 Json = dict[str, Any]
 PAGE = 1000

@@ -8,7 +8,8 @@ from collections.abc import AsyncGenerator
 from typing import Any
 
 from services.console.errors import AwayError
-from services.console.logs import _gaps, hosts
+from services.console.logs import gaps as logs_gaps
+from services.console.logs import hosts
 from services.console.logs.ends import Ends
 from services.console.logs.lines import Wanted
 from services.console.logs.viewer import Viewer
@@ -31,7 +32,7 @@ async def documents(
     read = time.time()
     viewer = Viewer(console, wanted, read - (since or 0))
     away = False
-    gaps = asyncio.ensure_future(_gaps.reason(console, "containers", read - (since or _RECENT)))
+    gaps = asyncio.ensure_future(logs_gaps.reason(console, "containers", read - (since or _RECENT)))
     try:
         async for page in viewer.before(read, since):
             for document in page:

@@ -12,14 +12,14 @@ from services.common.accounts.people import belongs
 from services.common.numbers import whole
 from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, PERSON, app_of, shown
-from services.console.data._at_risk import report as at_risk
+from services.console.data.at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
 from services.console.explain.situation import StartingError
 from services.console.explain.trends import HOUR, PERIODS, Period
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
-from services.console.pages import _database, buttons, charts, standing
+from services.console.pages import buttons, charts, database, standing
 from services.console.pages.paging import cut
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
@@ -69,7 +69,7 @@ async def _application(request: web.Request) -> web.Response:
         team=request.match_info["team"],
         top=top,
         app=top.app,
-        database=await _database.read(request) if "database" in (top.app.data or {}) else None,
+        database=await database.read(request) if "database" in (top.app.data or {}) else None,
         use=use,
         graphs=graphs,
         measured=console.metrics is not None,

@@ -12,10 +12,10 @@ from itertools import pairwise
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.console import moved
 from services.console.explain.autoscaling import Scaling
 from services.console.explain.queries import mean_seconds
 from services.console.explain.trends import FAILED, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Curve, Past, Window
+from services.console.older import names
 from services.console.phrases import duration
 from services.console.platform.metrics import Sample
 
@@ -230,4 +230,4 @@ def _y(value: float, top: float) -> float:
 
 
 if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)
+    __getattr__ = names.names_of(__name__)

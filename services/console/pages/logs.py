@@ -17,7 +17,7 @@ from services.console.logs.lines import Wanted
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS
 from services.console.platform.context import Console
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 SPANS = {"": "newest 100 lines", "15m": "15 minutes", "1h": "1 hour", "1d": "1 day", "7d": "7 days"}
 _SECONDS = {"15m": 900, "1h": 3600, "1d": 86400, "7d": 7 * 86400}

@@ -14,7 +14,7 @@ from aiohttp import web
 import services
 from services.console.api.requests import PERSON
 from services.console.errors import AwayError, ConsoleError, Exit
-from services.console.pages import _manual_search, session
+from services.console.pages import manual_search, session
 from services.console.pages.rendering import HEADERS, page
 
 _FOLDER = Path(services.__file__).parents[1] / "manual"  # packaging/services/manual.py writes it into a release
@@ -26,7 +26,7 @@ async def _index(request: web.Request) -> web.Response:
     query = request.query.get("q", "").strip()
     if len(query) > _LONGEST_QUERY:
         raise ConsoleError(f"a search has at most {_LONGEST_QUERY} characters", status=Exit.USAGE, http=400)
-    return await _shown(request, name="", query=query, hits=_manual_search.hits(_pages(_FOLDER), query))
+    return await _shown(request, name="", query=query, hits=manual_search.hits(_pages(_FOLDER), query))
 
 
 async def _one(request: web.Request) -> web.StreamResponse:

@@ -14,11 +14,11 @@ from aiohttp import web
 from services.common.accounts.people import may
 from services.console import phrases
 from services.console.api.requests import CONSOLE, PERSON, app_of
-from services.console.explain._databases import advice
+from services.console.explain.databases import advice
 from services.console.pages import session
-from utopia._target import Target, hints
-from utopia.databases import _times
-from utopia.screen import layout
+from utopia.client.screen import layout
+from utopia.model.databases import times
+from utopia.model.target import Target, hints
 
 TEMPLATES = Path(__file__).with_name("templates")
 POLICY = (
@@ -64,7 +64,7 @@ _environment = jinja2.Environment(
     lstrip_blocks=True,
     auto_reload=False,
 )
-_environment.filters.update(clock=clock, day=day, minute=minute, second=_times.text, span=layout.clock, short=short)
+_environment.filters.update(clock=clock, day=day, minute=minute, second=times.text, span=layout.clock, short=short)
 _environment.filters.update(size=advice.size, brief=phrases.short_duration)
 _environment.globals.update(count=phrases.count, now=time.time, aimed=str)  # without a request, there is no target
 

@@ -12,8 +12,8 @@ import aiohttp
 from services.common import canary_counts as counts
 from services.console.errors import AwayError
 from services.console.platform.service import Service
-from utopia.definition import Application, _maintenance, internal_name, route_options, routes
-from utopia.definition.marathon import rule_routes
+from utopia.model.definition import Application, internal_name, maintenance, route_options, routes
+from utopia.model.definition.marathon import rule_routes
 
 SECONDS = 10.0  # at most, until all edges have the route
 PAUSE = 0.2
@@ -99,7 +99,7 @@ async def _until_routed(
             url = f"http://{edge}{path or '/'}"
             async with session.get(url, headers={"Host": host}, allow_redirects=False) as answer:
                 unknown = answer.status == 404 and _UNKNOWN_HOST in await answer.content.read(4096)
-                if (answer.status not in failing and not unknown) or _maintenance.HEADER in answer.headers:
+                if (answer.status not in failing and not unknown) or maintenance.HEADER in answer.headers:
                     found.serving.append(edge)
                     break
                 found.failing[edge] = f"{request} returned {answer.status}"

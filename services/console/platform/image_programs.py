@@ -11,7 +11,7 @@ import aiohttp
 from services.console.platform import registries
 from services.console.platform.image_name import ImageName
 from services.console.settings import Settings
-from utopia._files import hidden
+from utopia.model.container_files import hidden
 
 log = logging.getLogger(__name__)
 

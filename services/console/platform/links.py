@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from services.common.links import PATH, Refusal
 from services.console.errors import AwayError
 from services.console.platform.context import Console
-from utopia.definition import calls, storing
+from utopia.model.definition import calls, storing
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.console import moved
 from services.console.errors import AwayError
+from services.console.older import names
 from services.console.platform.context import Console
 
 SECONDS = 2.0
@@ -52,4 +52,4 @@ async def _result(console: Console, path: str, question: dict[str, str]) -> list
 
 
 if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)
+    __getattr__ = names.names_of(__name__)

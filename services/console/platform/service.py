@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 import aiohttp
 import orjson
 
-from services.common import _tickets, marathon_status, sse
+from services.common import fencing, marathon_status, sse
 from services.common.edge_report import CONSOLE_AGENT
 from services.common.streams import next_bytes
 from services.console.errors import AwayError
@@ -73,7 +73,7 @@ class Service:
                     params=query,
                     data=data,
                     headers={**({"Content-Type": "application/json"} if data else {}), **(headers or {})},
-                    middlewares=(_tickets.send_once,) if repeatable is False else (),
+                    middlewares=(fencing.send_once,) if repeatable is False else (),
                     timeout=aiohttp.ClientTimeout(total=seconds, sock_connect=CONNECT_SECONDS),
                     ssl=self._tls,
                 ) as response:

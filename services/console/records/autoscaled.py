@@ -11,8 +11,8 @@ from services.console.records import history, spec, specs, workers
 from services.console.records.documents import Job, Json
 from services.console.records.spec import Spec
 from services.console.state.store import Store
-from utopia.definition import labels, processes
-from utopia.definition.application import Autoscale
+from utopia.model.definition import labels, processes
+from utopia.model.definition.application import Autoscale
 
 AUTHOR = "the autoscaler"  # no person's name has a space
 

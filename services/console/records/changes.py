@@ -16,8 +16,8 @@ from services.console.records import migration
 from services.console.records.compare import INSTANCES, STRATEGY, Flat, Path, flat
 from services.console.records.masking import masked
 from services.console.records.spec import Spec
-from utopia.definition import Application, route_options
-from utopia.definition.application import Access
+from utopia.model.definition import Application, route_options
+from utopia.model.definition.application import Access
 
 _ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
 _UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB", "update.canary": "%"} | dict.fromkeys(

@@ -7,13 +7,13 @@ from collections.abc import Collection, Sequence
 
 from services.console.platform import marathon_lists
 from services.console.platform.context import Console
-from services.console.records import _database_users, history, migration
+from services.console.records import database_users, history, migration
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import load
-from utopia.databases import server
-from utopia.definition import Application, storing
-from utopia.definition.databases import PASSWORD, password_name
+from utopia.model.databases import server
+from utopia.model.definition import Application, storing
+from utopia.model.definition.databases import PASSWORD, password_name
 
 
 def last_settings(facts: Facts) -> Application | None:
@@ -52,11 +52,11 @@ async def _row(console: Console, app: str, apps: Sequence[Json]) -> Json | None:
 
 async def users(console: Console, app: str, apps: Sequence[Json]) -> dict[str, list[str]]:
     """Return the present and the coming users of a database, with their variables. Raise AwayError."""
-    return await _database_users.coming(console.store, app) | _users(app, apps)
+    return await database_users.coming(console.store, app) | _users(app, apps)
 
 
 def state(facts: Facts) -> str:
-    """Return the scheduler's view in one word. explain/_databases/health.py knows whether clients can commit."""
+    """Return the scheduler's view in one word. explain/databases/health.py knows whether clients can commit."""
     if facts.running:
         return "deploying"
     if facts.live is None or not facts.live.wanted:

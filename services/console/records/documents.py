@@ -7,7 +7,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from services.console.records.actions import HasKind
-from utopia.definition import storing
+from utopia.model.definition import storing
 
 Json = dict[str, Any]
 load = storing.record
@@ -52,7 +52,7 @@ class Release(HasKind):
     left_secrets: Json | None = None  # at that removal: name -> when it was set. None: unknown
     canary: Json | None = None  # if it began as one: share, verdict, text, promoted_by, and its versions in Marathon
     paused: Json = field(default_factory=dict)  # the processes whose `autoscale` a `scale` overrides: by, at
-    visit: Json | None = None  # what a browser got, if it has had faults. See explain/_visit/
+    visit: Json | None = None  # what a browser got, if it has had faults. See explain/visit/
 
     def document(self) -> Json:
         """Return it for the API. All teams read this, so it lacks `spec`, which has the values of `config`."""

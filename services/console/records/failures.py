@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.console.platform.marathon import Failure, short_id
-from utopia.definition import health_request
+from utopia.model.definition import health_request
 
 _PULL = re.compile(r"docker\b.* pull|Failed to pull|pull (the )?image", re.IGNORECASE | re.DOTALL)
 _STDERR = re.compile(r"stderr='(.*?)'?\s*$", re.DOTALL)

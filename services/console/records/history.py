@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
-from services.console.records import _receipts
+from services.console.records import receipts
 from services.console.records.documents import LIVE, NOT_STARTED, Release, key, load
 from services.console.state.store import Store
 
@@ -45,7 +45,7 @@ async def shown(store: Store, app: str, releases: Iterable[Release]) -> list[Rel
 
 
 async def _never_locked(store: Store, app: str, record: Release) -> bool:
-    if record.result or record.version or record.id in _receipts.holders(await store.get(_receipts.lock_path(app))):
+    if record.result or record.version or record.id in receipts.holders(await store.get(receipts.lock_path(app))):
         return False
     return await read(store, app, record.release) == record  # it may just have ended
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 from typing import NamedTuple
 
-from services.common.zookeeper._transactions import Write, put
-from services.console.records import _receipts, history
+from services.common.zookeeper.transactions import Write, put
+from services.console.records import history, receipts
 from services.console.records.documents import Job, Journal, key, load
 from services.console.state.store import Store
 
@@ -51,7 +51,7 @@ async def begin(store: Store, job: Job, journal: Journal) -> Kept:
     found = await store.get(own := path(job.app, job.release))
     is_own = found is not None and found.document["id"] == job.id
     writes = [put(own, journal, found.revision if found else None)]
-    if not await _receipts.held(store, job):
+    if not await receipts.held(store, job):
         if found and not (is_own and found.revision == 0):
             raise ReplacedError
         writes.append(await _before_lock(store, job))
@@ -60,8 +60,8 @@ async def begin(store: Store, job: Job, journal: Journal) -> Kept:
             raise ReplacedError
         return Kept(journal, found.revision)
     else:
-        writes.append(_receipts.guard(job))
-        if found and (receipt := await store.get(former := _receipts.path(job.app, found.document["id"]))):
+        writes.append(receipts.guard(job))
+        if found and (receipt := await store.get(former := receipts.path(job.app, found.document["id"]))):
             writes.append(put(former, {**receipt.document, "journal": found.document}, receipt.revision))
     if not await store.commit(writes):
         raise ReplacedError
@@ -71,7 +71,7 @@ async def begin(store: Store, job: Job, journal: Journal) -> Kept:
 async def _before_lock(store: Store, job: Job) -> Write:
     """Return the check for a journal that is stored between record and lock. Raise ReplacedError."""
     record = await store.get(own := history.path(job.app, job.release))
-    if record is None or await store.get(_receipts.path(job.app, job.id)):
+    if record is None or await store.get(receipts.path(job.app, job.id)):
         raise ReplacedError
     return Write("check", own, record.revision)
 
@@ -79,14 +79,14 @@ async def _before_lock(store: Store, job: Job) -> Write:
 async def save(store: Store, job: Job, journal: Journal, revision: int) -> Kept:
     """Replace the journal. Raise ReplacedError if it has changed, or if the deployment has ended."""
     write, saved = put(path(job.app, job.release), journal, revision), Kept(journal, revision + 1)
-    if await store.commit([_receipts.guard(job), write]):
+    if await store.commit([receipts.guard(job), write]):
         return saved
     found = await read(store, job)
     if found == saved:  # by an earlier call that got no answer
         return saved
     if found and found.revision == revision and found.value.end is None:
         # The job has no receipt yet, or has ended.
-        guard = _receipts.guard(job) if await _receipts.held(store, job) else await _before_lock(store, job)
+        guard = receipts.guard(job) if await receipts.held(store, job) else await _before_lock(store, job)
         if await store.commit([guard, write]):
             return saved
     raise ReplacedError

@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import Any
 
 from services.common.rights import HIDDEN
-from utopia.definition import Application
-from utopia.rules.of_safety import looks_secret
+from utopia.model.definition import Application
+from utopia.model.rules.of_safety import looks_secret
 
 _OTHER = "(hidden, changed)"
 

@@ -11,7 +11,7 @@ from services.console.phrases import count, exact_duration
 from services.console.platform.marathon import App, Instance, short_id
 from services.console.records import failures, specs
 from services.console.records.documents import load
-from utopia.definition import Application
+from utopia.model.definition import Application
 
 MOST_EXITS = 3  # of new instances, before the deployment has failed
 STEADY_SECONDS = 5.0  # that instances without a health check must run

@@ -7,13 +7,13 @@ import time
 from dataclasses import asdict, dataclass, replace
 from typing import NamedTuple
 
-from services.common.zookeeper._transactions import Write, put
-from services.console.records import _receipts, canaries, journals
+from services.common.zookeeper.transactions import Write, put
+from services.console.records import canaries, journals, receipts
 from services.console.records.documents import Job, Json, load
 from services.console.state.store import Store
-from utopia.definition import previews
+from utopia.model.definition import previews
 
-FOLDER = _receipts.LOCKS
+FOLDER = receipts.LOCKS
 _MOST = 50  # deployments that are read at once
 
 
@@ -66,18 +66,18 @@ async def next_change(store: Store, app: str) -> asyncio.Future[None]:
     For a preview, it is done when any deployment starts or ends, and the caller's timer finds a changed job.
     ZooKeeper keeps the watch of a missing node until that appears, and the lock of a deleted preview never does.
     """
-    return await store.next_change(FOLDER if previews.name_in(app) else _receipts.lock_path(app))
+    return await store.next_change(FOLDER if previews.name_in(app) else receipts.lock_path(app))
 
 
 async def job_of(store: Store, app: str) -> Job | None:
     """Return the job of the deployment in progress, or None."""
-    found = await store.get(_receipts.lock_path(app))
+    found = await store.get(receipts.lock_path(app))
     return None if found is None else load(Job, found.document)
 
 
 async def read(store: Store, app: str) -> Running | None:
     """Return the deployment in progress, or None."""
-    found = await store.get(_receipts.lock_path(app))
+    found = await store.get(receipts.lock_path(app))
     if found is None:
         return None
     job = load(Job, found.document)
@@ -107,17 +107,17 @@ async def start_beside(store: Store, job: Job) -> bool:
 
 async def _start(store: Store, job: Job, *, beside: bool) -> bool:
     while writes := await locking(store, job, beside=beside):
-        if await store.commit(writes, proof=_receipts.path(job.app, job.id)):
+        if await store.commit(writes, proof=receipts.path(job.app, job.id)):
             return True
     return await job_of(store, job.app) == job
 
 
 async def locking(store: Store, job: Job, *, beside: bool) -> list[Write]:
     """Return the writes that give a job the lock. Return none if another one has it, or if this one has had it."""
-    lock, writes = await _receipts.opening(store, job)
-    if await store.get(_receipts.path(job.app, job.id)):
+    lock, writes = await receipts.opening(store, job)
+    if await store.get(receipts.path(job.app, job.id)):
         return []
-    path = _receipts.lock_path(job.app)
+    path = receipts.lock_path(job.app)
     if not beside:
         return [] if lock else [*writes, put(path, job)]
     found = await read(store, job.app)
@@ -133,18 +133,18 @@ async def stop(store: Store, running: Running, by: str) -> bool:
 
 async def change(store: Store, running: Running, job: Job) -> bool:
     """Replace the job of a deployment. Return False if it changed meanwhile."""
-    if await _receipts.held(store, running.job) is None:
+    if await receipts.held(store, running.job) is None:
         return False
-    return await store.commit([_receipts.guard(running.job), put(_receipts.lock_path(job.app), job, running.revision)])
+    return await store.commit([receipts.guard(running.job), put(receipts.lock_path(job.app), job, running.revision)])
 
 
 async def finish(store: Store, job: Job) -> None:
     """Unlock the application, if this job has the lock. After a job beside a canary, the canary keeps the lock."""
-    path = _receipts.lock_path(job.app)
-    while lock := await _receipts.held(store, job):
+    path = receipts.lock_path(job.app)
+    while lock := await receipts.held(store, job):
         if lock.document["id"] == job.id:
             write = Write("delete", path, lock.revision)
         else:
             write = put(path, {**lock.document, "beside": None}, lock.revision)
-        if await store.commit([_receipts.closing(job), write]):
+        if await store.commit([receipts.closing(job), write]):
             return

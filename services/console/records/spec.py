@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from services.common import secret_revisions
 from services.console.platform.image_name import ImageName
 from services.console.records.documents import Json
-from utopia.definition import Application, marathon, processes, storing
+from utopia.model.definition import Application, marathon, processes, storing
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from services.console.errors import AwayError
 from services.console.explain import error_rates, traffic
 from services.console.explain.error_rates import Requests
-from services.console.logs import _gaps
+from services.console.logs import gaps
 from services.console.logs.attribution import Attribution
 from services.console.phrases import joined
 from services.console.platform import mesos
@@ -62,9 +62,9 @@ async def requests(console: Console, watch: Watch, now: float) -> Traffic:
         since = await traffic.between(console, watch.app, watch.since, watch.until)
         before = await _before(console, watch) if since.failed else Requests()
     except AwayError as error:
-        return Traffic(f"requests were not checked ({_gaps.unanswered(error)})")
+        return Traffic(f"requests were not checked ({gaps.unanswered(error)})")
     if not error_rates.jumped(before, since, error_rates.SLIGHT if over else error_rates.GRAVE):
-        if over and (reason := await _gaps.reason(console, "access", watch.since)):
+        if over and (reason := await gaps.reason(console, "access", watch.since)):
             return Traffic(f"requests were not checked ({reason})")
         return Traffic(str(since) if since.total else "no requests")
     if lost := await mesos.silent(console, watch.hosts):

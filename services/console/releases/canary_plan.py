@@ -8,7 +8,7 @@ from services.console.explain.capacity import Left, capacity
 from services.console.phrases import count, exact_duration, joined
 from services.console.platform import marathon, router
 from services.console.platform.context import Console
-from services.console.records import _steps
+from services.console.records import steps
 from services.console.records.actions import kind_of
 from services.console.records.addresses import address
 from services.console.records.canaries import is_due
@@ -19,10 +19,10 @@ from services.console.records.spec import Spec
 from services.console.rules.finding import Finding
 from services.console.runs import scheduler
 from services.console.settings import Settings
-from utopia.definition import Application, canaries, labels, route_options, routes
-from utopia.definition.processes import MAIN
+from utopia.model.definition import Application, canaries, labels, route_options, routes
+from utopia.model.definition.processes import MAIN
 
-FIRST = _steps.BEFORE_CANARY
+FIRST = steps.BEFORE_CANARY
 # An older console takes an unknown step for the end of a rollback. It then reports this, and deploys nothing.
 JOURNAL = Journal(
     id="",

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from secrets import token_hex
 
 from services.console.config import state as config_state
-from services.console.explain._databases import health
 from services.console.explain.capacity import capacity
+from services.console.explain.databases import health
 from services.console.platform import secrets
 from services.console.platform.context import Console
 from services.console.records import databases
@@ -17,18 +17,18 @@ from services.console.records.changes import Change
 from services.console.records.documents import FAILED, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import _database_images, _database_limits, _earlier, _preview_databases
+from services.console.releases import database_images, database_limits, earlier, preview_databases
 from services.console.rules import house
 from services.console.rules.finding import Finding
-from utopia import definition
-from utopia.databases import _tags, server
-from utopia.databases.server import Server
-from utopia.definition import Application
-from utopia.definition._database_options import by_server, lacking
-from utopia.definition.application import Database, Preview
-from utopia.definition.databases import PASSWORD
-from utopia.names import PREVIEW_IMAGES
-from utopia.rules.book import ERROR
+from utopia.model import definition
+from utopia.model.databases import server, tags
+from utopia.model.databases.server import Server
+from utopia.model.definition import Application
+from utopia.model.definition.application import Database, Preview
+from utopia.model.definition.database_options import by_server, lacking
+from utopia.model.definition.databases import PASSWORD
+from utopia.model.names import PREVIEW_IMAGES
+from utopia.model.rules.book import ERROR
 
 _KEY = "databases"
 
@@ -41,10 +41,10 @@ class Planned:
     due: list[Json] = field(default_factory=list)
     lines: list[Change] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
-    left: _earlier.Left = field(default_factory=dict)  # after those that are due
+    left: earlier.Left = field(default_factory=dict)  # after those that are due
 
 
-async def plan(console: Console, app: Application, before: Spec | None, left: _earlier.Left | None = None) -> Planned:
+async def plan(console: Console, app: Application, before: Spec | None, left: earlier.Left | None = None) -> Planned:
     """Return what the deployment of a file means for its databases. Raise AwayError."""
     wanted, settings = by_server(app.databases.values()), console.settings
     found = Planned([f"{app.team}/{name}" for name in wanted], lines=staying(before, wanted), left=dict(left or {}))
@@ -87,9 +87,9 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
         return
     # base/debian has the release of the nodes, and a mirror may have no other.
     release = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
-    parent = await _preview_databases.parent(console, app, wanted)
-    new = old.sized(wanted) if old else _preview_databases.new(app, wanted, release, parent)
-    found.findings.extend(_preview_databases.differences(new, parent))
+    parent = await preview_databases.parent(console, app, wanted)
+    new = old.sized(wanted) if old else preview_databases.new(app, wanted, release, parent)
+    found.findings.extend(preview_databases.differences(new, parent))
     if not (reason := _reason(facts, old, new)):
         known = None if facts.running else (await health.of(console, [facts.live])).get(facts.app)
         if (state := known.state if known else databases.state(facts)) != "healthy":
@@ -99,12 +99,12 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     # House rules may ask for more than when it was created.
     new = replace(new, owner=new.owner or app.owner, labels={**app.labels, **new.labels})
     folder = f"{app.team}/{PREVIEW_IMAGES}" if app.preview else app.team
-    tag = _tags.of(new, _tags.former(last.image) if last else "")
-    fits = old and _tags.suffix(new) in ("", _tags.suffix(old))
-    kept = _database_images.Choice(last.image) if last and fits else None
-    image, is_missing, is_outdated = kept or await _database_images.chosen(console.settings, new, folder, tag)
+    tag = tags.of(new, tags.former(last.image) if last else "")
+    fits = old and tags.suffix(new) in ("", tags.suffix(old))
+    kept = database_images.Choice(last.image) if last and fits else None
+    image, is_missing, is_outdated = kept or await database_images.chosen(console.settings, new, folder, tag)
     if is_outdated:
-        found.findings.append(_database_images.warning(new))
+        found.findings.append(database_images.warning(new))
     base = facts.base + (await config_state.read(console.store, facts)).mark("deploy")
     request = {
         "do": "deploy",
@@ -118,9 +118,9 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     build = {"engine": new.engine, "tag": tag} if is_missing else None
     found.due.append({"app": new.id, "request": request, "build": build, "running": bool(facts.running)})
     found.lines.append(Change("database", f"{new.name} ({new.title}, {new.memory} MiB) {reason}"))
-    found.findings.extend(await _database_limits.shrinking(console, old, new))
+    found.findings.extend(await database_limits.shrinking(console, old, new))
     # An earlier application of the set may share it. Then it counts once, unless this file raises a limit.
-    counted = _earlier.uses(found.left, app.team).get(new.id)
+    counted = earlier.uses(found.left, app.team).get(new.id)
     if not facts.running and (not counted or (wanted.memory or 0) > counted.memory or (wanted.cpu or 0) > counted.cpu):
         found.findings.extend(await _obstacles(console, facts, new, image, app.preview, left=found.left))
 
@@ -159,12 +159,12 @@ def _reason(facts: Facts, old: Server | None, new: Server) -> str:
 
 
 async def _obstacles(
-    console: Console, facts: Facts, new: Server, image: str, preview: Preview | None, *, left: _earlier.Left
+    console: Console, facts: Facts, new: Server, image: str, preview: Preview | None, *, left: earlier.Left
 ) -> list[Finding]:
     """Return why the database's own plan would be refused, so that no one builds its image in vain. Update `left`."""
     app = replace(definition.read(new.file(), new.id, ""), preview=preview and Preview(preview.name))
     spec = facts.placed(Spec(application=app).with_image(image))
-    ruling = await house.rule_on(console, facts, "deploy", spec, changed=True, earlier=_earlier.uses(left, app.team))
+    ruling = await house.rule_on(console, facts, "deploy", spec, changed=True, earlier=earlier.uses(left, app.team))
     found = [
         Finding(
             _KEY,
@@ -176,11 +176,11 @@ async def _obstacles(
         if each.level == ERROR
     ]
     needed, live = spec.definition(), facts.live
-    if counted := _earlier.uses(left, app.team).get(app.id):
+    if counted := earlier.uses(left, app.team).get(app.id):
         needed = {**needed, "mem": max(1, app.memory - counted.memory), "cpus": max(0.01, app.cpu - counted.cpu)}
         live = None
     room = await capacity(console, needed, live, left=left)
-    left.update(_earlier.with_use(room.get("left", {}), app))
+    left.update(earlier.with_use(room.get("left", {}), app))
     if not room["fits"]:
         steps = ("give it less `memory` or `cpu` in `databases`, or ask an operator",)
         found.append(Finding(_KEY, f"the database {new.id} does not fit", room.get("cause", ""), steps, http=409))

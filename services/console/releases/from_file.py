@@ -18,9 +18,9 @@ from services.console.releases import as_preview, from_autoscale, from_processes
 from services.console.releases.draft import Draft, counted, day, existing, of_release
 from services.console.releases.request import Request
 from services.console.settings import Settings
-from utopia import definition as utopia
-from utopia.definition import Application, DefinitionError, files, labels, previews, references
-from utopia.definition.processes import MAIN
+from utopia.model import definition as utopia
+from utopia.model.definition import Application, DefinitionError, files, labels, previews, references
+from utopia.model.definition.processes import MAIN
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"

@@ -11,11 +11,11 @@ from services.console.records import autoscaled, changes, specs, workers
 from services.console.records.documents import LIVE, Json, Release
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
-from services.console.releases import _switches
+from services.console.releases import switches
 from services.console.releases.draft import Draft, counted, existing, live_spec, of_release
 from services.console.releases.request import Request
-from utopia.definition import _projects
-from utopia.definition.processes import MAIN
+from utopia.model.definition import projects
+from utopia.model.definition.processes import MAIN
 
 
 def target(request: Request, facts: Facts) -> Release:
@@ -56,14 +56,14 @@ def wanted(request: Request, facts: Facts, release: Release, former: Spec | None
     """Return the value to return to. `former`: that of the release, if it is known. Raise ConsoleError."""
     if request.only == "image":
         if former:
-            _switches.check_image(live_spec(facts), former, release.release)
+            switches.check_image(live_spec(facts), former, release.release)
         return live_spec(facts).with_image(former.application.image if former else release.image)
     if former is None:
         advice = (f"utopia rollback {release.release} --only image", "or deploy its utopia.yaml again")
         raise unchanged(f"Marathon no longer has the definition of release {release.release}", 410, *advice)
     # A release from before the project does not end its ownership.
-    owner = _projects.of(former.application) or _projects.of(live_spec(facts).application)
-    return former.with_application(_projects.marked(former.application, owner))
+    owner = projects.of(former.application) or projects.of(live_spec(facts).application)
+    return former.with_application(projects.marked(former.application, owner))
 
 
 def drafted(request: Request, facts: Facts, release: Release, former: Spec, host: str = "") -> Draft:

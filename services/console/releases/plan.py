@@ -16,36 +16,36 @@ from services.console.platform import drains, image_programs, recovery, secrets
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
-from services.console.records import _database_users, command_lines, specs, watches, workers
+from services.console.records import command_lines, database_users, specs, watches, workers
 from services.console.records.changes import Change
 from services.console.records.documents import FAILED, LIVE, ROLLED_BACK, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.releases import (
-    _database_images,
-    _database_limits,
-    _earlier,
-    _futile,
-    _owners,
-    _switches,
-    _testers,
     canary_plan,
+    database_images,
+    database_limits,
     databases,
     digests,
     draft,
+    earlier,
     from_autoscale,
     from_config,
     from_file,
     from_processes,
     from_release,
     from_secrets,
+    futile,
+    owners,
     previews,
     release_command,
+    switches,
+    testers,
     verdicts,
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import _ownership, checks, data, house, neighbours, surroundings, trial
+from services.console.rules import checks, data, house, neighbours, ownership, surroundings, trial
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 
@@ -73,7 +73,7 @@ class Plan:
     databases: Sequence[Json] = ()  # the deployments that must come first
     canary: Json | None = None  # of the job, if the release begins as one
     beside: bool = False  # it scales next to a canary, which keeps the lock
-    switch: _switches.Switch = field(default_factory=_switches.Switch)
+    switch: switches.Switch = field(default_factory=switches.Switch)
     outdated_image: bool = False  # of a database
 
 
@@ -110,9 +110,9 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     around, room, obstacle = await asyncio.gather(
         surroundings.gather(console, facts.spec, [spec], images),
         _room(console, request, facts, drafted),
-        _futile.obstacle(console, request, facts, drafted),
+        futile.obstacle(console, request, facts, drafted),
     )
-    lines = _database_limits.explained(drafted.changes, from_file=request.kind.reads_file)
+    lines = database_limits.explained(drafted.changes, from_file=request.kind.reads_file)
     drafted = replace(drafted, changes=[*lines, *first.lines])
     around = replace(around, absent=set(around.absent) - {*request.expected_apps, *first.apps})
     proposal = Proposal(
@@ -121,7 +121,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         do=request.do,
         data_host=facts.data_host,
         around=around,
-        holders=await _owners.holders(console, facts, spec) if request.kind.reads_file else {},
+        holders=await owners.holders(console, facts, spec) if request.kind.reads_file else {},
         overwrite=request.overwrite,
     )
     if request.kind.reads_file and not any(is_of_team(proposal)) and not any(each.unknown for each in images.values()):
@@ -129,7 +129,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     drained = await drains.read(console) if spec.host and spec.host != facts.data_host else {}
     findings = checks.run(replace(proposal, needs_host=bool(drafted.definition and room["fits"]), drained=drained))
     findings += (
-        (switch := _switches.of(facts, spec)).findings + first.findings + await _taken_names(console, facts, spec)
+        (switch := switches.of(facts, spec)).findings + first.findings + await _taken_names(console, facts, spec)
     )
     findings += await secret_checks.findings(
         console, spec, request.do, (*request.expected_secrets, *databases.generated(spec))
@@ -146,17 +146,17 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
             changed=drafted.changed,
             copy_of=copy_of,
             in_file=_in_file(request, drafted),
-            earlier=_earlier.uses(request.left, spec.application.team),
+            earlier=earlier.uses(request.left, spec.application.team),
         )
         findings += [*ruling.warnings(), *([obstacle] if obstacle and room["fits"] else [])]
     house.refuse(findings, ruling)
-    room = _futile.advised(spec.application, room, None if automatic else obstacle)
+    room = futile.advised(spec.application, room, None if automatic else obstacle)
     if drafted.changed:
         drafted = replace(drafted, changes=[*drafted.changes, *release_command.planned(request.do, spec)])
     plan = Plan(facts=facts, draft=drafted, capacity=room, warnings=findings, watch=None if drafted.changed else watch)
     plan = await _with_canary(console, replace(plan, switch=switch), request, spec)
     if request.left is not None and plan.capacity["fits"]:
-        left = _earlier.with_use(plan.capacity.get("left", request.left), spec.application)
+        left = earlier.with_use(plan.capacity.get("left", request.left), spec.application)
         plan = replace(plan, capacity={**plan.capacity, "left": left})
     commands = command_lines.of(spec, proposal.program) if request.kind.reads_file else []
     return replace(
@@ -168,7 +168,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         commands=commands,
         databases=first.due,
         outdated_image=bool(databases.generated(spec))
-        and await _database_images.is_outdated(console.settings, spec.application.image),
+        and await database_images.is_outdated(console.settings, spec.application.image),
     )
 
 
@@ -184,10 +184,8 @@ async def _removal(console: Console, request: Request, facts: Facts, config: con
     app = facts.app
     removal = draft.remove(facts)
     if databases.generated(facts.spec):
-        await _database_users.refuse_removal(console.store, app)
-    refuse(
-        list(_ownership.of_removal(await _owners.holder(console, facts), request.file, console.settings.environment))
-    )
+        await database_users.refuse_removal(console.store, app)
+    refuse(list(ownership.of_removal(await owners.holder(console, facts), request.file, console.settings.environment)))
     kept = [*notes.staying(config), *await secret_checks.staying(console, app), *databases.staying(facts.spec)]
     removal = replace(removal, changes=[*removal.changes, *kept])
     callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]
@@ -204,7 +202,7 @@ async def _with_canary(console: Console, plan: Plan, request: Request, spec: Spe
         return plan
     canary = canary_plan.wanted(console.settings, request.do, spec, facts)
     if canary and facts.spec:
-        hosts = await _testers.hosts(console, spec)
+        hosts = await testers.hosts(console, spec)
         refuse(await canary_plan.findings(console, spec, facts.spec, hosts))
         canary = canary_plan.wanted(console.settings, request.do, spec, facts, hosts)
         if plan.capacity["fits"]:
@@ -255,9 +253,9 @@ async def _draft(
         digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
         _first_host(console, facts, spec, first.left or request.left),
     )
-    outdated = bool(databases.generated(spec)) and await _database_images.is_outdated(settings, image)
-    drafted = drafting(_switches.marked(spec.with_image(image), facts, release, outdated=outdated), host)
-    shown = [each for each in drafted.changes if each.key != f"config.{_switches.MARK}"]
+    outdated = bool(databases.generated(spec)) and await database_images.is_outdated(settings, image)
+    drafted = drafting(switches.marked(spec.with_image(image), facts, release, outdated=outdated), host)
+    shown = [each for each in drafted.changes if each.key != f"config.{switches.MARK}"]
     return replace(drafted, changes=[*shown, *lines]), {image: lookup}, first
 
 

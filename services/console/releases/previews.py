@@ -24,9 +24,9 @@ from services.console.releases.request import Request
 from services.console.rules import claims, published
 from services.console.rules.finding import Finding, refuse
 from services.console.runs.scheduler import OURS, SWITCH
-from utopia.definition import Application, labels, references
-from utopia.definition.previews import as_callers, name_in, parent, secret_owner
-from utopia.names import some
+from utopia.model.definition import Application, labels, references
+from utopia.model.definition.previews import as_callers, name_in, parent, secret_owner
+from utopia.model.names import some
 
 log = logging.getLogger(__name__)
 

@@ -9,17 +9,17 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from services.console import moved
+from services.console.older import names
 from services.console.phrases import exact_duration
 from services.console.platform.context import Console
-from services.console.records import _steps, journals
+from services.console.records import journals, steps
 from services.console.records.actions import kind_of
 from services.console.records.changes import Change
 from services.console.records.documents import Job, Json
 from services.console.records.spec import Spec
-from services.console.releases._first_journal import first_journal
+from services.console.releases.first_journal import first_journal
 
-STEP = _steps.COMMAND
+STEP = steps.COMMAND
 QUIET_SECONDS = 5.0  # of waiting, before people see the reason
 MOST_NOTES = 20  # about its state; the reason for waiting may change with each offer
 
@@ -67,4 +67,4 @@ async def prepare(console: Console, job: Job, new: Spec | None) -> None:
 
 
 if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)
+    __getattr__ = names.names_of(__name__)

@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 
 from services.console.errors import unchanged
 from services.console.records.actions import KINDS, HasKind
-from utopia.databases import _times
-from utopia.definition.previews import name_of
-from utopia.definition.processes import MAIN
-from utopia.definition.values import MOST_INSTANCES, is_image
-from utopia.names import is_label
+from utopia.model.databases import times
+from utopia.model.definition.previews import name_of
+from utopia.model.definition.processes import MAIN
+from utopia.model.definition.values import MOST_INSTANCES, is_image
+from utopia.model.names import is_label
 
 ACTIONS = tuple(KINDS)  # no CI token may remove, move or restore
 _HOST = re.compile(r"[\w.-]{1,253}", re.ASCII)
@@ -95,7 +95,7 @@ class Request(HasKind):
     def _wrong_origin(self) -> str:
         if self.backup and (not self.kind.restores or not _BACKUP.fullmatch(self.backup)):
             return "backup: expected a name from `utopia data backups`, such as 20261226-084015, for restore"
-        if self.at and (not self.kind.restores or self.backup or not _times.is_word(self.at)):
+        if self.at and (not self.kind.restores or self.backup or not times.is_word(self.at)):
             return "at: expected a time such as 2026-01-31T13:05:09Z, or latest, for restore without `backup`"
         if self.of and (not self.kind.restores or not is_label(self.of)):
             return "of: expected the name of a database without its team, for restore"

@@ -12,23 +12,23 @@ from typing import NamedTuple
 from services.console.config import revisions
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform.context import Console
-from services.console.records import _database_users, _receipts, autoscaled, history, newer_secrets, running, specs
+from services.console.records import autoscaled, database_users, history, newer_secrets, receipts, running, specs
 from services.console.records.addresses import address
 from services.console.records.changes import REVISION, Change
 from services.console.records.documents import LIVE, Job, Journal, Json
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import _acceptance, _switches, canary_plan, databases, draft, previews
+from services.console.releases import acceptance, canary_plan, databases, draft, previews, switches
 from services.console.releases import plan as planning
-from services.console.releases._first_journal import first_journal
+from services.console.releases.first_journal import first_journal
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules import checks, house, way_back
 from services.console.rules.finding import Proposal
-from utopia._target.releases import of_canary
-from utopia.definition.databases import PASSWORD
-from utopia.definition.marathon import rule_routes
+from utopia.model.definition.databases import PASSWORD
+from utopia.model.definition.marathon import rule_routes
+from utopia.model.target.releases import of_canary
 
 
 class Started(NamedTuple):
@@ -73,7 +73,7 @@ async def _start(
     plan = await planning.make(console, app, request, automatic=by == PLATFORM)
     is_preview = plan.draft.spec and plan.draft.spec.application.preview  # a token may even delete its data
     if plan.switch.aside and not (may_restore or is_preview):
-        raise _switches.refusal(app, f"it sets aside {plan.switch.aside}")
+        raise switches.refusal(app, f"it sets aside {plan.switch.aside}")
     async with previews.joined(console, plan.draft.spec):
         if request.kind.reads_file and databases.generated(plan.draft.spec):
             _check(console, plan)  # a refused database gets no password
@@ -105,7 +105,7 @@ async def _once(console: Console, app: str, job_id: str, work: Callable[[], Awai
     """Start a job unless it has a receipt. Another console may start it meanwhile, which outdates the plan."""
 
     async def earlier() -> Started | None:
-        found = await console.store.get(_receipts.path(app, job_id), newest=True) if job_id else None
+        found = await console.store.get(receipts.path(app, job_id), newest=True) if job_id else None
         return Started({"app": app, "release": found.document["release"], "id": job_id}, True) if found else None
 
     try:
@@ -136,7 +136,7 @@ async def _launch(
         job = replace(job, secrets=await newer_secrets.names(console, plan.facts))
     await _preserve(console, plan.facts)
     async with house.reserved(console, plan.ruling, job):
-        accepted = await _acceptance.accept(console.store, plan, job, first, revision)
+        accepted = await acceptance.accept(console.store, plan, job, first, revision)
         if accepted is None:
             raise in_progress(console, app, await running.read(console.store, app))
     return Started({**planning.document(console, plan, accepted.release), "id": job.id}, True)
@@ -240,7 +240,7 @@ async def _with_notes(console: Console, job: Job, plan: Plan) -> Job:
     """Return the job with what its end must say about a database."""
     notes, undoable = list(plan.switch.notes), job.undoable and plan.switch.undoable
     if job.kind.restarts and databases.generated(plan.draft.spec) and PASSWORD in job.revisions:
-        users = await _database_users.with_password(console, job.app)
+        users = await database_users.with_password(console, job.app)
         notes += [f"Older instances of {user} cannot connect until: utopia restart -a {user}" for user in users]
         undoable = False  # a rollback keeps the password
     return replace(job, notes=notes, undoable=undoable)

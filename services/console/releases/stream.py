@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from services.console.errors import ConsoleError, Exit
 from services.console.platform.context import Console
-from services.console.records import _receipts, history, journals, running, watches
+from services.console.records import history, journals, receipts, running, watches
 from services.console.records.documents import Job, Journal, Json, load
 
 SECONDS = 0.4  # between two checks, unless ZooKeeper reports a change
@@ -91,16 +91,16 @@ async def of_job(console: Console, app: str, job_id: str, release: int | None = 
     `release`: where to look if it has no receipt, because it is old or an older console has started it.
     """
     store = console.store
-    if not _receipts.ID.fullmatch(job_id):
+    if not receipts.ID.fullmatch(job_id):
         return None
-    receipt = await store.get(_receipts.path(app, job_id), newest=True)
+    receipt = await store.get(receipts.path(app, job_id), newest=True)
     release = receipt.document["release"] if receipt else release
     if release is None:
         return None
-    is_active = job_id in _receipts.holders(await store.get(_receipts.lock_path(app)))
+    is_active = job_id in receipts.holders(await store.get(receipts.lock_path(app)))
     journal = await journals.of_release(store, app, release)
     if journal is None or journal.id != job_id:
-        receipt = await store.get(_receipts.path(app, job_id))  # again: the journal may just have moved there
+        receipt = await store.get(receipts.path(app, job_id))  # again: the journal may just have moved there
         journal = load(Journal, receipt.document["journal"]) if receipt and "journal" in receipt.document else None
     if is_active:  # the end follows when the next deployment can start
         return Events(release, journal.events if journal else [], False, job_id)

@@ -13,7 +13,7 @@ from dataclasses import asdict, replace
 from services.console import audit
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import evidence
-from services.console.explain._visit.texts import with_fault
+from services.console.explain.visit.texts import with_fault
 from services.console.logs.last import last_lines
 from services.console.platform import marathon
 from services.console.platform.context import Console

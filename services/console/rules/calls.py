@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from services.console.records import _allow_bypass
+from services.console.records import allow_bypass
 from services.console.rules.finding import Finding, Proposal
 from services.console.rules.neighbours import still_used
 from services.console.runs.scheduler import OURS, SWITCH
-from utopia.definition import _projects, calls, previews
-from utopia.names import some
+from utopia.model.definition import calls, previews, projects
+from utopia.model.names import some
 
 
 def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
@@ -18,8 +18,8 @@ def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
     if around.scheduler == OURS:
         return
     cause = "with the original Marathon, applications call each other only through the edges, and all may do so"
-    project = _projects.of(app)  # its short names are no setting, and like all short names they do not resolve there
-    aliases = [host for host, used in app.aliases.items() if not project or used != _projects.member(project, host)]
+    project = projects.of(app)  # its short names are no setting, and like all short names they do not resolve there
+    aliases = [host for host, used in app.aliases.items() if not project or used != projects.member(project, host)]
     for key, value in (("private", app.private), ("aliases", aliases), ("callers", app.callers)):
         if value:
             instead = " (without HTTP, write a line like `tcp: 15432`, which is public)" if key == "private" else ""
@@ -70,8 +70,8 @@ def callers_exist(proposal: Proposal) -> Iterator[Finding]:
 
 def allow_holds(proposal: Proposal) -> Iterator[Finding]:
     """Warn if other applications can call this one despite its `edge.allow`."""
-    for text in _allow_bypass.warnings(proposal.spec.application, proposal.around.calls, proposal.around.environment):
-        yield Finding("edge.allow", text, next_steps=(_allow_bypass.STEP,), refuses=False)
+    for text in allow_bypass.warnings(proposal.spec.application, proposal.around.calls, proposal.around.environment):
+        yield Finding("edge.allow", text, next_steps=(allow_bypass.STEP,), refuses=False)
 
 
 def stays_for_callers(proposal: Proposal) -> Iterator[Finding]:

@@ -9,17 +9,17 @@ from collections.abc import Callable, Iterator
 
 from services.console.records import specs
 from services.console.rules import (
-    _generated_hosts,
-    _ownership,
-    _without_effect,
     calls,
     container,
     data,
     databases,
     edge,
+    generated_hosts,
     image,
     neighbours,
+    ownership,
     runs,
+    without_effect,
 )
 from services.console.rules.finding import Finding, Proposal
 
@@ -31,7 +31,7 @@ def _can_be_stored(proposal: Proposal) -> Iterator[Finding]:
 
 
 CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
-    _ownership.stays,
+    ownership.stays,
     data.one_writer,
     data.has_host,
     data.avoids_drains,
@@ -42,7 +42,7 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     data.leaves_code,
     databases.keep_server,
     neighbours.free_routes,
-    _generated_hosts.stay_free,
+    generated_hosts.stay_free,
     neighbours.free_name,
     neighbours.free_port,
     edge.has_router,
@@ -65,8 +65,8 @@ CHECKS: tuple[Callable[[Proposal], Iterator[Finding]], ...] = (
     container.commands_run,
     runs.have_scheduler,
     runs.share_data,
-    _without_effect.with_marathon,
-    _without_effect.first_canary,
+    without_effect.with_marathon,
+    without_effect.first_canary,
     _can_be_stored,
 )
 

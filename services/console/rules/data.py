@@ -9,7 +9,7 @@ from services.console.records import command_lines, migration
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.rules.finding import Finding, Proposal
-from utopia._files import hidden
+from utopia.model.container_files import hidden
 
 
 def one_writer(proposal: Proposal) -> Iterator[Finding]:

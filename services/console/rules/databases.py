@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from services.console.rules.finding import Finding, Proposal
-from utopia.databases import server
+from utopia.model.databases import server
 
 
 def keep_server(proposal: Proposal) -> Iterator[Finding]:
-    """Refuse a file that would replace a database. releases/_switches.py warns of other data."""
+    """Refuse a file that would replace a database. releases/switches.py warns of other data."""
     old, new = server.of(proposal.before.application) if proposal.before else None, server.of(proposal.spec.application)
     if old is None:
         return

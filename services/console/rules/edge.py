@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from services.console.rules.finding import Finding, Proposal
-from utopia.definition import Edge, route_options, routes
+from utopia.model.definition import Edge, route_options, routes
 
 _BAMBOO = "its edges run Bamboo, which only knows host names and would ignore this"
 _UNCONFIRMED = "its edges run Bamboo, which cannot confirm new settings"

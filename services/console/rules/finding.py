@@ -12,8 +12,8 @@ from services.console.records.actions import HasKind
 from services.console.records.documents import Json
 from services.console.records.spec import Spec
 from services.console.rules.surroundings import Surroundings
-from utopia._files.hidden import Layout
-from utopia.definition import Application
+from utopia.model.container_files.hidden import Layout
+from utopia.model.definition import Application
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

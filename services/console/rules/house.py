@@ -22,13 +22,13 @@ from services.console.rules import claims, finding, published, waivers
 from services.console.rules.claims import Account
 from services.console.rules.published import Published
 from services.console.settings import Settings
-from utopia.definition import previews, processes
-from utopia.rules import quota
-from utopia.rules.book import ERROR, WARN, Book
-from utopia.rules.catalogue import FREEZE, QUOTA
-from utopia.rules.subject import Subject
-from utopia.rules.verdict import WAIVED, Verdict, Violation, judge
-from utopia.rules.waivers import Waiver
+from utopia.model.definition import previews, processes
+from utopia.model.rules import quota
+from utopia.model.rules.book import ERROR, WARN, Book
+from utopia.model.rules.catalogue import FREEZE, QUOTA
+from utopia.model.rules.subject import Subject
+from utopia.model.rules.verdict import WAIVED, Verdict, Violation, judge
+from utopia.model.rules.waivers import Waiver
 
 log = logging.getLogger(__name__)
 

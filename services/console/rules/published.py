@@ -11,9 +11,9 @@ from services.common import patterns
 from services.console.errors import unchanged
 from services.console.records.documents import load
 from services.console.state.store import Store
-from utopia.definition import DefinitionError
-from utopia.rules import reading
-from utopia.rules.book import Book
+from utopia.model.definition import DefinitionError
+from utopia.model.rules import reading
+from utopia.model.rules.book import Book
 
 PATH = "rules/published"
 _stored = functools.lru_cache(4)(reading.stored)

@@ -16,7 +16,7 @@ from services.console.records.facts import Facts
 from services.console.records.spec import Spec, load
 from services.console.rules import checks, house, published, surroundings, waivers
 from services.console.rules.finding import Proposal
-from utopia.rules.book import ERROR
+from utopia.model.rules.book import ERROR
 
 
 async def obstacles(console: Console, app: str, releases: Sequence[Release]) -> dict[int, str]:

@@ -14,7 +14,7 @@ from services.console.records.documents import Json
 WAITING, STARTING, RUNNING = ACTIVE = ("waiting", "starting", "running")
 SUCCEEDED, FAILED, TIMED_OUT, STOPPED, LOST, SKIPPED = "succeeded", "failed", "timed out", "stopped", "lost", "skipped"
 RELEASE, MANUAL = "release", "manual"  # kinds
-_TRAP = re.compile(r"\Atrap 'wait; exit' [^\n]*\n")  # that utopia.definition.command puts before some texts
+_TRAP = re.compile(r"\Atrap 'wait; exit' [^\n]*\n")  # that utopia.model.definition.command puts before some texts
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

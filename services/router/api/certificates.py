@@ -8,7 +8,7 @@ from aiohttp import web
 from services.common.certificates import CertificateError
 from services.router.api import auth
 from services.router.api.context import ROUTER
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 
 async def listed(request: web.Request) -> web.Response:

@@ -10,7 +10,7 @@ import orjson
 from aiohttp import web
 from aiohttp.typedefs import Handler
 
-from services.common import _tickets
+from services.common import fencing
 from services.common.rights import Denied
 from services.router.api import auth, certificates, documents, metrics
 from services.router.api.context import ROUTER
@@ -47,7 +47,7 @@ def application(router: Router) -> web.Application:
             web.post("/api/marathon/event_callback", callback),
             web.get("/api/problems", problems),
             web.post(auth.CHECKS, checks),
-            web.post(_tickets.ROUTER_PATH, _ticket),
+            web.post(fencing.ROUTER_PATH, _ticket),
             web.get("/api/routes", routes),
             web.get("/api/requests", _requests),
             web.get("/api/unreached", unreached),
@@ -67,10 +67,10 @@ async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:
         return await handler(request)
     except Denied as error:
         return web.Response(status=403, text=str(error))
-    except _tickets.VoidError as error:
-        return web.Response(status=_tickets.VOID, text=str(error))
+    except fencing.VoidError as error:
+        return web.Response(status=fencing.VOID, text=str(error))
     except StoreError as error:  # the write may still happen, which Bamboo's status does not say
-        is_ours = _tickets.HEADER in request.headers or request.path == _tickets.ROUTER_PATH
+        is_ours = fencing.HEADER in request.headers or request.path == fencing.ROUTER_PATH
         return web.Response(status=503 if is_ours else 400, text=str(error))
     except (RequestError, RuleError, view.AppError) as error:
         return web.Response(status=400, text=str(error))
@@ -90,7 +90,7 @@ async def state(request: web.Request) -> web.Response:
 
 async def services(request: web.Request) -> web.Response:
     store = request.app[ROUTER].store
-    if ticket := request.headers.get(_tickets.HEADER):
+    if ticket := request.headers.get(fencing.HEADER):
         await store.catch_up(ticket)
     return _json(documents.services(store.rules))
 
@@ -219,7 +219,7 @@ def rule_of(document: Any) -> Rule:
 
 def _given_ticket(request: web.Request) -> dict[str, str]:
     """Return the argument for the store, if there is one. A store that was written for 0.4.0 takes none."""
-    return {"ticket": request.headers[_tickets.HEADER]} if _tickets.HEADER in request.headers else {}
+    return {"ticket": request.headers[fencing.HEADER]} if fencing.HEADER in request.headers else {}
 
 
 def _decoded(body: bytes) -> Any:

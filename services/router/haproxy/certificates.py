@@ -9,7 +9,7 @@ from pathlib import Path
 
 from services.common import certificates
 from services.router.tls.choice import Offer
-from utopia import atomic
+from utopia.base import atomic
 
 NAMES = (".pem", ".crt", ".cert")
 OWN = "edge.pem"  # of the environment's CA; Salt writes it into the first folder

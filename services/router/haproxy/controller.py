@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
 from services.common.canary_counts import Counts
-from services.router.haproxy import _files, commands, counts, layout, old_processes, repair, runtime
+from services.router.haproxy import commands, counts, files, layout, old_processes, repair, runtime
 from services.router.haproxy.finished import Finished
 from services.router.haproxy.left_out import LeftOut
 from services.router.haproxy.model import Layout, Section, Server, Wanted
@@ -71,7 +71,7 @@ class Controller:
         self.changing = True  # HAProxy does not have all that is wanted yet
         self._unsure = False  # HAProxy may have taken steps that the layout does not know
         self.certificates = Served(settings, self._worker)
-        self._watch = _files.Watch(settings)
+        self._watch = files.Watch(settings)
         self._pid = 0
         self._looked = 0.0
         self._polled = 0.0

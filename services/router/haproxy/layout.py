@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
-from services.router.haproxy import _stickiness
+from services.router.haproxy import stickiness
 from services.router.haproxy.model import PLAIN, Backend, Layout, Maps, Section, Server, Shape, Slot, Wanted
 
 STEP = 8  # slots are declared in multiples of it
@@ -144,7 +144,7 @@ def _with_sticky(routes: Maps, layout: Layout, steps: Iterable[Step] = ()) -> Ma
             tasks[step.section].update({step.slot: server.task} if server else {})
     apps = dict(routes.apps)
     for name, serving in tasks.items():
-        apps |= _stickiness.entries(name, layout.sections[name].shape, {task: slot for slot, task in serving.items()})
+        apps |= stickiness.entries(name, layout.sections[name].shape, {task: slot for slot, task in serving.items()})
     return replace(routes, apps=apps)
 
 

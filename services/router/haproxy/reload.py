@@ -12,10 +12,10 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 
-from services.router.haproxy import _files, runtime
+from services.router.haproxy import files, runtime
 from services.router.haproxy.model import Layout, Listener
 from services.router.settings import Settings
-from utopia import atomic
+from utopia.base import atomic
 
 FAILED = re.compile(r"master\s+(\d+)\s+\[failed: (\d+)\]")
 FRONTEND = re.compile(r"(?:http|tcp)-([0-9]{1,5})")  # of one port; see Listener.name
@@ -145,7 +145,7 @@ class Loader:
 
     def install(self, config: str | bytes, maps: Mapping[str, str | bytes], *, durable: bool) -> None:
         """Write configuration and maps. Raises OSError."""
-        write = atomic.write if durable else _files.put  # an equal file may not be on the disk yet
+        write = atomic.write if durable else files.put  # an equal file may not be on the disk yet
         for name, text in maps.items():
             write(Path(self._settings.maps_dir) / name, text, mode=0o644, durable=durable)
         write(Path(self._settings.haproxy_config), config, mode=0o640, durable=durable)

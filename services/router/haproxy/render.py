@@ -11,10 +11,10 @@ from pathlib import Path
 from jinja2 import Environment, StrictUndefined, Template, TemplateError
 
 from services.common.canary_counts import GROUPS
-from services.router.haproxy import _forwarding, _stickiness
+from services.router.haproxy import forwarding, stickiness
 from services.router.haproxy.model import Layout, Maps
 from services.router.settings import Settings, SettingsError
-from utopia.definition import _maintenance
+from utopia.model.definition import maintenance
 
 MANAGED = "# managed by utopia-router"
 REFUSED = frozenset("'\"\\ #\t$`{}%")
@@ -29,7 +29,7 @@ class Renderer:
         try:
             language = Environment(undefined=StrictUndefined, keep_trailing_newline=True)  # noqa: S701 - not HTML
             language.filters["literal"] = re.escape  # in an expression
-            language.filters |= {"spellings": _forwarding.spellings, "decoded": _decoded}
+            language.filters |= {"spellings": forwarding.spellings, "decoded": _decoded}
             self._template: Template = language.from_string(text)
         except TemplateError as error:
             raise SettingsError(f"{settings.template}: {error}") from error
@@ -59,10 +59,10 @@ class Renderer:
                 check=settings.check_milliseconds,
                 fingerprint=self.fingerprint(layout),
                 stats_login=self._login,
-                forwarding=_forwarding,
-                buckets=_stickiness.BUCKETS,
+                forwarding=forwarding,
+                buckets=stickiness.BUCKETS,
                 groups=GROUPS,
-                maintenance_header=_maintenance.HEADER,
+                maintenance_header=maintenance.HEADER,
                 https_suffix="" if settings.https_port == 443 else f":{settings.https_port}",
             )
         except TemplateError as error:

@@ -9,7 +9,7 @@ import time
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from services.router.haproxy import _files, certificates, runtime
+from services.router.haproxy import certificates, files, runtime
 from services.router.haproxy.reload import CHECKED_LIST
 from services.router.settings import Settings
 from services.router.tls.choice import Choice, Entry, Offer, choose
@@ -94,15 +94,15 @@ class Served:
     def write(self) -> None:
         """Write the certificates and their list. An older process still uses the list of its fingerprint."""
         if self._settings.acme:
-            _files.put(self._maps / "acme.map", self._chosen and f"account {self._chosen}\n", mode=0o644)
+            files.put(self._maps / "acme.map", self._chosen and f"account {self._chosen}\n", mode=0o644)
         if not self.fingerprint:
             return
         self._folder.mkdir(mode=0o700, exist_ok=True)
         for path, entry in self._entries.items():
-            _files.put(Path(path), entry.pem, mode=0o600)
+            files.put(Path(path), entry.pem, mode=0o600)
         lines = [f"{self.found.default} !*", *(f"{path} {entry.filters}" for path, entry in self._entries.items())]
-        _files.put(self._list, "".join(f"{line}\n" for line in lines), mode=0o640)
-        _files.put(self._maps / CHECKED_LIST, f"{lines[0]}\n", mode=0o640)
+        files.put(self._list, "".join(f"{line}\n" for line in lines), mode=0o640)
+        files.put(self._maps / CHECKED_LIST, f"{lines[0]}\n", mode=0o640)
 
     async def apply(self) -> None:
         """Send some differences. Call it while HAProxy has the fingerprint. Raises RuntimeSocketError and OSError.

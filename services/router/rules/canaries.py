@@ -15,7 +15,7 @@ from services.router.marathon.view import App
 from services.router.rules.claims import Problem, Reader
 from services.router.rules.owners import Claim, owner
 from services.router.settings import Settings
-from utopia.definition import canaries, labels
+from utopia.model.definition import canaries, labels
 
 _SUFFIX = f".{canaries.PROCESS}"
 _RELEASE = "UTOPIA_RELEASE"

@@ -18,10 +18,10 @@ from services.common.numbers import whole
 from services.router.haproxy.model import BALANCE, HOST, PATH, PLAIN, Shape
 from services.router.marathon.view import App
 from services.router.rules import ways
-from utopia.definition import _maintenance, routes
+from utopia.model.definition import maintenance, routes
 
 LABEL = re.compile(r"HAPROXY_(?:([0-9]{1,3})_)?([A-Z][A-Z0-9_]*)")
-ROUTES = "UTOPIA_ROUTES"  # see utopia.definition.labels
+ROUTES = "UTOPIA_ROUTES"  # see utopia.model.definition.labels
 _OPTIONS = "UTOPIA_ROUTE_OPTIONS"
 _MAINTENANCE = "UTOPIA_MAINTENANCE"
 _SWITCHES = ("UTOPIA_STICKY", "UTOPIA_COMPRESS", "UTOPIA_STRICT_HEADERS")
@@ -322,14 +322,14 @@ def _shape(prefix: str, found: Mapping[str, str], mode: str, wrong: list[str]) -
     by_visitor, compress, strict = (found.get(name, "false").lower() in TRUE for name in _SWITCHES)
     shape = replace(shape, sticky=True, cookie="UTOPIA_SERVER") if by_visitor else shape
     if _MAINTENANCE in found and not _is_page(found[_MAINTENANCE]):
-        wrong.append(f"{prefix}{_MAINTENANCE} is not a text of at most {_maintenance.MOST_BYTES} bytes in base64")
+        wrong.append(f"{prefix}{_MAINTENANCE} is not a text of at most {maintenance.MOST_BYTES} bytes in base64")
     shape = replace(shape, compress=compress, strict_headers=strict, maintenance=found.get(_MAINTENANCE, ""))
     return replace(shape, timeout=timeout or 0, http2=http2)
 
 
 def _is_page(text: str) -> bool:
     try:
-        return bool(_maintenance.checked(base64.b64decode(text, validate=True)))
+        return bool(maintenance.checked(base64.b64decode(text, validate=True)))
     except ValueError:
         return False
 

@@ -22,8 +22,8 @@ from kazoo.retry import KazooRetry
 from kazoo.security import CREATOR_ALL_ACL, OPEN_ACL_UNSAFE
 
 from services.common.zookeeper import client, restore_mark
-from services.router.rules._tickets import Tickets
 from services.router.rules.codec import Rule, app_id, decode, decode_owners, encode, encode_owners, node_name
+from services.router.rules.fencing import Tickets
 from services.router.rules.kept import Kept, Memory, Tree
 
 log = logging.getLogger(__name__)

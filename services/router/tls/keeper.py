@@ -16,7 +16,7 @@ from services.router.tls import account
 from services.router.tls.choice import Offer, choose
 from services.router.tls.renewal import Renewal, obstacle
 from services.router.tls.store import Store
-from utopia.definition import internal_name
+from utopia.model.definition import internal_name
 
 MOST_OF_A_TEAM = 1000
 MOST = 5000  # ZooKeeper lists their nodes in one answer, which can have 1 MB

@@ -19,7 +19,7 @@ from services.router.haproxy.served import Served
 from services.router.rules.store import StoreError
 from services.router.settings import Acme
 from services.router.tls import account, lego, limits, names
-from services.router.tls._advice import Advice
+from services.router.tls.advice import Advice
 from services.router.tls.store import Store
 
 log = logging.getLogger(__name__)

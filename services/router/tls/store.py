@@ -21,7 +21,7 @@ from kazoo.exceptions import NodeExistsError, NoNodeError
 from services.common.zookeeper import restore_mark
 from services.router.rules.store import RETRY_SECONDS, StoreError, answer, call, connect, stop
 from services.router.settings import Settings, secret
-from utopia import atomic
+from utopia.base import atomic
 
 log = logging.getLogger(__name__)
 

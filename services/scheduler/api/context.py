@@ -7,9 +7,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
 from services.scheduler import clock
-from services.scheduler.api._tickets import Tickets
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.changes import Changes
+from services.scheduler.api.fencing import Tickets
 from services.scheduler.api.fragments import Fragments
 from services.scheduler.definitions.parse import Policy
 from services.scheduler.policy import access, refusals

@@ -15,7 +15,7 @@ from services.scheduler.links import targets
 from services.scheduler.links.feeds import NotKnownError
 from services.scheduler.secrets import keys
 from services.scheduler.secrets.errors import NoKeyError
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 _AGENT = web.RequestKey("agent", str)
 

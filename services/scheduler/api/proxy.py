@@ -9,7 +9,7 @@ import aiohttp
 from aiohttp import hdrs, web
 from multidict import CIMultiDict
 
-from services.common import _tickets, change_log, daemon
+from services.common import change_log, daemon, fencing
 from services.common.streams import next_bytes
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
@@ -86,7 +86,7 @@ class Proxy:
         body = await request.read()
         if request.headers.get(hdrs.CONTENT_ENCODING, "").lower() in _UNPACKED:
             del headers[hdrs.CONTENT_ENCODING]
-        once = (_tickets.send_once,) if _tickets.HEADER in headers and change_log.changes(request) else ()
+        once = (fencing.send_once,) if fencing.HEADER in headers and change_log.changes(request) else ()
         try:
             async with self._connect().request(
                 request.method, url, headers=headers, data=body or None, allow_redirects=False, middlewares=once

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from aiohttp import web
 
-from services.common import _tickets
+from services.common import fencing
 from services.scheduler.api import answers, auth, fragments, queries
 from services.scheduler.api.answers import Refusal
 from services.scheduler.api.context import Context
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from services.scheduler.core import Core
 
 PATH = "/v2/recovery"
-_WITHOUT_STORE = (PATH, "/v2/leader", "/v2/info", _tickets.SCHEDULER_PATH)
+_WITHOUT_STORE = (PATH, "/v2/leader", "/v2/info", fencing.SCHEDULER_PATH)
 
 
 def require_store(context: Context, path: str) -> None:

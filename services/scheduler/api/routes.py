@@ -8,9 +8,8 @@ from collections.abc import Awaitable, Callable, Mapping
 from aiohttp import web
 
 from services.common import edge_report
-from services.common._tickets import SCHEDULER_PATH as _TICKETS
+from services.common.fencing import SCHEDULER_PATH as _TICKETS
 from services.scheduler.api import (
-    _ticket_route,
     app,
     app_tasks,
     app_versions,
@@ -20,6 +19,7 @@ from services.scheduler.api import (
     drains,
     edges,
     events,
+    fencing_route,
     groups,
     info,
     leader,
@@ -66,7 +66,7 @@ _PATHS: tuple[tuple[str, Mapping[str, Handler]], ...] = (
         },
     ),
     (checks.PATH, {"POST": checks.post}),
-    (_TICKETS, {"POST": _ticket_route.post}),
+    (_TICKETS, {"POST": fencing_route.post}),
     (r"/v2/tasks", {"GET": tasks.get}),
     (r"/v2/tasks/delete", {"POST": tasks.delete}),
     (r"/v2/deployments", {"GET": deployments.get}),

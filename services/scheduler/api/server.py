@@ -9,7 +9,7 @@ from typing import Any
 from aiohttp import hdrs, web
 from aiohttp.web import RequestPayloadError
 
-from services.common import _tickets, change_log, daemon, edge_report, http_server
+from services.common import change_log, daemon, edge_report, fencing, http_server
 from services.common.links import PATH as LINKS
 from services.common.links import WAIT_SECONDS
 from services.common.rights import Denied
@@ -148,8 +148,8 @@ class Server:
                 status, body = 409, {**body, "deployments": [{"id": each} for each in error.deployments]}
             case TooManyDeployments() | Denied():
                 status = 403
-            case _tickets.VoidError():
-                status = _tickets.VOID
+            case fencing.VoidError():
+                status = fencing.VOID
             case DeploymentRefused():
                 status, body = 404, {**body, "details": []}
             case web.HTTPException():

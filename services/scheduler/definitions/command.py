@@ -12,7 +12,7 @@ from services.scheduler.definitions.app import App, Container
 from services.scheduler.definitions.errors import Problems, not_valid
 from services.scheduler.definitions.rules_secrets import can_open_envelopes
 from services.scheduler.definitions.run import Run
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 RELEASE_LABEL = "UTOPIA_RELEASE"
 MOST_TIMEOUT = 7 * 86_400  # seconds
@@ -80,7 +80,10 @@ def await_input(run: Run, kind: str) -> None:
     app = run.definition
     if app is None or app.container is None or not can_open_envelopes(app):
         raise not_valid("/input", "input needs an image, and no executor of your own")
-    parameters = (*app.container.parameters, ("utopia-input", kind))  # see docker_gate.py of the executor
+    parameters = (
+        *app.container.parameters,
+        ("utopia-input", kind),
+    )  # see services/agent/executor/docker/gate.py of the executor
     run.definition = replace(app, container=replace(app.container, parameters=parameters))
     run.retries = 0  # input can be read only once
 

@@ -1,4 +1,4 @@
-"""Read the variable UTOPIA_SETUP, which utopia/definition/container_setup.py describes. Any client can write it."""
+"""Read the variable UTOPIA_SETUP: see utopia/model/definition/container_setup.py. Any client can write it."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from services.scheduler.definitions import shapes
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.errors import Problems
 from services.scheduler.definitions.rules_secrets import can_open_envelopes
-from utopia.definition import files, labels
-from utopia.definition.reading_container import LONGEST_FOLDER, MOST_FILES, MOST_FOLDERS, USER
-from utopia.names import data_folder
+from utopia.model.definition import files, labels
+from utopia.model.definition.reading_container import LONGEST_FOLDER, MOST_FILES, MOST_FOLDERS, USER
+from utopia.model.names import data_folder
 
 _PLACE = f"/env/{labels.SETUP}"
 _ABSOLUTE = r"(/(?!\.\.(/|$))[A-Za-z0-9_.-]+)+"

@@ -15,7 +15,7 @@ from services.scheduler.definitions import command, container_setup, shapes
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.command import Command
 from services.scheduler.definitions.errors import INVALID_OBJECT, Problems
-from utopia.definition import labels, schedule
+from utopia.model.definition import labels, schedule
 
 MOST_JOBS = 100
 MOST_RETRIES = 10

@@ -18,7 +18,7 @@ from services.scheduler.deployments.parts import Parts
 from services.scheduler.deployments.plan import Action, ActionType, DeploymentPlan
 from services.scheduler.instances import kill_selection
 from services.scheduler.instances.instance import Condition, Instance
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 _KILLS_OF_A_LOOK = 200  # the next check kills more, because each kill is published at once
 _PROOF_SECONDS = 5.0  # that an instance without a health check must run before several others follow

@@ -20,7 +20,7 @@ from services.scheduler.instances.instance import Condition, Instance
 from services.scheduler.launching.drain_book import Book
 from services.scheduler.pace import Pace, apart, set_within
 from services.scheduler.placement import pins
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 log = logging.getLogger(__name__)
 

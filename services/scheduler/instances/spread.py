@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from services.common.constraints import Place
 from services.scheduler.definitions.app import App
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 RACK = "rack"  # an attribute of agents; those without it count as one rack
 

@@ -23,9 +23,9 @@ from services.scheduler.launching.health_checker import HealthChecker
 from services.scheduler.launching.killer import TAKEOVER_DRAINS, Killer
 from services.scheduler.launching.latecomers import Latecomers
 from services.scheduler.launching.launcher import Launcher
-from services.scheduler.launching.proofs import Proofs
 from services.scheduler.launching.queue import LaunchQueue
 from services.scheduler.launching.reconcile import Reconciler
+from services.scheduler.launching.self_checks import Proofs
 from services.scheduler.launching.statuses import Statuses
 from services.scheduler.launching.strays import Strays
 from services.scheduler.launching.supervisor import Supervisor

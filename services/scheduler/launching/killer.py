@@ -20,7 +20,7 @@ from services.scheduler.launching.statuses import publish_status
 from services.scheduler.mesos.calls import MesosCalls
 from services.scheduler.mesos.client import MesosError
 from services.scheduler.pace import each, set_within
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 log = logging.getLogger(__name__)
 

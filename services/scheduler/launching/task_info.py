@@ -21,7 +21,7 @@ from services.scheduler.policy import limits
 from services.scheduler.policy.permissions import AS_MARATHON, Permissions, of_app
 from services.scheduler.secrets import envelope
 from services.scheduler.secrets.vault import Vault
-from utopia.definition.labels import SETUP
+from utopia.model.definition.labels import SETUP
 
 Json = dict[str, Any]
 

@@ -9,7 +9,7 @@ from services.common.numbers import whole
 from services.scheduler.definitions import calls
 from services.scheduler.definitions.app import App
 from services.scheduler.instances.instance import Condition, Instance
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 _HTTP, _HTTPS = 80, 443
 _OUT_OF_REACH = (Condition.UNREACHABLE, Condition.UNREACHABLE_INACTIVE)

@@ -8,7 +8,7 @@ from typing import Any
 from services.common import links
 from services.scheduler.definitions import calls
 from services.scheduler.definitions.app import App
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 
 def linked(docker: dict[str, Any], app: App, task_id: str, existing: Container[str]) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from services.scheduler.placement.constraints import Barred, Tally, nowhere
 from services.scheduler.placement.health import instance_checks
 from services.scheduler.placement.offer import Offer, Resource, thousandths
 from services.scheduler.placement.ports import FreePorts, choose, slots, task_ports
-from utopia.definition.labels import HEALTH_HOST
+from utopia.model.definition.labels import HEALTH_HOST
 
 # An application with this label and one of the values may use scarce agents with GPUs.
 GPU_LABEL = "GPU_SCHEDULING_BEHAVIOR"

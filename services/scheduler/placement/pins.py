@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from services.common.constraints import HOSTNAME_FIELDS
 from services.scheduler.definitions.app import App
-from utopia import names
-from utopia.definition import labels
+from utopia.model import names
+from utopia.model.definition import labels
 
 DATA, PINNED = "data", "pinned"
 

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from services.common import listening, no_contact
 from services.scheduler.instances.health import Check
-from utopia.definition import health_request
+from utopia.model.definition import health_request
 
 AGENT_NAME = "utopia-scheduler"
 MOST_CHARACTERS = 300  # of an answer, for people

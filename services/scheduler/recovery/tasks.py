@@ -18,7 +18,7 @@ from services.scheduler.instances.health import AGENT, Check, Health, combined
 from services.scheduler.instances.instance import RUNS, Condition, Instance, instance_of_task
 from services.scheduler.mesos.agents import Agent
 from services.scheduler.placement.ports import slots
-from utopia.definition.labels import HEALTH_HOST
+from utopia.model.definition.labels import HEALTH_HOST
 
 Json = Mapping[str, Any]
 

@@ -1,6 +1,6 @@
 """Seal the private values of one task for its agent, because Mesos sends tasks without encryption.
 
-The executor opens the envelope: packaging/mesos/python/utopia_mesos/envelope.py.
+The executor opens the envelope: services/agent/executor/envelope.py.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from services.scheduler.placement.environment import changes_docker, is_reserved
 from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.errors import SecretError
 from services.scheduler.secrets.vault import ONLY_FILE, Vault, is_text
-from utopia.definition import labels, references
+from utopia.model.definition import labels, references
 
 MOST_SEALED = 512 * 1024  # bytes of secrets in one task, which may use those of several applications
 # Older executors would start the container without the sealed values. They refuse a task with this variable.

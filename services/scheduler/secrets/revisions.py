@@ -13,7 +13,7 @@ import orjson
 from services.common import secret_revisions
 from services.scheduler.definitions.app import App
 from services.scheduler.secrets.store import Entries, Entry
-from utopia.definition.labels import DATABASE, PROCESS
+from utopia.model.definition.labels import DATABASE, PROCESS
 
 MOST_FORMER = 10  # values of one secret, unless more are in use
 MOST_STORED = 900_000  # bytes of an application's node; ZooKeeper accepts a little less than 1 MiB

@@ -84,7 +84,8 @@ class Console:
         patient = dict.fromkeys(("AWAY_SECONDS", "CONNECT_SECONDS", "QUIET_SECONDS", "ANSWER_SECONDS"), 60.0)
         platform.closing.enter_context(mock.patch.multiple("utopia.console.client", **patient))
         await platform.route()
-        if has("services.console._rollout"):  # the simulated ZooKeeper wakes no conductor
+        if has("services.console.rollout") or has("services.console._rollout"):
+            # the simulated ZooKeeper wakes no conductor
             platform.closing.enter_context(mock.patch("services.console._rollout.conductor._REST_SECONDS", 2.0))
         platform.background(module("services.console.releases.conductor").run(console))
         Path("utopia.yaml").write_text(FILE)

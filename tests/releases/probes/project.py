@@ -58,7 +58,7 @@ async def opened(stored, names):
 
 
 def conduct_sets(platform, console):
-    if has("services.console._sets"):  # up to 0.4.0, `utopia` conducts a set
+    if has("services.console.sets") or has("services.console._sets"):  # up to 0.4.0, `utopia` conducts a set
         sets = module("services.console._sets.conduct")
         often = {"LIST_SECONDS": 0.1, "LOOK_SECONDS": 0.1}  # the simulated ZooKeeper reports no changes
         platform.closing.enter_context(mock.patch.multiple(sets, **often))

@@ -79,7 +79,7 @@ def test_only_a_console_is_served_and_it_learns_why_a_backup_failed(platform, mo
     def run(*_):
         yield json.dumps({"error": "the command failed", "output": "no space\n"}).encode()
 
-    monkeypatch.setattr("utopia_mesos.data_prepare.run", run)
+    monkeypatch.setattr("services.agent.data.prepare.run", run)
     platform.define("shop/db", more="backup: dump")
     platform.agents["one"].store("shop/db")
 

@@ -13,7 +13,7 @@ from datetime import UTC, datetime
 import pytest
 from labs.backup_site import Site
 
-from services.backup import _earlier_boot, store
+from services.backup import earlier_boot, store
 from services.backup.repository import errors
 from services.backup.repository.restic import Restic
 
@@ -58,7 +58,7 @@ def test_a_truncated_cache(tmp_path, monkeypatch, size):
     cache = store.records(site.settings) / "restic-cache"
     for file in filter(os.path.isfile, cache.rglob("*")):
         os.truncate(file, min(size, file.stat().st_size))
-    monkeypatch.setattr(_earlier_boot, "_BOOT_ID", tmp_path / "boot_id")
+    monkeypatch.setattr(earlier_boot, "_BOOT_ID", tmp_path / "boot_id")
     (tmp_path / "boot_id").write_text("next\n")
     second = site.take(data={"a/db": b"second"})
     assert site.names() == [first.name, second.name]

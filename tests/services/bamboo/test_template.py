@@ -24,8 +24,8 @@ from samples import self_signed
 from bootstrap.base import engine, paths
 from bootstrap.phases.switch import routes
 from bootstrap.topology import component_settings
-from services.router.haproxy import _forwarding
-from utopia.definition import labels
+from services.router.haproxy import forwarding
+from utopia.model.definition import labels
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]  # it installs Go
 
@@ -203,8 +203,8 @@ def test_the_other_settings_of_edge(edge: Edge) -> None:
 
 def test_strict_headers_are_those_of_the_router(edge: Edge) -> None:
     deleted = {line.partition(" del-header ")[2] for line in edge.live.splitlines()} - {""}
-    parts = {f"{each} -m sub" for part in _forwarding.PARTS for each in _forwarding.spellings(part)}
-    assert deleted == parts | {each for name in _forwarding.NAMES for each in _forwarding.spellings(name)}
+    parts = {f"{each} -m sub" for part in forwarding.PARTS for each in forwarding.spellings(part)}
+    assert deleted == parts | {each for name in forwarding.NAMES for each in forwarding.spellings(name)}
     assert edge.status("web") == 200
     lines = routes.to_bamboo(edge.state, {"/t/web": ["web", "web.t"]}, SETTINGS)
     assert f"/t/web is served without {labels.COMPRESS}, {labels.STICKY}" in lines

@@ -13,11 +13,11 @@ from real_servers.quick_console import PAUSES
 from samples.release_documents import SETTINGS
 
 from services.common.zookeeper.connection import Connection
-from services.console._rollout import conductor
 from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
 from services.console.releases import requests, stream
 from services.console.releases.request import Request
+from services.console.rollout import conductor
 from services.console.state.store import Store
 
 

@@ -8,8 +8,8 @@ import pytest
 from labs.console_lab import HEALTHY, MISSING_IMAGE, ConsoleLab, failing
 from labs.data_case import CONTENT, NEW, OLD, Case
 from real_servers import two_data_hosts
-from utopia_mesos import data_copies, data_stream
 
+from services.agent.data import copies, stream
 from services.console.releases.request import Request
 
 pytestmark = pytest.mark.nightly
@@ -39,7 +39,7 @@ def test_a_full_disk_leaves_no_copy(case, monkeypatch):
     def full(*_):
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    monkeypatch.setattr(data_stream._Receiver, "_content", full)
+    monkeypatch.setattr(stream._Receiver, "_content", full)
     end = case.act(crashes=True)
     assert (end["status"], end["error"]["cause"]) == (21, f"{NEW}: [Errno 28] No space left on device")
     case.expect_on(OLD)
@@ -47,11 +47,11 @@ def test_a_full_disk_leaves_no_copy(case, monkeypatch):
 
 
 def test_a_wrong_copy_is_not_used(case, monkeypatch):
-    def damaged(folder, copy, real=data_copies.checksum):
+    def damaged(folder, copy, real=copies.checksum):
         next(folder.unfinished.rglob("file")).write_bytes(CONTENT[::-1])
         return real(folder, copy)
 
-    monkeypatch.setattr(data_copies, "checksum", damaged)
+    monkeypatch.setattr(copies, "checksum", damaged)
     assert case.act()["error"]["cause"] == f"the copy on {NEW} differs from the folder on {OLD}"
     case.expect_on(OLD)
     assert case.new.parts() == []

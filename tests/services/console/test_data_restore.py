@@ -12,8 +12,9 @@ from labs.console_lab import HEALTHY, MISSING_IMAGE, ConsoleLab, failing
 from labs.data_case import CONTENT, NEW, OLD, Case
 from real_servers import two_data_hosts
 from stand_ins import scripted_backups
-from utopia_mesos import data_folders, data_stream, data_swap
 
+from services.agent.data import folders, swap
+from services.agent.data import stream as data_stream
 from services.console.releases.request import Request
 
 pytestmark = pytest.mark.nightly
@@ -41,7 +42,7 @@ def case(lab, app, tmp_path):
 def kept(folder):
     """Return the content of the former folders, by the kind of their labels. No unfinished work may be left."""
     assert not folder.unfinished.exists()
-    former = [each for each in data_folders.existing(folder.root) if each.label]
+    former = [each for each in folders.existing(folder.root) if each.label]
     return [(each.label.partition("-")[0], (each.path / "file").read_bytes()) for each in former]
 
 
@@ -144,7 +145,7 @@ def test_the_application_stays_stopped_if_the_former_data_cannot_return(case, mo
         raise OSError(errno.EROFS, "Read-only file system")
 
     fail_on_the_backup(case)
-    monkeypatch.setattr(data_swap, "undo", refuse)
+    monkeypatch.setattr(swap, "undo", refuse)
     end = case.act(RESTORE)
     assert (end["status"], tasks(case), kept(case.old)) == (22, [], [("before", CONTENT)]), case.texts
 

@@ -22,10 +22,10 @@ from samples import archived_database
 
 from bootstrap.state.certificates import Authority
 from services.backup import take
-from utopia.cli._deployment import Deployment
-from utopia.databases import _times
-from utopia.databases.server import Server
-from utopia.errors import Exit
+from utopia.base.errors import Exit
+from utopia.cli.deploy.deployment import Deployment
+from utopia.model.databases import times
+from utopia.model.databases.server import Server
 
 pytestmark = pytest.mark.nightly
 HOSTS = ("agent-01", "agent-02")
@@ -166,7 +166,7 @@ def test_without_an_archive_status_counts_from_the_last_backup(redis, utopia):
     def exposure():
         return json.JSONDecoder().raw_decode(utopia(f"status -a {redis.app} --json"))[0]["could_be_lost"]
 
-    eventually(lambda: exposure()["saved"] == _times.parse(redis.backup, 0)[0], 60, exposure)
+    eventually(lambda: exposure()["saved"] == times.parse(redis.backup, 0)[0], 60, exposure)
     assert re.search(r"could be lost: \d+ \w+ of writes", utopia(f"status -a {redis.app}"))
     assert "Redis 7.0 has only backups" in utopia(f"database backups {redis.app}")
     assert "Redis 7.0 has only backups" in redis.restore("--at '1s ago' --yes", Exit.INVALID)
@@ -180,7 +180,7 @@ def test_latest_names_a_later_backup_that_cannot_be_read(lab, redis):
 
 def test_postgres_returns_to_a_second(lab, utopia, app):
     def at(seconds):
-        return f"--at {_times.word(now + seconds)}"
+        return f"--at {times.word(now + seconds)}"
 
     def target(database):
         return json.loads((database.file.parent / "recovery/plan.json").read_text())["target"]
@@ -191,7 +191,7 @@ def test_postgres_returns_to_a_second(lab, utopia, app):
         archived_database.store_wal(settings, app, start, end)
     live.deploy("postgres", "15")
     lab.hosts[live.host].store(app)
-    gap = rf"GAP +{_times.text(now - 300)} +{_times.text(now - 200)}"
+    gap = rf"GAP +{times.text(now - 300)} +{times.text(now - 200)}"
     eventually(lambda: re.search(gap, utopia(f"database backups {app}")), 90, lab.backups.log.read_text)
     for seconds, cause, nearest in ((-401, "begins", [-400]), (-250, "gap", [-300, -200]), (9999, "future", [900])):
         shown = live.restore(f"{at(seconds)} --yes", Exit.INVALID)
@@ -203,7 +203,7 @@ def test_postgres_returns_to_a_second(lab, utopia, app):
     assert "the start converts it" in live.restore(f"{at(-300)} --into beside --yes")
     assert target(Database(lab, utopia, "shop/beside")) == now - 300
     shown = live.restore(f"--at {now - 199.1} --yes")
-    assert (target(live), f"Set aside: the writes after {_times.text(now - 200)}" in shown) == (now - 200, True)
+    assert (target(live), f"Set aside: the writes after {times.text(now - 200)}" in shown) == (now - 200, True)
     utopia(undo_of(shown))
     assert live.file.read_text() == "x"
 
@@ -216,7 +216,7 @@ def test_postgres_returns_to_a_second(lab, utopia, app):
         why = partial(lab.client().ask, "GET", f"/v1/apps/{app}/why")
         eventually(lambda: f"restore {app} --at latest --to HOST" in str(why()), 30, why)
         advice = re.search(r"--at latest --to \S+", live.restore("--yes", Exit.UNREACHABLE))[0]
-        assert f"the state of {_times.text(now + 900)}" in live.restore(f"{advice} --yes")
+        assert f"the state of {times.text(now + 900)}" in live.restore(f"{advice} --yes")
         assert (live.host != dead, target(live)) == (True, None)
     finally:
         file.write_text(before)

@@ -16,9 +16,9 @@ from labs.console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, fa
 
 from services.common.secret_keys import agent_key, transport_key
 from services.scheduler.secrets import keys
-from utopia.cli import _database_image
-from utopia.databases.server import Server
-from utopia.errors import Exit
+from utopia.base.errors import Exit
+from utopia.cli.database import image
+from utopia.model.databases.server import Server
 
 pytestmark = pytest.mark.nightly
 REGISTRY = "registry.example.com"
@@ -34,7 +34,7 @@ def lab(tmp_path_factory):
 @pytest.fixture(autouse=True)
 def _no_build(monkeypatch, lab):
     lab.mesos.behaviour = HEALTHY
-    monkeypatch.setattr(_database_image, "pushed", lambda *given: f"{REGISTRY}/shop/databases/postgres:{given[-1]}")
+    monkeypatch.setattr(image, "pushed", lambda *given: f"{REGISTRY}/shop/databases/postgres:{given[-1]}")
 
 
 def write(app, **database):
@@ -269,7 +269,7 @@ def test_a_preview_gets_the_server_of_its_parent(lab, utopia):
 
 
 def test_a_key_is_generated_before_the_set(utopia, lab, app, monkeypatch):
-    monkeypatch.setattr(_database_image, "pushed", lambda *_: f"{REGISTRY}/shop/databases/postgres:15")
+    monkeypatch.setattr(image, "pushed", lambda *_: f"{REGISTRY}/shop/databases/postgres:15")
     more = {"databases": "{DATABASE_URL: postgres}", "secrets": "[KEY]", "labels": "{utopia-generate: KEY}"}
     Path("utopia.yaml").write_text(utopia_yaml(app, instances=1, **more))
     shown = utopia("deploy --no-verdict --json")

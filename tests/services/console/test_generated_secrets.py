@@ -10,17 +10,17 @@ from labs.console_lab import HEALTH, AnswerError, utopia_yaml
 
 from services.common.secret_keys import agent_key, transport_key
 from services.scheduler.secrets import keys
-from utopia.cli import _request
-from utopia.compose import inspection
-from utopia.console.client import Console
-from utopia.errors import Exit
-from utopia.machine import secrets
+from utopia.base.errors import Exit
+from utopia.cli.deploy import request
+from utopia.client.console.client import Console
+from utopia.client.machine import secrets
+from utopia.init.compose import inspection
 
 
 @pytest.fixture
 def code(utopia, monkeypatch):
     """Write a project that reads a secret key. Nothing is built."""
-    monkeypatch.setattr(_request, "_pushed", lambda *_: "example/cart:1")
+    monkeypatch.setattr(request, "_pushed", lambda *_: "example/cart:1")
     monkeypatch.setattr(inspection, "is_here", lambda _: False)
     Path("Dockerfile").write_text('FROM python\nCOPY . .\nCMD ["python", "app.py"]\n')
     Path("requirements.txt").write_text("requests\n")
@@ -116,7 +116,7 @@ def test_set_during_the_build(utopia, lab, app, code, any_console, monkeypatch):
         return "example/cart:1"
 
     init(utopia, f"-a {app}")
-    monkeypatch.setattr(_request, "_pushed", build)
+    monkeypatch.setattr(request, "_pushed", build)
     assert "Generated" not in utopia("deploy")
     assert received(lab, app) == "own"
     utopia("remove --yes")

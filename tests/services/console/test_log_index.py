@@ -14,8 +14,8 @@ from real_servers.small_log_index import SmallLogIndex
 from stand_ins.small_console import small_console
 
 from services.console.explain import traffic, usage
-from services.console.explain._symptoms import answers
-from services.console.logs import _gaps, audit_trail, stream
+from services.console.explain.symptoms import answers
+from services.console.logs import audit_trail, gaps, stream
 from services.console.logs.audit_trail import Wanted as Records
 from services.console.logs.lines import Wanted, moment
 from services.console.logs.viewer import Viewer
@@ -219,7 +219,7 @@ def test_a_late_line_and_a_backlog(console, index):
         index.add([line(NOW - now + 100, "late", app="/shop/late"), report])
         try:
             texts = [each["text"] for _ in range(2) for each in await follower.later(now, time.time() + 60)]
-            return texts, [await _gaps.reason(console, log, now) for log in ("access", "containers")]
+            return texts, [await gaps.reason(console, log, now) for log in ("access", "containers")]
         finally:
             await console.index.close()
 

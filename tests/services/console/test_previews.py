@@ -15,8 +15,8 @@ from labs.console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleL
 from real_servers import data_agent, two_data_hosts
 
 from services.common.zookeeper.connection import Connection
-from utopia.cli import _database_image
-from utopia.errors import Exit
+from utopia.base.errors import Exit
+from utopia.cli.database import image
 
 pytestmark = pytest.mark.nightly
 REGISTRY = "registry.example.com"
@@ -28,7 +28,7 @@ def lab(tmp_path_factory):
     folder = tmp_path_factory.mktemp("previews")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(data_agent, "CONSOLE", HOST)
-        patch.setattr(_database_image, "pushed", lambda *given: f"{REGISTRY}/{given[2]}/databases/postgres:15")
+        patch.setattr(image, "pushed", lambda *given: f"{REGISTRY}/{given[2]}/databases/postgres:15")
         with two_data_hosts.running(folder, "agent-01", "agent-02") as (hosts, settings):
             lab = ConsoleLab(folder, agents=2, registry={"push": REGISTRY, "pull": REGISTRY})
             lab._settings |= settings | {"agents": asdict(settings["agents"])}

@@ -8,10 +8,11 @@ from pathlib import Path
 import pytest
 from labs.console_lab import HEALTH, utopia_yaml
 
-from utopia.cli import _image, _set_deploy
-from utopia.compose import inspection
-from utopia.console import environments
-from utopia.machine import secrets
+from utopia.cli.deploy import image
+from utopia.cli.sets import deploy
+from utopia.client.console import environments
+from utopia.client.machine import secrets
+from utopia.init.compose import inspection
 
 OF_STORE, OF_BLOG = "{utopia-project: store}", "{utopia-project: blog}"
 COMPOSE = """
@@ -100,10 +101,10 @@ def test_a_refused_set_builds_nothing_and_sets_no_secret(utopia, app, monkeypatc
     secrets.write(app, {"KEY": b"value"})
     write(app, labels=OF_BLOG, secrets="[KEY]")
     with monkeypatch.context() as patch:
-        patch.setattr(_image, "is_built_here", lambda *_: True)
+        patch.setattr(image, "is_built_here", lambda *_: True)
         shown = utopia("deploy --all --local-secrets", 3)
     assert ("belongs to the project store" in shown, "The image of" in shown) == (True, False)
-    monkeypatch.setattr(_set_deploy.Checked, "planned", lambda *_: [])  # as if the name was free until then
+    monkeypatch.setattr(deploy.Checked, "planned", lambda *_: [])  # as if the name was free until then
     assert "belongs to the project store" in utopia("deploy --all --local-secrets", 3)
     assert "KEY" not in utopia(f"secret list -a {app}")
     utopia(f"remove --yes -a {app}")
@@ -115,8 +116,8 @@ def test_a_refused_file_builds_nothing_and_sets_no_secret(utopia, app, monkeypat
     utopia("deploy")
     secrets.write(app, {"KEY": b"value"})
     write(app, labels=OF_BLOG, **more)
-    monkeypatch.setattr(_image, "is_built_here", lambda *_: True)
-    monkeypatch.setattr(_image, "built", lambda *_: pytest.fail("it was built"))
+    monkeypatch.setattr(image, "is_built_here", lambda *_: True)
+    monkeypatch.setattr(image, "built", lambda *_: pytest.fail("it was built"))
     assert "belongs to the project store" in utopia(f"deploy --local-secrets -a {app}", 3)
     assert "KEY" not in utopia(f"secret list -a {app}")
     utopia(f"remove --yes -a {app}")
@@ -126,8 +127,8 @@ def test_a_taken_host_name_is_refused_before_the_build(utopia, app, monkeypatch)
     write(app)
     utopia("deploy")
     write(app.replace("shop/", "blog/"))
-    monkeypatch.setattr(_image, "is_built_here", lambda *_: True)
-    monkeypatch.setattr(_image, "built", lambda *_: pytest.fail("it was built"))
+    monkeypatch.setattr(image, "is_built_here", lambda *_: True)
+    monkeypatch.setattr(image, "built", lambda *_: pytest.fail("it was built"))
     for command in ("deploy", "deploy --all"):
         shown = utopia(command, 3)
         assert (f"already leads to {app}" in shown, f"`routes: [blog-{app[5:]}." in shown) == (True, True)

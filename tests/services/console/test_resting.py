@@ -15,18 +15,18 @@ from labs.console_lab import SECONDS, ConsoleLab
 from samples.release_documents import SETTINGS
 
 from services.common.zookeeper.connection import Connection
-from services.console._rollout import conductor
-from services.console.data import _loss, preview_end
+from services.console.data import loss, preview_end
 from services.console.platform.context import Console
 from services.console.platform.service import Answer
 from services.console.records import previews, running
+from services.console.rollout import conductor
 from services.console.state.store import Store
 from services.console.webhooks import courier, outbox
 
 HOUR, MOMENT = 3600.0, 0.001
 TIMERS = {
     conductor: {"LIST_SECONDS": MOMENT, "_REST_SECONDS": HOUR},
-    _loss: {"LOOK_SECONDS": MOMENT, "BUSY_SECONDS": MOMENT, "ALL_SECONDS": HOUR},
+    loss: {"LOOK_SECONDS": MOMENT, "BUSY_SECONDS": MOMENT, "ALL_SECONDS": HOUR},
     preview_end: {"LOOK_SECONDS": MOMENT, "_MOST_PAUSE": HOUR},
     courier: {"LIST_SECONDS": MOMENT, "RUNS_SECONDS": HOUR, "LONGEST_PAUSE": HOUR},
 }
@@ -66,7 +66,7 @@ async def turns(store: Store) -> None:
 
 @pytest.mark.parametrize(
     ("loop", "folder"),
-    [(conductor, running.FOLDER), (_loss, running.FOLDER), (preview_end, "previews"), (courier, outbox.FOLDER)],
+    [(conductor, running.FOLDER), (loss, running.FOLDER), (preview_end, "previews"), (courier, outbox.FOLDER)],
 )
 def test_only_a_change_ends_the_rest(lab: ConsoleLab, loop: ModuleType, folder: str) -> None:
     async def check() -> None:

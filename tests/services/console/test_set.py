@@ -8,9 +8,9 @@ import pytest
 from labs.console_lab import HEALTHY, MISSING_IMAGE, failing, never_healthy, utopia_yaml
 
 from utopia import cli
-from utopia.cli import _set_watch
-from utopia.errors import Exit
-from utopia.machine import secrets
+from utopia.base.errors import Exit
+from utopia.cli.sets import watch as set_watch
+from utopia.client.machine import secrets
 
 
 def write(name, **settings):
@@ -80,7 +80,7 @@ def test_a_set_needs_no_client_and_can_be_stopped(lab, utopia, monkeypatch, caps
         raise KeyboardInterrupt
 
     watches = []
-    monkeypatch.setattr(_set_watch.Watch, "show", interrupt)
+    monkeypatch.setattr(set_watch.Watch, "show", interrupt)
     for command, result in (("deploy --all --wait 1m", "deployed"), ("remove --all --yes", "removed")):
         assert "the platform continues it" in utopia(command, 130)
         watches[-1].wait_for(lambda: False)

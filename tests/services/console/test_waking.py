@@ -16,7 +16,6 @@ from labs.lab_runs import with_output
 from samples.release_documents import SETTINGS
 
 from services.common.zookeeper.connection import Connection
-from services.console._rollout import conductor
 from services.console.platform import service
 from services.console.platform.context import Console
 from services.console.platform.endings import Endings
@@ -24,6 +23,7 @@ from services.console.platform.service import Service
 from services.console.records import turns
 from services.console.releases import requests, stream, watching
 from services.console.releases.request import Request
+from services.console.rollout import conductor
 from services.console.state.store import Store
 
 HOUR = 3600.0

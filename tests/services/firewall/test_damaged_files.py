@@ -10,7 +10,7 @@ import pytest
 from harness.golden_files import GOLDEN, of_node
 from labs.node_network import HOSTS, INSIDE, PUBLISHED
 
-from bootstrap.ssh import _reopening
+from bootstrap.ssh import reopening
 
 SSH, MOVED_SSH, AGENT, SALT = 22, 2222, 5051, 4506
 HOST = HOSTS["agent"]
@@ -76,7 +76,7 @@ def test_each_group_of_files(network, intact, how):
 def test_a_run_gets_through_to_salt(network, intact, lost):
     boot(network, intact | dict.fromkeys(lost, b"\xff\0"))
     assert not network.reaches("operator", HOST, AGENT)
-    script = _reopening.script(AGENT, HOSTS["operator"], [HOST])
+    script = reopening.script(AGENT, HOSTS["operator"], [HOST])
     network.run("agent", "set -eu\n" + 2 * script.replace(ADMITTED, str(network.file("agent", ADMITTED))))
     assert network.reaches("operator", HOST, AGENT)
     network.file("agent", WRITTEN).write_bytes(intact[WRITTEN])  # as phase `base` does

@@ -18,7 +18,7 @@ from shipper_lab import HOST, Index
 
 from bootstrap.base import paths
 
-PROGRAMS = paths.SALT / "access-log/files"
+PROGRAMS = paths.NODE_PROGRAMS / "access_log"
 KEY = "0123abcd"
 SECONDS = 120
 

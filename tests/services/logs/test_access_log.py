@@ -20,8 +20,8 @@ from router_lab import Edge, Marathon
 from shipper_lab import HOST
 
 from bootstrap.base import engine, paths
-from bootstrap.contracts import _edge_canary
-from bootstrap.health import canary
+from bootstrap.contracts import edge_log_probe
+from bootstrap.health import log_probe
 
 pytestmark = pytest.mark.services
 
@@ -105,12 +105,12 @@ def test_verify_finds_its_request_with_sampling_but_not_behind_a_frozen_receiver
     access.start_receiver()
     access.start_index()
     access.start_sender(sample=1000)
-    assert not _edge_canary.problem(SimpleNamespace(search=search), HOST, edge.http)
-    assert {line["json"]["host"] for line in index.lines.values()} == {_edge_canary._HOST}
-    monkeypatch.setattr(canary, "FOUND_SECONDS", 1)
+    assert not edge_log_probe.problem(SimpleNamespace(search=search), HOST, edge.http)
+    assert {line["json"]["host"] for line in index.lines.values()} == {edge_log_probe._HOST}
+    monkeypatch.setattr(log_probe, "FOUND_SECONDS", 1)
     access.processes["receiver"].send_signal(signal.SIGSTOP)
     try:
-        assert "not found" in _edge_canary.problem(SimpleNamespace(search=search), HOST, edge.http)
+        assert "not found" in edge_log_probe.problem(SimpleNamespace(search=search), HOST, edge.http)
     finally:
         access.processes["receiver"].kill()
 
@@ -213,7 +213,7 @@ def test_sampling_keeps_all_errors_and_the_number_of_requests(access, index):
 def test_sampling_keeps_the_request_of_verify_that_a_busy_catch_all_route_answers(access, index):
     for number in range(60):
         access.request("/a", uri=f"/{number}")
-    access.request("/a", uri="/?canary=1", host=_edge_canary._HOST)
+    access.request("/a", uri="/?canary=1", host=edge_log_probe._HOST)
     access.start_receiver()
     ship(access, 61, sample=100)
     assert len(index.lines) < 61

@@ -10,16 +10,13 @@ import pytest
 from harness.waiting import eventually
 from shipper_lab import Index, Shipper, drained
 
-from bootstrap.base import paths
-
 pytestmark = pytest.mark.services
 
 SECONDS = 120
 
 
 def test_a_log_can_be_removed_when_it_is_read(shipper: Shipper, index: Index, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.syspath_prepend(paths.CHECKOUT / "packaging/mesos/python")
-    docker_log = importlib.import_module("utopia_mesos.docker_log")
+    docker_log = importlib.import_module("services.agent.executor.docker.log")
     index.start()
     shipper.start()
     shipper.write(300)

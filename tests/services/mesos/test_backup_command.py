@@ -100,7 +100,7 @@ def test_failures_have_their_reason_and_the_end_of_the_output(platform, start):
 
 def test_a_team_delays_only_itself_and_a_stopped_backup_stops_its_commands(platform, start, monkeypatch):
     monkeypatch.setattr(preparing, "OF_A_TEAM", 1)
-    monkeypatch.setattr("utopia_mesos.data_prepare.BEAT_SECONDS", 0.1)
+    monkeypatch.setattr("services.agent.data.prepare.BEAT_SECONDS", 0.1)
     first, second = (start(f"a/{name}", HANGS % "1h") for name in ("first", "second"))
     start("b/db", "backup: touch /data/dump")
     sources = data.save(platform.settings, print)

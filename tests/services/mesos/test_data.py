@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import shutil
-import sys
 import tarfile
 from collections.abc import Iterator
 from functools import partial
@@ -13,17 +12,16 @@ from pathlib import Path
 import pytest
 
 from bootstrap.drivers.docker_cli import docker
+from services.agent.data import loss
+from services.agent.data.folders import Folder
+from services.agent.executor.docker import data as docker_data
+from services.agent.executor.docker import files
+from services.agent.executor.docker.client import DockerClient
+from services.agent.executor.docker.private import Access
+from services.agent.executor.docker.run import RunSettings
+from services.agent.executor.docker.task import DockerTask
+from services.agent.executor.task import TaskError
 from services.scheduler.placement.containers import labels
-
-sys.path.insert(0, str(Path(__file__).parents[3] / "packaging/mesos/python"))
-
-from utopia_mesos import data_loss, docker_data, docker_files
-from utopia_mesos.data_folders import Folder
-from utopia_mesos.docker_client import DockerClient
-from utopia_mesos.docker_private import Access
-from utopia_mesos.docker_run import RunSettings
-from utopia_mesos.docker_task import DockerTask
-from utopia_mesos.task import TaskError
 
 ODD = '/a,readonly "b"'
 OWNER = (1234, 5678)
@@ -109,7 +107,7 @@ def test_files_and_their_missing_parents_get_the_owner(bare_image, tmp_path):
 
     def place(owners):
         setup = {"access": {path: {"owner": owner, "mode": "0600"} for path, owner in owners.items()}}
-        return docker_files.place(as_app(bare_image, tmp_path), ENGINE, RunSettings("", str(tmp_path)), setup, tmp_path)
+        return files.place(as_app(bare_image, tmp_path), ENGINE, RunSettings("", str(tmp_path)), setup, tmp_path)
 
     placed = place({"/home/.ssh/key": "", "/etc/key": "5:6", "/data/tls/key": "app", "/data/link/out/key": ""})
     assert (placed.access["/home/.ssh/key"], placed.access["/etc/key"]) == (Access(70, 71, 0o600), Access(5, 6, 0o600))
@@ -140,6 +138,6 @@ def test_the_task_of_an_emptied_database_fails_until_the_loss_is_accepted(bare_i
     shutil.rmtree(folder.path / "15_20260101-000000")
     with pytest.raises(TaskError, match="stays down"):
         create()
-    assert data_loss.accept(folder)
+    assert loss.accept(folder)
     create()._turn.close()
     assert folder.path.stat().st_uid == OWNER[0]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import secrets
-import sys
 from pathlib import Path
 from typing import Any
 from unittest.mock import patch
@@ -11,9 +10,9 @@ from unittest.mock import patch
 import pytest
 from harness.clean_machine import TASK_LABEL
 
-sys.path.insert(0, str(Path(__file__).parents[3] / "packaging/mesos/python"))
-from utopia_mesos import _docker_create, docker_private
-from utopia_mesos.docker_client import DockerClient
+from services.agent.executor.docker import create as docker_create
+from services.agent.executor.docker import private
+from services.agent.executor.docker.client import DockerClient
 
 SOCKET = "/var/run/docker.sock"
 USUAL = (
@@ -36,11 +35,11 @@ def settings(docker: DockerClient, container: str) -> list[dict[str, Any]]:
 def test_both_ways_create_the_same(image: str, tmp_path: Path, more: str, command: list[str]) -> None:
     name, environment = f"create-{secrets.token_hex(4)}", {"HOME": str(tmp_path)}
     docker, program = DockerClient("/usr/bin/docker", SOCKET, name), [image, *command]
-    with docker_private.provided(["A= 'b' #=\x0c\u2028ü ", "c.d="], {}, tmp_path) as variables:
+    with private.provided(["A= 'b' #=\x0c\u2028ü ", "c.d="], {}, tmp_path) as variables:
         options = ["--name", name, "--hostname", "web", f"--label={TASK_LABEL}=create", *more.split(), *variables]
         expected = settings(docker, docker.create(["--pull=never", *options, *program], environment))
         with patch.object(docker, "create", side_effect=AssertionError):
-            assert settings(docker, _docker_create.create(docker, options, program, environment)) == expected
+            assert settings(docker, docker_create.create(docker, options, program, environment)) == expected
 
 
 @pytest.mark.parametrize(
@@ -65,5 +64,5 @@ def test_anything_else_is_left_to_the_program(image: str, tmp_path: Path, case: 
     (tmp_path / ".docker").mkdir()
     (tmp_path / ".docker" / case.get("file", "other")).touch()
     with patch.object(docker, "create", return_value="by docker") as create:
-        assert _docker_create.create(docker, options, program, environment) == "by docker"
+        assert docker_create.create(docker, options, program, environment) == "by docker"
     create.assert_called_once_with([*options, *program], environment)

@@ -22,14 +22,14 @@ from harness.free_ports import free_port
 from harness.waiting import eventually
 from labs import exec_platform
 from labs.exec_platform import UTOPIA
-from utopia_mesos import exec_request, exec_session
 
 from bootstrap.drivers.docker_cli import docker
+from services.agent.exec import request, session
 from services.common.accounts.accounts import Accounts
 from services.console.api import exec as exec_api
 from services.console.api import streams
 from utopia import cli
-from utopia.console import environments
+from utopia.client.console import environments
 
 release = pytest.mark.nightly
 MIB = 1024 * 1024
@@ -236,7 +236,7 @@ def test_a_lost_client_leaves_no_process_and_no_end_of_file(platform, cart):
 def test_a_silent_client_is_lost(platform, cart, monkeypatch):
     with waiting(platform) as process:
         process.send_signal(signal.SIGSTOP)
-        monkeypatch.setattr(exec_session, "SILENT_SECONDS", 0.0)
+        monkeypatch.setattr(session, "SILENT_SECONDS", 0.0)
         gone(cart, "sleep 777")
         process.send_signal(signal.SIGCONT)
         assert process.wait(60) == 7
@@ -245,10 +245,10 @@ def test_a_silent_client_is_lost(platform, cart, monkeypatch):
 
 @release
 def test_limits_of_number_and_time(platform, cart, monkeypatch):
-    monkeypatch.setattr(exec_request, "MOST_SESSIONS", 1)
+    monkeypatch.setattr(request, "MOST_SESSIONS", 1)
     with waiting(platform) as process:
         assert platform.run("true")[0] == 20
-        monkeypatch.setattr(exec_session, "MOST_SECONDS", 0.0)
+        monkeypatch.setattr(session, "MOST_SECONDS", 0.0)
         assert process.wait(60) == 14
         assert b"time limit" in process.stderr.read()
     assert not runs(cart, "sleep 777")

@@ -3,7 +3,6 @@
 import json
 import sqlite3
 import subprocess
-import sys
 import uuid
 from contextlib import closing
 from pathlib import Path
@@ -15,13 +14,10 @@ from stand_ins.shop_console import TASK
 
 from bootstrap.artifacts import store as artifacts
 from bootstrap.drivers.docker_cli import docker
-from utopia._files import hidden
-from utopia.machine import _data_owner
-
-sys.path.insert(0, str(Path(__file__).parents[3] / "packaging/mesos/python"))
-
-from utopia_mesos import docker_data
-from utopia_mesos.docker_client import DockerClient
+from services.agent.executor.docker import data
+from services.agent.executor.docker.client import DockerClient
+from utopia.client.machine import data_owner
+from utopia.model.container_files import hidden
 
 keys, platform = data_console.keys, files_console.platform
 SOCKET = "/var/run/docker.sock"
@@ -120,7 +116,7 @@ def on_a_host(image, root):
     """Return the options of a container whose folders the executor has prepared."""
     for number, inside in enumerate(FOLDERS):
         volume = {"host_path": str(root / f"shop/db{number}"), "container_path": inside}
-        docker_data.prepare({"docker": {"image": image}, "volumes": [volume]}, DockerClient("docker", SOCKET, ""), root)
+        data.prepare({"docker": {"image": image}, "volumes": [volume]}, DockerClient("docker", SOCKET, ""), root)
         yield f"--volume={volume['host_path']}:{inside}"
 
 
@@ -141,7 +137,7 @@ def test_the_user_of_the_image_can_write_to_a_new_folder(build, volumes, create,
     mounts = volumes if place == "laptop" else list(on_a_host(build(user), tmp_path))
     container = create(*mounts, build(user), "sh", "-ec", f"{WRITE}; stat -c %u:%g /missing/deep /own/first")
     if place == "laptop":
-        _data_owner.give(container, FOLDERS)
+        data_owner.give(container, FOLDERS)
     # A folder that the image has prepared for its user stays as it is.
     assert output(container) == [owner, owner if user == "5:6" else "0:0"]
 
@@ -153,6 +149,6 @@ def test_an_existing_folder_keeps_its_owner(build, volumes, create, tmp_path, pl
         mounts = volumes if place == "laptop" else list(on_a_host(build(user), tmp_path))
         container = create(*mounts, build(user), "sh", "-ec", script)
         if place == "laptop":
-            _data_owner.give(container, FOLDERS)
+            data_owner.give(container, FOLDERS)
         owners = output(container)
     assert owners == ["0"] * 4

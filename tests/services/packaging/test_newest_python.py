@@ -16,12 +16,12 @@ pytestmark = [pytest.mark.services, pytest.mark.nightly]
 # They depend on what Python often changes: argparse, asyncio, TLS, threads and child processes.
 SAMPLE = (
     "tests/releases/test_abbreviations.py",
-    "tests/unit/base/test_parallel.py",
-    "tests/unit/cli/test_ignored.py",
-    "tests/unit/contracts/test_verification.py",
-    "tests/unit/salt/test_api.py",
+    "tests/unit/bootstrap/base/test_parallel.py",
+    "tests/unit/bootstrap/cli/shared/test_ignored.py",
+    "tests/unit/bootstrap/contracts/test_verification.py",
+    "tests/unit/bootstrap/salt/test_api.py",
     "tests/unit/services/scheduler/test_clock.py",
-    "tests/unit/state/test_certificates.py",
+    "tests/unit/bootstrap/state/test_certificates.py",
 )
 
 

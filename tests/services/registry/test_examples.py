@@ -13,8 +13,8 @@ from registry_lab import ROOT
 
 from bootstrap.artifacts import store
 from bootstrap.base import engine
-from utopia import definition
-from utopia.machine import container, images, local
+from utopia.client.machine import container, images, local
+from utopia.model import definition
 
 pytestmark = pytest.mark.services
 

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 from registry_lab import IMAGE, digest, push
 
-from utopia.console.environments import Environment
-from utopia.console.image_copy import Repository, copy
-from utopia.errors import Exit, UtopiaError
+from utopia.base.errors import Exit, UtopiaError
+from utopia.client.console.environments import Environment
+from utopia.client.console.image_copy import Repository, copy
 
 pytestmark = pytest.mark.services
 INDEX = "application/vnd.oci.image.index.v1+json"

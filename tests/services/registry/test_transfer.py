@@ -14,13 +14,13 @@ from dataclasses import replace
 import pytest
 from samples.self_signed import certificate
 
-from utopia.cli._request import registry_of
-from utopia.console import _registry as api
-from utopia.console._registry import Repository
-from utopia.console.environments import Environment
-from utopia.errors import UtopiaError
-from utopia.machine import container, docker, images
-from utopia.machine._transfer import choice
+from utopia.base.errors import UtopiaError
+from utopia.cli.deploy.request import registry_of
+from utopia.client.console import registry as api
+from utopia.client.console.environments import Environment
+from utopia.client.console.registry import Repository
+from utopia.client.machine import container, docker, images
+from utopia.client.machine.transfer import choice
 
 pytestmark = pytest.mark.services
 NAME = "registry.transfer.invalid"
@@ -136,7 +136,7 @@ def test_the_engine_pushes_where_it_can_and_the_digest_stays(build, login, serve
 
 
 def test_a_failure_of_the_engine_is_not_the_end(build, login, monkeypatch):
-    monkeypatch.setattr(choice._edges, "has_dns", lambda *_: True)  # only the engine lacks the name
+    monkeypatch.setattr(choice.edges, "has_dns", lambda *_: True)  # only the engine lacks the name
     assert sent(build(), login, "transfer/second")[1] == ["1"]
     assert choice._failed == {login.address}
 

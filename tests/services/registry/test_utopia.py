@@ -9,9 +9,9 @@ import pytest
 from registry_lab import AGENT
 
 from bootstrap.base import engine
-from utopia.errors import UtopiaError
-from utopia.machine import images
-from utopia.machine.images import Registry
+from utopia.base.errors import UtopiaError
+from utopia.client.machine import images
+from utopia.client.machine.images import Registry
 
 pytestmark = pytest.mark.services
 

@@ -19,9 +19,9 @@ from tls_lab import OWN, shows, with_tls
 from tls_lab import port as tls_port
 
 from utopia import cli
-from utopia.console import client, environments
-from utopia.console.environments import Environment
-from utopia.errors import Exit
+from utopia.base.errors import Exit
+from utopia.client.console import client, environments
+from utopia.client.console.environments import Environment
 
 pytestmark = pytest.mark.services
 CART, BLOG = "cart.corp.example", "blog.corp.example"

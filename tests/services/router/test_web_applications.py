@@ -21,8 +21,8 @@ from router_lab import HOST, START_SECONDS, app, call, task, until
 from services.common import canary_counts
 from services.console.platform import edge as probing
 from services.console.releases.comparison import evidence, verdict
-from utopia import definition
-from utopia.definition import canaries, files
+from utopia.model import definition
+from utopia.model.definition import canaries, files
 
 pytestmark = pytest.mark.services
 

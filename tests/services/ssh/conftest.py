@@ -17,9 +17,9 @@ from harness.free_ports import free_port
 from real_servers import loopback_sshd
 from real_servers.loopback_sshd import Relay, Sshd
 
-from bootstrap.drivers import _routes
-from bootstrap.health import proof
-from bootstrap.ssh import _tunnel
+from bootstrap.drivers import routes
+from bootstrap.health import self_check
+from bootstrap.ssh import tunnel
 from bootstrap.state.certificates import Authority
 from bootstrap.topology import config
 from bootstrap.topology.model import Node
@@ -64,7 +64,7 @@ class Site:
             roles={name: _at_free_ports(role) for name, role in local.roles.items()},
             settings=settings or {},
         )
-        _routes.use(self.cluster)
+        routes.use(self.cluster)
         return self.cluster
 
     def serve(self, address, port, handle):
@@ -127,8 +127,8 @@ def sshd_package():
 def site(sshd_package, tmp_path, monkeypatch):
     """Its sshd forwards nothing. As for a laptop, this process has no route to the nodes' own addresses."""
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
-    monkeypatch.setattr(_routes, "_is_this_computer", lambda _node: False)
-    monkeypatch.setattr(proof, "PROOF_PORT", free_port())
+    monkeypatch.setattr(routes, "_is_this_computer", lambda _node: False)
+    monkeypatch.setattr(self_check, "PROOF_PORT", free_port())
     connect, direct = socket.socket.connect, []
 
     def only_ssh(self, target):
@@ -139,5 +139,5 @@ def site(sshd_package, tmp_path, monkeypatch):
     monkeypatch.setattr(socket.socket, "connect", only_ssh)
     with closing(Sshd(sshd_package, "DisableForwarding yes", "MaxSessions 2")) as sshd, ExitStack() as cleanup:
         yield Site(sshd, tmp_path, cleanup, direct)
-        _tunnel.close()
+        tunnel.close()
     assert not direct

@@ -9,10 +9,10 @@ import pytest
 from harness.free_ports import free_port
 
 from bootstrap import cli
-from bootstrap.health import View, base, proof, status
+from bootstrap.health import View, base, self_check, status
 from bootstrap.operations import address
 from bootstrap.ssh import hosts, packet_filter
-from bootstrap.ssh._tunnel.streams import allow_sockets
+from bootstrap.ssh.tunnel.streams import allow_sockets
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config
 
@@ -26,7 +26,7 @@ def start(site, nodes, *, without=(), **more):
     Secrets("far").create(["mesos-operator", "marathon-operator"])
     (admin,), (control,), port = cluster.with_role("admin"), cluster.with_role("marathon"), cluster.port
     for node in cluster.nodes:
-        site.pages(node, proof.PROOF_PORT, {"/proof": {"problems": {}, "unproven": {}, "failing": {}}})
+        site.pages(node, self_check.PROOF_PORT, {"/proof": {"problems": {}, "unproven": {}, "failing": {}}})
     for each in cluster.roles["admin"].ports:
         site.pages(admin, each.number, {}, tls=True)
     if "zookeeper" not in without:
@@ -126,7 +126,7 @@ def test_a_thousand_distant_agents_give_their_proofs_over_one_login(site):
 
     async def check():
         async with (
-            await asyncio.start_server(prove, addresses, proof.PROOF_PORT),
+            await asyncio.start_server(prove, addresses, self_check.PROOF_PORT),
             await asyncio.start_server(greet, addresses, cluster.port("base", "ssh")),
         ):
             return await asyncio.to_thread(base.check, View(cluster, seconds=20))

@@ -19,9 +19,9 @@ from bootstrap.base.errors import HostKeyError
 from bootstrap.health import net
 from bootstrap.operations.restore import survivors
 from bootstrap.salt import client, whose_machines
-from bootstrap.ssh import _tunnel
-from bootstrap.ssh._tunnel import links, streams
-from bootstrap.ssh._tunnel.errors import NO_WAY, NoWayError
+from bootstrap.ssh import tunnel
+from bootstrap.ssh.tunnel import links, streams
+from bootstrap.ssh.tunnel.errors import NO_WAY, NoWayError
 from bootstrap.state.certificates import Authority
 
 ONE = {"admin-1": ("admin",)}
@@ -34,7 +34,7 @@ def echo(connection):
 
 
 def echoed(target, data=b"hello"):
-    with _tunnel.connect(target, SECONDS) as connection, connection.makefile("rb") as answer:
+    with tunnel.connect(target, SECONDS) as connection, connection.makefile("rb") as answer:
         threading.Thread(target=lambda: (connection.sendall(data), connection.shutdown(socket.SHUT_WR))).start()
         return answer.read() == data
 
@@ -53,7 +53,7 @@ def test_many_connections_share_one_login_and_keep_their_bytes(site):
     with ThreadPoolExecutor(len(sizes)) as pool:
         assert all(pool.map(lambda data: echoed(target, data), map(chance.randbytes, sizes)))
     assert site.relays["admin-1"].connections == 1
-    until(lambda: _tunnel._links["far"]._links[target[0]].is_idle)
+    until(lambda: tunnel._links["far"]._links[target[0]].is_idle)
 
 
 def test_a_reader_that_stops_holds_up_no_other_and_its_end_reaches_the_service(site):
@@ -66,7 +66,7 @@ def test_a_reader_that_stops_holds_up_no_other_and_its_end_reaches_the_service(s
         finally:
             ended.set()
 
-    with _tunnel.connect(site.serve(address, 0, flood), SECONDS):
+    with tunnel.connect(site.serve(address, 0, flood), SECONDS):
         until(lambda: sum(sent) > streams.WINDOW)
         assert echoed(site.serve(address, 0, echo))
         assert len(site.relays["admin-1"].seen) < 2 * streams.WINDOW
@@ -76,7 +76,7 @@ def test_a_reader_that_stops_holds_up_no_other_and_its_end_reaches_the_service(s
 def test_a_closed_port_is_the_failure_of_the_service(site):
     target = (str(site.create(ONE).nodes[0].address), free_port())
     assert net.open_ports([target]) == {target: "refuses connections"}
-    assert _tunnel.trouble(target[0]) is None
+    assert tunnel.trouble(target[0]) is None
 
 
 def test_salt_is_called_with_verified_tls_and_is_unknown_without_ssh(site):
@@ -94,7 +94,7 @@ def test_salt_is_called_with_verified_tls_and_is_unknown_without_ssh(site):
 
 def test_a_dropped_connection_and_a_reboot_are_survived(site):
     target, relay = site.serve(site.create(ONE).nodes[0].address, 0, echo), site.relays["admin-1"]
-    with _tunnel.connect(target, SECONDS) as before:
+    with tunnel.connect(target, SECONDS) as before:
         relay.cut()
         assert echoed(target)
         assert before.recv(1) == b""
@@ -166,8 +166,8 @@ def test_a_restore_finds_an_old_host_by_its_recorded_access(site):
     cluster = site.create(ONE)
     address, port = site.pages(cluster.nodes[0], cluster.port("admin", "salt-api"), {}, tls=True)
     host = cluster.driver_settings["hosts"].pop("admin-1")
-    _tunnel.close()
+    tunnel.close()
     facts = {"address": address, "roles": ["admin"], "host": host, "host_keys": [host.pop("host_key")]}
     files = {"shared/nodes.json": json.dumps({"admin-1": facts}).encode(), "ca/ca.crt": Authority("far").ca_pem}
     assert survivors.answering(cluster, [files]) == [f"admin-1 still answers at {address}:{port}"]
-    assert not _tunnel.carries(address)
+    assert not tunnel.carries(address)

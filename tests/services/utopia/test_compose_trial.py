@@ -10,7 +10,7 @@ import yaml
 from samples.busybox_image import BASE, base_image  # noqa: F401 - a fixture
 
 from utopia import cli
-from utopia._trial import process
+from utopia.init.trial import process
 
 pytestmark = pytest.mark.services
 

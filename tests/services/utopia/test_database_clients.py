@@ -13,9 +13,9 @@ from harness import programs
 from real_servers.databases import created
 
 from bootstrap.base import engine, paths
-from utopia import definition
-from utopia.definition.databases import ENGINES
-from utopia.machine import local
+from utopia.client.machine import local
+from utopia.model import definition
+from utopia.model.definition.databases import ENGINES
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(1800)]
 

@@ -16,8 +16,8 @@ from labs import offline_engines
 from real_servers import databases
 from samples.busybox_image import BASE, base_image  # noqa: F401 - a fixture
 
-from utopia import definition
-from utopia.machine import container, docker
+from utopia.client.machine import container, docker
+from utopia.model import definition
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(1200)]
 

@@ -17,10 +17,11 @@ from harness.waiting import eventually
 from samples.busybox_image import BASE, base_image  # noqa: F401 - a fixture
 
 from bootstrap.base import paths
-from utopia import cli, definition
-from utopia.definition import Application, Health
-from utopia.errors import UtopiaError
-from utopia.machine import container, detection, images, local
+from utopia import cli
+from utopia.base.errors import UtopiaError
+from utopia.client.machine import container, detection, images, local
+from utopia.model import definition
+from utopia.model.definition import Application, Health
 
 pytestmark = pytest.mark.services
 

@@ -6,8 +6,8 @@ import pytest
 from harness.waiting import eventually
 from samples import debian_image, source_folders
 
-from utopia.cli import _source
-from utopia.machine import container, images, probes
+from utopia.client.machine import container, images, probes
+from utopia.init import source
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
 
@@ -39,7 +39,7 @@ def request(port, path, accept):
 
 @pytest.mark.parametrize(("settings", "route"), [("", (404, "", NEW)), ("pushstate: enabled", (200, "page", NEW))])
 def test_only_pages_fall_back_and_none_is_cached(settings, route, tmp_path):
-    draft = _source.drafted(source_folders.write(tmp_path, FILES | {"Staticfile": settings}), "", "")
+    draft = source.drafted(source_folders.write(tmp_path, FILES | {"Staticfile": settings}), "", "")
     (tmp_path / "Dockerfile").write_text(draft.dockerfile.replace("debian:stable-slim", debian_image.base()))
     with container.started(images.build(tmp_path), container.Options(ports={8080: 0}, variables={})) as running:
         eventually(lambda: probes.request(running.port(8080), "/", "localhost").status, 30, running.last_lines)

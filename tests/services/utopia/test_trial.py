@@ -6,10 +6,11 @@ import uuid
 import pytest
 from samples.busybox_image import BASE, base_image  # noqa: F401 - a fixture
 
-from utopia import _trial, definition
-from utopia._trial import Subject, Written, conducting, process, sandbox
-from utopia.machine import container, detection, docker
-from utopia.screen.output import Screen
+from utopia.client.machine import container, detection, docker
+from utopia.client.screen.output import Screen
+from utopia.init import trial
+from utopia.init.trial import Subject, Written, conducting, process, sandbox
+from utopia.model import definition
 
 pytestmark = pytest.mark.services
 
@@ -32,7 +33,7 @@ def subject(name, settings, **more):
 
 
 def tried(*subjects):
-    return _trial.run(subjects, Screen(), pulls=False)
+    return trial.run(subjects, Screen(), pulls=False)
 
 
 def test_release_server_and_worker_are_observed(tmp_path):

@@ -8,8 +8,8 @@ from kazoo import exceptions
 from kazoo.protocol import serialization
 from real_servers.small_zookeeper import HOST, ZooKeeper
 
-from services.common.zookeeper._transactions import Write, put
 from services.common.zookeeper.connection import Connection
+from services.common.zookeeper.transactions import Write, put
 from services.console.errors import AwayError
 from services.console.state.store import Store, Stored
 

@@ -6,7 +6,7 @@ from kazoo.client import KazooClient
 from real_servers.small_zookeeper import ZooKeeper
 
 from services.common.zookeeper.connection import Connection
-from services.console.records import _receipts, running
+from services.console.records import receipts, running
 from services.console.state.store import Store
 
 
@@ -21,7 +21,7 @@ def test_the_lock_of_a_preview_wakes_and_leaves_no_watch(tmp_path, request):
 
     async def watched(app):
         await (connection := Connection(server.address)).start()
-        store, lock = Store(lambda: connection, "/utopia"), _receipts.lock_path(app)
+        store, lock = Store(lambda: connection, "/utopia"), receipts.lock_path(app)
         try:
             for write in (lambda: store.create(lock, {}), lambda: store.delete(lock)):
                 change = await running.next_change(store, app)

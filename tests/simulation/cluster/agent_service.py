@@ -1,4 +1,4 @@
-"""Answer at port 5052 of an agent, as utopia_mesos/data_server.py and data_moves.py describe it."""
+"""Answer at port 5052 of an agent, as services/agent/server.py and data/moves.py describe it."""
 
 import asyncio
 import hashlib
@@ -7,7 +7,7 @@ import uuid
 
 from aiohttp import web
 
-from services.common._tickets import HEADER, VOID
+from services.common.fencing import HEADER, VOID
 from simulation.cluster.disk import RefusedError
 
 COPY_SECONDS = 1.5  # so that faults can hit a copy

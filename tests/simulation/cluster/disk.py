@@ -1,4 +1,4 @@
-"""Keep the data folders of one agent as lists of rows, by the rules of packaging/mesos/python/utopia_mesos/data_*."""
+"""Keep the data folders of one agent as lists of rows, by the rules of services/agent/data/."""
 
 import itertools
 import time

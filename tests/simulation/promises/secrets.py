@@ -8,7 +8,7 @@ from services.scheduler.secrets.keys import decrypt
 from simulation.cluster.daemons import SECRETS_KEY
 from simulation.ledger import words
 from simulation.promises.truth import NOTHING, UNCHANGED
-from utopia.definition.previews import name_in
+from utopia.model.definition.previews import name_in
 
 FOREIGN = "a container has the secret of another application"
 MIXED = "instances of one release have different secrets"

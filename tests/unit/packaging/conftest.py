@@ -4,4 +4,4 @@ import sys
 from pathlib import Path
 
 MESOS = Path(__file__).parents[3] / "packaging/mesos"
-sys.path[:0] = [str(MESOS), str(MESOS / "python")]
+sys.path.insert(0, str(MESOS))

@@ -63,7 +63,7 @@ def test_content_owners_and_modes(tmp_path: Path) -> None:
     assert {rows[path] for path in programs} == {("-rwxr-xr-x", "root/root")}
     files = [
         f"{home}/lib/_scheduler.so",
-        f"{home}/python/utopia_mesos/main.py",
+        f"{home}/python/services/agent/executor/main.py",
         "./usr/share/doc/utopia-mesos/copyright",
     ]
     assert {rows[path] for path in files} == {("-rw-r--r--", "root/root")}

@@ -69,7 +69,7 @@ def test_a_release_has_the_packages_and_a_program_for_each_that_runs(release: Mo
         "services/scheduler/core.py",
         "services/scheduler/files/page.html",
         "utopia/__init__.py",
-        "utopia/definition/__init__.py",
+        "utopia/model/definition/__init__.py",
         "wheels/utopia-0.3.0-py3-none-any.whl",
     ]
     assert found["bin/utopia-scheduler"][1] == 0o755

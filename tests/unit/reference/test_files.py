@@ -14,8 +14,8 @@ from bootstrap.topology import component_settings
 from reference import files
 from reference.descriptions import IncompleteError
 from services.console.api import about
-from utopia import editor_schema
-from utopia.definition import Application, reading_edge, values
+from utopia.base import editor_schema
+from utopia.model.definition import Application, reading_edge, values
 
 
 def test_the_generated_files_are_current_in_any_folder_and_terminal(monkeypatch, tmp_path):

@@ -1,4 +1,4 @@
-"""When an edge may hold the common address. tests/e2e/test_edge_address.py runs the program with keepalived."""
+"""When an edge may hold the common address. tests/e2e/network/test_edge_address.py runs the program with keepalived."""
 
 from __future__ import annotations
 

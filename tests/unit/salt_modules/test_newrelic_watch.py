@@ -1,4 +1,4 @@
-"""Test the verdict on New Relic's agent. tests/e2e/test_new_relic.py shows that the agent writes such lines."""
+"""Test the verdict on New Relic's agent. tests/e2e/providers/test_new_relic.py shows that it writes such lines."""
 
 from __future__ import annotations
 

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 import utopia
-from utopia import atomic
+from utopia.base import atomic
+from utopia.base.errors import Exit
 from utopia.cli import main
-from utopia.errors import Exit
-from utopia.screen.output import Screen
+from utopia.client.screen.output import Screen
 
 # Before you add a name, check its "Availability" in Python's documentation.
 EVERYWHERE = {
@@ -28,8 +28,8 @@ EVERYWHERE = {
 OF_EXEC = {
     "streams.py",
     "exec_session.py",
-    "_run_streams.py",
-    "_database_streams.py",
+    "job/streams.py",
+    "database/streams.py",
 }  # commands import them only on Unix
 UNIX = {"curses", "fcntl", "grp", "pty", "pwd", "readline", "resource", "select", "syslog", "termios", "tty"}
 

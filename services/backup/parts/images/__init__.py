@@ -20,7 +20,7 @@ from services.backup.parts.zookeeper import session
 from services.backup.repository.errors import PartError
 from services.backup.repository.manifest import Missing
 from services.backup.settings import Registry, Settings
-from utopia.image_name import ImageName
+from utopia.model.image_name import ImageName
 
 PART = "images"
 _INCOMPLETE = "the registry does not have all that releases need"

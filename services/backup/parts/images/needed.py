@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterator
 
 from services.backup import live
 from services.backup.parts.zookeeper.nodes import Nodes, parent
-from utopia.image_name import ImageName
+from utopia.model.image_name import ImageName
 
 _VERSION = re.compile(r"/marathon/utopia/apps/[^/]+/[^/]+")
 

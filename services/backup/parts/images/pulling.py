@@ -12,7 +12,7 @@ from services.backup.parts.images.records import BLOB, BLOCK, MANIFEST, MOUNT, R
 from services.backup.parts.server import Server
 from services.backup.repository.errors import PartError
 from services.common.manifests import ACCEPTED
-from utopia.image_name import ImageName
+from utopia.model.image_name import ImageName
 
 ABSENT = (HTTPStatus.NOT_FOUND,)
 NOT_THERE = "the registry does not have it"

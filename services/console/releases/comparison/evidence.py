@@ -9,7 +9,7 @@ from typing import Any
 
 from services.common import canary_counts
 from services.common.canary_counts import Counts
-from services.console.releases.comparison import _visitors, bets
+from services.console.releases.comparison import bets, visitors
 
 FAILURES, TIMES = "failures", "times"
 _BLOCK_REQUESTS, _BLOCK_SECONDS = 20, 3.0  # at least, on each side
@@ -97,11 +97,11 @@ def _judge_visitors(known: Evidence, now: float) -> None:
     known.block = replace(known.block, old=replace(known.block.old, groups=()), new=replace(known.block.new, groups=()))
     if now - known.began_at < _WARM_UP_SECONDS:
         known.cold = known.total
-    known.slow_at = (known.slow_at or now) if _visitors.on_times(known.warm) >= _CERTAIN else 0.0
-    if known.total.new.failed >= _LEAST_FAILURES and _visitors.on_failures(known.total) >= _CERTAIN:
+    known.slow_at = (known.slow_at or now) if visitors.on_times(known.warm) >= _CERTAIN else 0.0
+    if known.total.new.failed >= _LEAST_FAILURES and visitors.on_failures(known.total) >= _CERTAIN:
         known.worse = FAILURES
     elif (known.slow_at and now - known.slow_at >= _SLOW_SECONDS) or (
-        max(known.time_capital) >= _CERTAIN and _visitors.on_times(known.warm, _visitors.SOME_TOLERANCE) >= _CERTAIN
+        max(known.time_capital) >= _CERTAIN and visitors.on_times(known.warm, visitors.SOME_TOLERANCE) >= _CERTAIN
     ):
         known.worse = TIMES
 

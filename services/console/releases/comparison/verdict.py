@@ -9,7 +9,7 @@ from statistics import fmean
 from typing import Any
 
 from services.common.canary_counts import Side
-from services.console.releases.comparison import _visitors, bets, evidence
+from services.console.releases.comparison import bets, evidence, visitors
 
 WORSE, SAME, TOO_FEW = "worse", "same", "too few"
 _LEAST_REQUESTS = 100  # on each side
@@ -87,16 +87,16 @@ def _doubt_of_requests(known: evidence.Evidence, failures: str, times: str) -> s
 
 def _doubt_of_visitors(known: evidence.Evidence, failures: str, times: str) -> str:
     warm = known.warm
-    old, new = _visitors.active(warm.old.groups), _visitors.active(warm.new.groups)
+    old, new = visitors.active(warm.old.groups), visitors.active(warm.new.groups)
     if min(old, new) < _LEAST_VISITORS:
         counted = f"after the warm-up, the canary has served at least {new}, and the old release {old}"
         return f"too few visitors for `edge.sticky`: {counted}; each needs {_LEAST_VISITORS}; {failures}"
-    if _visitors.further_failures(known.total) > _UNSEEN_FAILURES or _visitors.on_failures(known.total) >= _SUSPICIOUS:
+    if visitors.further_failures(known.total) > _UNSEEN_FAILURES or visitors.on_failures(known.total) >= _SUSPICIOUS:
         return f"too few visitors to say whether the canary fails more often: {failures}"
     if known.timed_blocks < _LEAST_BLOCKS:
         return f"too few requests after the warm-up to compare response times: {times}"
-    is_suspect = _has_slow_requests(known) and _visitors.on_times(warm, _visitors.SOME_TOLERANCE) >= _SUSPICIOUS
-    if is_suspect or known.slow_at or _visitors.is_slower(warm):
+    is_suspect = _has_slow_requests(known) and visitors.on_times(warm, visitors.SOME_TOLERANCE) >= _SUSPICIOUS
+    if is_suspect or known.slow_at or visitors.is_slower(warm):
         return f"too few visitors to say whether the canary is slower: {times}"
     return ""
 

@@ -15,8 +15,8 @@ from labs.archive_lab import SECONDS, docker, next_second
 from real_servers import databases
 
 from services.backup import commands, retention, server, status, store, take
-from services.backup.repository import _states
-from services.backup.repository._batches import Batches
+from services.backup.repository import states
+from services.backup.repository.batches import Batches
 from services.backup.repository.errors import DamagedError, InvalidError
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(1800)]
@@ -143,7 +143,7 @@ def test_the_destination_alone_has_the_newest_state(lab):
         db.kill()
     shutil.rmtree(db.folder)
     shutil.rmtree(lab.settings.folder)
-    planned = _states.newest(lab.site.catalogue(), backup)[db.id]
+    planned = states.newest(lab.site.catalogue(), backup)[db.id]
     for _ in range(2):
         facts = lab.site.run("load", backup.name, "data", "--newest")["facts"]
         assert facts == {"loaded": [db.id], "notes": [], "states": {db.id: {"name": planned.name, "at": planned.at}}}

@@ -17,11 +17,11 @@ from labs.backup_site import Site, quick_repository
 from real_servers import backup_servers
 
 from services.backup import status, store, take
-from services.backup._archive import merging, places, summaries
-from services.backup._archive.blocks import line
-from services.backup.repository._batches import HEADER, Batch, Batches
+from services.backup.archive import merging, places, summaries
+from services.backup.archive.blocks import line
+from services.backup.repository.batches import HEADER, Batch, Batches
 from services.backup.repository.errors import NoRepositoryError
-from utopia.databases.image.database._archive.spool import Spool
+from services.database.archive.spool import Spool
 
 pytestmark = pytest.mark.services
 

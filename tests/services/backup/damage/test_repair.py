@@ -24,18 +24,18 @@ from bootstrap.base import paths
 from bootstrap.base.errors import BackupError
 from bootstrap.health import View
 from bootstrap.health.backup import judged
-from bootstrap.state import _found_damage
+from bootstrap.state import found_damage
 from bootstrap.topology import config
 from services.backup import commands, schedule, server, status, store, take
-from services.backup._archive import merging, places, summaries
-from services.backup._archive.blocks import line
-from services.backup._damage import checking, files, record, repair, rounds, salvage
+from services.backup.archive import merging, places, summaries
+from services.backup.archive.blocks import line
+from services.backup.damage import checking, files, record, repair, rounds, salvage
 from services.backup.data import history
 from services.backup.parts import Source
-from services.backup.repository import _batches, errors
-from services.backup.repository._batches import HEADER, Batch, Batches
+from services.backup.repository import batches, errors
+from services.backup.repository.batches import HEADER, Batch, Batches
 from services.backup.repository.restic import Restic
-from utopia.cli import _backups
+from utopia.cli.data import backups
 
 pytestmark = pytest.mark.services
 nightly = pytest.mark.nightly
@@ -120,7 +120,7 @@ def test_each_damage_is_found_and_repaired(tmp_path, place, kind, how):
     first, restic = backup(site), Restic(site.settings.access)
     snapshot = first.of("images")[0].snapshot
     if place == "wal":
-        (snapshot,) = salvage.listed(restic := _batches.recent(restic), "snapshots")
+        (snapshot,) = salvage.listed(restic := batches.recent(restic), "snapshots")
     assert now(site)["state"] == "ok"
     harm(restic, path := file_of(restic, kind, snapshot), how)
 
@@ -215,7 +215,7 @@ def test_damage_that_a_restore_finds_elsewhere_reaches_the_admin_node(tmp_path, 
     (row,) = judged(View(cluster), "admin-1", now(site), time.time())
     assert row.wrong and "--repair" in row.next_step
     assert not service.call(SimpleNamespace(cluster=cluster), "list")["backups"][0]["complete"]
-    assert now(site)["state"] == "damaged" and not _found_damage.waiting(cluster)
+    assert now(site)["state"] == "damaged" and not found_damage.waiting(cluster)
 
 
 @nightly
@@ -248,7 +248,7 @@ def test_an_absent_disk_and_a_changed_password_are_no_damage(tmp_path):
     quick_recent(site := Site(tmp_path))
     stream = site.take().streams[0]
     with store.reading(site.settings) as catalogue:
-        recent = _batches.recent(catalogue.restic)
+        recent = batches.recent(catalogue.restic)
         site.destination.rename(tmp_path / "away")
         site.destination.mkdir()
         for work in (lambda: catalogue.read(stream), lambda: recent.run("snapshots"), lambda: repaired(site)):
@@ -330,7 +330,7 @@ def test_no_period_is_called_recoverable_during_damage(tmp_path, place):
     summaries.note(settings, "a/db", 9, state="archiving", saved=9, periods=[{"from": 1, "until": 9}])
 
     def shown():
-        return str(_backups._archive("a/db", summaries.one(settings, "a/db", 10)))
+        return str(backups._archive("a/db", summaries.one(settings, "a/db", 10)))
 
     assert "recoverable" in shown()
     record.note(store.records(settings), place, "a file is missing")

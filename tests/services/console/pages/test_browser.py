@@ -17,7 +17,7 @@ from stand_ins.shop_console import DAY, PROMETHEUS, Answers
 from stand_ins.simulated_log_index import SimulatedLogIndex
 
 from services.console.pages.session import COOKIE
-from utopia.screen import reports
+from utopia.client.screen import reports
 
 APP = "shop/cart"
 Page = Any  # of Playwright

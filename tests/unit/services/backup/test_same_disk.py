@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from services.backup import _same_disk
+from services.backup import same_disk
 from services.backup.settings import Settings
 
 SETTINGS = Settings("one", "0", "/mnt/backup/prod", "", local_folders=("/var/lib/utopia-data", "/srv/other"))
@@ -15,9 +15,9 @@ DEVICES = {"8:0": "sda", "8:1": "sda/sda1", "8:2": "sda/sda2", "8:16": "sdb", "8
 
 @pytest.fixture
 def watch(tmp_path, monkeypatch):
-    monkeypatch.setattr(_same_disk, "SYSTEM", tmp_path)
-    monkeypatch.setattr(_same_disk, "MOUNTS", tmp_path / "mountinfo")
-    monkeypatch.setattr(_same_disk, "_WAIT_SECONDS", 30)
+    monkeypatch.setattr(same_disk, "SYSTEM", tmp_path)
+    monkeypatch.setattr(same_disk, "MOUNTS", tmp_path / "mountinfo")
+    monkeypatch.setattr(same_disk, "_WAIT_SECONDS", 30)
     for number, name in DEVICES.items():
         device = tmp_path / "devices" / name
         (device / "slaves").mkdir(parents=True)
@@ -29,8 +29,8 @@ def watch(tmp_path, monkeypatch):
     (tmp_path / "devices/dm-0/slaves/sda2").symlink_to(tmp_path / "devices/sda/sda2")
 
     def made(*mounts, **settings):
-        _same_disk.MOUNTS.write_text("\n".join((*ROOT, *mounts)))
-        return _same_disk.Watch(replace(SETTINGS, **settings))
+        same_disk.MOUNTS.write_text("\n".join((*ROOT, *mounts)))
+        return same_disk.Watch(replace(SETTINGS, **settings))
 
     return made
 
@@ -62,13 +62,13 @@ def test_a_bucket_shares_no_disk(watch):
 
 
 def test_the_mounts_of_this_machine_can_be_read(tmp_path):
-    assert _same_disk._disks(str(tmp_path / "a")) == _same_disk._disks(str(tmp_path / "b")) != set()
+    assert same_disk._disks(str(tmp_path / "a")) == same_disk._disks(str(tmp_path / "b")) != set()
 
 
 def test_a_destination_that_hangs_is_unknown_and_costs_one_thread(watch, monkeypatch):
     looks, end = [], threading.Event()
-    monkeypatch.setattr(_same_disk, "_WAIT_SECONDS", 0.01)
-    monkeypatch.setattr(_same_disk, "_disks", lambda path: (looks.append(path), end.wait(30), set())[2])
+    monkeypatch.setattr(same_disk, "_WAIT_SECONDS", 0.01)
+    monkeypatch.setattr(same_disk, "_disks", lambda path: (looks.append(path), end.wait(30), set())[2])
     hanging = watch()
     assert [hanging.folders() for _ in range(3)] == [None] * 3
     assert len(looks) <= 1

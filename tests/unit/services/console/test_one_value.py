@@ -12,7 +12,7 @@ READS = re.compile(
 )
 CONVERTERS = {"records/migration.py", "records/compare.py", "records/changes.py"}  # for 0.2.0 and other tools
 # Of the scheduler, whose input is the definition.
-SIMULATION = {"explain/placement.py", "platform/drains.py", "platform/mesos.py", "_rollout/decide/stalled.py"}
+SIMULATION = {"explain/placement.py", "platform/drains.py", "platform/mesos.py", "rollout/decide/stalled.py"}
 LINES = {
     "api/requests.py": 1,  # hides the values of variables
     "releases/draft.py": 1,  # adds labels

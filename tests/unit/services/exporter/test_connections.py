@@ -13,7 +13,7 @@ from aiohttp.test_utils import TestServer
 from samples.self_signed import certificate
 
 from services.common import daemon
-from services.exporter import _connections, client, server
+from services.exporter import client, connections, server
 from services.exporter.settings import Endpoint, Settings
 from services.exporter.sources import certificates
 
@@ -34,7 +34,7 @@ def test_a_connection_is_kept_until_the_ca_changes(ca: Path) -> None:
         service = TestServer(app)
         await service.start_server(ssl=daemon.server_tls(str(ca), str(ca)))
         endpoint = Endpoint(f"https://localhost:{service.port}/", ca=str(ca))
-        async with service, _connections.kept():
+        async with service, connections.kept():
             assert await client.get(endpoint) == await client.get(endpoint) != await client.get(endpoint, fresh=True)
             await asyncio.to_thread(ca.write_bytes, certificate("other.example"))
             with pytest.raises(aiohttp.ClientConnectorCertificateError):

@@ -20,8 +20,8 @@ from services.scheduler.placement.constraints import Tally
 from services.scheduler.placement.matching import Remaining, match
 from services.scheduler.placement.offer import Offer
 from services.scheduler.prober.requests import AsUser, ask
-from utopia import definition
-from utopia.definition import labels
+from utopia.model import definition
+from utopia.model.definition import labels
 
 LOCAL = "127.0.0.1"
 ROLLING = {labels.SPREAD: labels.ON, labels.GROW: labels.ON}

@@ -1,7 +1,7 @@
 """What `utopia releases` adds below its table."""
 
 from utopia.cli import releases
-from utopia.screen import reports
+from utopia.client.screen import reports
 
 
 def test_reasons_are_listed_once_with_their_releases():

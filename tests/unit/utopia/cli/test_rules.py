@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from utopia import cli
-from utopia.console import saved_rules
-from utopia.console.saved_rules import Saved
+from utopia.client.console import saved_rules
+from utopia.client.console.saved_rules import Saved
 
 FILE = "name: cart\nteam: shop\nimage: a/cart:latest\nport: 80\nhealth: /\nenvironments:\n  prod: {instances: 1}\n"
 RULES = {"environment": "prod", "production": True, "revision": 3, "by": "ops", "text": "owner-named: warn"}

@@ -6,7 +6,7 @@ from unittest.mock import Mock
 import pytest
 
 from utopia import cli
-from utopia.machine import container, local
+from utopia.client.machine import container, local
 
 
 @pytest.fixture

@@ -3,8 +3,8 @@
 import pytest
 
 from utopia import cli
-from utopia.cli import _context
-from utopia.cli._deployment import Deployment
+from utopia.cli.deploy.deployment import Deployment
+from utopia.cli.shared import context
 
 
 @pytest.fixture
@@ -16,7 +16,7 @@ def sent(monkeypatch):
         requests.append((request.get("process"), request["instances"]))
         return 20 if request["instances"] == 9 else 0
 
-    monkeypatch.setattr(_context, "console", lambda _args: None)
+    monkeypatch.setattr(context, "console", lambda _args: None)
     monkeypatch.setattr(Deployment, "run", run)
     return requests
 

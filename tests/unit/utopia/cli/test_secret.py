@@ -10,9 +10,9 @@ from unittest.mock import Mock
 import pytest
 
 from utopia import cli
-from utopia.cli import _context
-from utopia.machine import container, secrets
-from utopia.screen.output import Screen
+from utopia.cli.shared import context
+from utopia.client.machine import container, secrets
+from utopia.client.screen.output import Screen
 
 APP = "shop/cart"
 
@@ -91,7 +91,7 @@ def test_an_import_with_errors_sets_nothing(utopia):
 def test_production_asks_on_a_terminal(utopia, monkeypatch, answer, more, sent):
     document = {"app": APP, "environment": "prod", "production": True}
     console = Mock(get=Mock(return_value=document), request=Mock(return_value=document))
-    monkeypatch.setattr(_context, "console", lambda _args: console)
+    monkeypatch.setattr(context, "console", lambda _args: console)
     monkeypatch.setattr(Screen, "asks", True)
     status, _ = utopia("secret", "unset", "KEY", *more, given=f"{answer}\n".encode())
     assert (status, console.request.call_count) == (0 if sent else 2, sent)

@@ -5,8 +5,9 @@ from pathlib import Path
 import pytest
 
 from utopia import cli
-from utopia.cli import _context, _database_choice
-from utopia.console.client import Console
+from utopia.cli.database import choice
+from utopia.cli.shared import context
+from utopia.client.console.client import Console
 
 CART, DB, ALIKE = "shop/cart-preview--pr-1", "shop/db-preview--pr-1", "shop/old-preview--x"
 USERS = {
@@ -41,7 +42,7 @@ def _folder(prod, tmp_path, monkeypatch):
 )
 def test_a_name_is_in_the_team_and_the_preview(words, app):
     args = cli.parser_of("forward").parse_args(words.split())
-    assert _context.target(args, args.name or "").app == app
+    assert context.target(args, args.name or "").app == app
 
 
 @pytest.mark.parametrize(
@@ -56,7 +57,7 @@ def test_a_name_is_in_the_team_and_the_preview(words, app):
 def test_the_database(words, app, console, prod):
     console.script = [LISTED]
     args = cli.parser_of("database").parse_args(["import", *words.split()])
-    assert _database_choice.only(args, Console(prod))["app"] == app
+    assert choice.only(args, Console(prod))["app"] == app
 
 
 @pytest.mark.parametrize("action", ACTIONS)

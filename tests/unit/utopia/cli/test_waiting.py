@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from utopia import cli
-from utopia.cli import _deployment
+from utopia.cli.deploy import deployment
 
 APP = "/v1/apps/shop/cart"
 FITS = {"fits": True, "text": "", "lines": []}
@@ -23,7 +23,7 @@ BUSY, OUTDATED = (
 
 @pytest.fixture(autouse=True)
 def _quick(prod, monkeypatch):
-    monkeypatch.setattr(_deployment, "ASK_SECONDS", 0)
+    monkeypatch.setattr(deployment, "ASK_SECONDS", 0)
 
 
 @pytest.mark.parametrize("command", ["scale 2", "rollback 1", "restart", "remove --yes", "data move --yes"])
@@ -37,8 +37,8 @@ def test_a_refusal_between_plan_and_start_is_tried_again(command, console, capsy
 @pytest.mark.parametrize("unchanged", [0, 2])
 def test_it_only_pauses_after_an_answer_without_news(unchanged, console, monkeypatch):
     pauses = []
-    monkeypatch.setattr(_deployment, "ASK_SECONDS", 1)
-    monkeypatch.setattr(_deployment, "time", SimpleNamespace(monotonic=lambda: 0, sleep=pauses.append))
+    monkeypatch.setattr(deployment, "ASK_SECONDS", 1)
+    monkeypatch.setattr(deployment, "time", SimpleNamespace(monotonic=lambda: 0, sleep=pauses.append))
     console.script = [SECOND, SECOND, *[STAYED] * unchanged, MOVED_UP, PLAN, STARTED, FIRST, END]
     assert cli.main(["scale", "2", "-a", "shop/cart", "--wait", "5m"]) == 0
     assert pauses == [1] * unchanged
@@ -57,7 +57,7 @@ def test_without_the_option_a_refusal_is_final(console):
 
 
 def test_when_the_time_is_over_the_place_is_given_up(console, capsys, monkeypatch):
-    monkeypatch.setattr(_deployment.Deployment, "_may_wait", lambda _self: False)
+    monkeypatch.setattr(deployment.Deployment, "_may_wait", lambda _self: False)
     console.script = [SECOND, SECOND, FIRST]
     assert cli.main(["scale", "2", "-a", "shop/cart", "--wait", "1s"]) == 15
     assert "the time of --wait is over" in capsys.readouterr().err

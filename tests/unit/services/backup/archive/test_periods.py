@@ -8,9 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from services.backup._archive import expiry, merging, summaries
-from services.backup.repository import _chains, _states
-from services.backup.repository._batches import Batch
+from services.backup.archive import expiry, merging, summaries
+from services.backup.repository import chains as repository_chains
+from services.backup.repository import states
+from services.backup.repository.batches import Batch
 from services.backup.repository.manifest import Manifest, Stream, name_at
 from services.backup.settings import Settings
 
@@ -50,22 +51,22 @@ FIRST = [batch(1, 1, 20.5, "a"), batch(1, 2, 30.5)]
     ],
 )
 def test_each_second_of_a_period_has_a_state(more, periods):
-    chains = _chains.chains([*more, *FIRST], BASES)
-    assert [tuple(each.values()) for each in _chains.periods(chains)] == periods
+    chains = repository_chains.chains([*more, *FIRST], BASES)
+    assert [tuple(each.values()) for each in repository_chains.periods(chains)] == periods
     for second in range(110):
-        state = _states.at(chains, second)
+        state = states.at(chains, second)
         assert bool(state) == any(first <= second <= last for first, last in periods)
         if state:
-            assert _chains.end_of(state.base) <= second <= state.batches[-1].until
-            assert _states.named(chains, state.name) == state
-    newest = _states.latest(chains, [])
-    assert (newest.at, _states.named(chains, newest.name)) == (periods[-1][1], newest)
+            assert repository_chains.end_of(state.base) <= second <= state.batches[-1].until
+            assert states.named(chains, state.name) == state
+    newest = states.latest(chains, [])
+    assert (newest.at, states.named(chains, newest.name)) == (periods[-1][1], newest)
 
 
 def test_a_platform_gets_no_state_of_a_later_version():
     found = catalogue(BASES[0], base("b", 35.5, "postgres:17"))
     batches = SimpleNamespace(of={APP: [*FIRST, batch(2, 1, 40.5, "b")]})
-    assert [_states.newest(found, each, batches)[APP].at for each in found.entries()] == [30, 40]
+    assert [states.newest(found, each, batches)[APP].at for each in found.entries()] == [30, 40]
 
 
 def test_merging_rewrites_no_large_batch_and_cuts_at_each_base():
@@ -90,7 +91,7 @@ def test_wal_expires_but_not_the_newest_state(monkeypatch, dead_days, pinned, ex
 def test_a_stopped_database_gets_wal_only_if_its_image_has_archived_before(line, name):
     stopped = replace(base("stopped", 20), facts={"database": "postgres:15", "command": False})
     found, batches = catalogue(stopped, BASES[1]), SimpleNamespace(of={APP: [batch(line, 1, 40.5, "b")]})
-    assert _states.newest(found, found.entries()[0], batches)[APP].name == name
+    assert states.newest(found, found.entries()[0], batches)[APP].name == name
 
 
 @pytest.mark.parametrize(("platform", "stays"), [((), True), ((5, 50), True), ((50,), False)])

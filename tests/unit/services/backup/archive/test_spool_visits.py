@@ -10,11 +10,11 @@ import time
 import pytest
 from labs import backup_data
 
-from services.backup._archive import pulling
+from services.backup.archive import pulling
 from services.backup.data import applications
 from services.backup.data.agents import AgentError, Agents
-from utopia.databases.image.database._archive import spool as spools
-from utopia.databases.image.database.folders import Folders
+from services.database.archive import spool as spools
+from services.database.folders import Folders
 
 APP, SEGMENT = "shop/db", "0000000100000000000000FF"
 

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from services.backup._damage.rounds import SHARES, Round
+from services.backup.damage.rounds import SHARES, Round
 
 START, HOUR = 1_800_000_000, 3600
 

@@ -9,8 +9,8 @@ import pytest
 from harness.free_ports import free_port
 from labs import backup_data
 from samples.data_trees import described, grow
-from utopia_mesos import data_live
 
+from services.agent.data import live
 from services.backup.data.agents import AgentError, Agents
 from services.backup.parts import data
 from services.backup.repository.errors import DamagedError, PartError
@@ -97,7 +97,7 @@ def test_a_stream_that_fails_is_no_backup_whatever_its_files_contain(platform, m
             raise OSError("killed")
         yield b'{"error": "I/O error"}\n'
 
-    monkeypatch.setattr(data_live, "pack", pack)
+    monkeypatch.setattr(live, "pack", pack)
     platform.define("shop/db")
     platform.agents["one"].store("shop/db")
     with pytest.raises(PartError, match="one: the connection broke" if breaks else "cannot be read: I/O error"):
@@ -111,7 +111,7 @@ def test_a_command_gets_a_second_attempt_only_if_its_instance_was_replaced(platf
         attempts.append(platform.define("shop/db", more="backup: dump", task="new"))
         yield json.dumps({"error": f"attempt {len(attempts)}", "output": "\x1b[31mred\x07\n"}).encode()
 
-    monkeypatch.setattr("utopia_mesos.data_prepare.run", run)
+    monkeypatch.setattr("services.agent.data.prepare.run", run)
     platform.define("shop/db", more="backup: dump", task="old")
     platform.agents["one"].store("shop/db")
     assert saved(platform)["shop/db"] == Missing(

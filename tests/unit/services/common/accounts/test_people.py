@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from services.common.accounts.people import Person, is_name, may
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 MEMBER = Person("dev1", ("shop", "pay"))
 OPERATOR = Person("ops1", operator=True)

@@ -5,7 +5,7 @@ from unittest.mock import AsyncMock
 
 from stand_ins.small_console import serving, small_console, token_of
 
-from services.backup._archive import expiry
+from services.backup.archive import expiry
 from services.console.data import backups
 
 

@@ -18,10 +18,10 @@ from services.console.api.exec import PLACES
 from services.console.exec import places
 from services.console.pages import session
 from utopia import cli
-from utopia.console import websocket
-from utopia.console.client import Console
-from utopia.console.exec_session import Session
-from utopia.errors import UtopiaError
+from utopia.base.errors import UtopiaError
+from utopia.client.console import websocket
+from utopia.client.console.client import Console
+from utopia.client.console.exec_session import Session
 
 PATH = "/v1/apps/shop/cart/exec"
 REACHED = "Docker does not answer"  # the console and the agent have both accepted the request

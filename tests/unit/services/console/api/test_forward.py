@@ -17,18 +17,20 @@ from labs import exec_platform
 from labs.exec_platform import task
 from real_servers import data_agent
 from stand_ins.small_console import token_of
-from utopia_mesos import exec_session, forward_session
 
+from services.agent.exec import forward
+from services.agent.exec import session as exec_session
 from services.common.accounts.accounts import Accounts
 from services.common.accounts.people import ACTIONS
 from services.common.accounts.robots import Owner, Robots
 from services.console.api import exec as exec_api
 from services.console.exec import leaving
-from utopia import channels, cli
-from utopia.console import websocket
-from utopia.console.client import Console
-from utopia.console.forward_session import Session
-from utopia.errors import UtopiaError
+from utopia import cli
+from utopia.base import channels
+from utopia.base.errors import UtopiaError
+from utopia.client.console import websocket
+from utopia.client.console.client import Console
+from utopia.client.console.forward_session import Session
 
 OLD, NEW, THIRD = (task("shop/db", short) for short in "abc")
 
@@ -64,10 +66,10 @@ def shared(tmp_path_factory):
 def platform(shared, monkeypatch):
     def target(_docker, request):
         processes = SimpleNamespace(running=lambda: request.task not in shared.stopped)
-        return forward_session.Target(("127.0.0.1", request.port), processes)
+        return forward.Target(("127.0.0.1", request.port), processes)
 
-    monkeypatch.setattr(forward_session, "target", target)
-    monkeypatch.setattr(forward_session, "LAST_SECONDS", 0.0)
+    monkeypatch.setattr(forward, "target", target)
+    monkeypatch.setattr(forward, "LAST_SECONDS", 0.0)
     shared.stopped = set()
     shared.define("shop/db", {"id": OLD})
     shared.console.shared.drop(("forwarded", "/shop/db"))

@@ -10,13 +10,13 @@ from stand_ins.small_console import serving, small_console, token_of
 
 from services.common.accounts.accounts import Accounts
 from services.common.accounts.robots import DAY, Owner, Robots
-from services.console.api import _reminders
+from services.console.api import reminders
 from services.console.server import application
 
 keys, platform = data_console.keys, data_console.platform
 
 
-def ask(console, authorization, path=_reminders.PATH, password="right"):
+def ask(console, authorization, path=reminders.PATH, password="right"):
     async def answer():
         async with TestClient(TestServer(application(console, password))) as client:
             response = await client.get(path, headers={"Authorization": authorization})
@@ -65,7 +65,7 @@ def test_a_login_warns_in_its_last_week_unless_it_is_short_by_design(days, compa
     if company:
         person = asyncio.run(Accounts(console.store).of_token(login.token))
         settings = type("Login", (), {"hours": 12})
-        assert bool(_reminders._warning(small_console(login=settings), person)) is warns
+        assert bool(reminders._warning(small_console(login=settings), person)) is warns
 
 
 def test_only_operators_get_the_reminders_and_the_password_opens_nothing_else():
@@ -83,7 +83,7 @@ def test_wrong_passwords_count_with_those_of_logins():
 
             async def get(authorization, times):
                 headers = {"Authorization": authorization}
-                return {(await client.get(_reminders.PATH, headers=headers)).status for _ in range(times)}
+                return {(await client.get(reminders.PATH, headers=headers)).status for _ in range(times)}
 
             async def log_in(password):
                 return (await client.post("/v1/login", json={"name": "operator", "password": password})).status
@@ -97,7 +97,7 @@ def test_wrong_passwords_count_with_those_of_logins():
 
 
 def test_tokens_near_their_end_and_unused_folders_are_listed(platform, monkeypatch):
-    monkeypatch.setattr(_reminders, "_WAIT_SECONDS", 60)
+    monkeypatch.setattr(reminders, "_WAIT_SECONDS", 60)
     for name, days in {"new": 365, "soon": 10, "over": -10, "forgotten": -40}.items():
         asyncio.run(Robots(platform.console.store).create(Owner("shop", name), days=days, by="dev1"))
     platform.one.store("shop/db", 100_000)
@@ -111,7 +111,7 @@ def test_tokens_near_their_end_and_unused_folders_are_listed(platform, monkeypat
 
 
 def test_slow_hosts_do_not_delay_the_answer(platform, monkeypatch):
-    monkeypatch.setattr(_reminders, "_WAIT_SECONDS", 0.01)
-    monkeypatch.setattr(_reminders.listing, "folders", lambda *_: asyncio.Event().wait())
+    monkeypatch.setattr(reminders, "_WAIT_SECONDS", 0.01)
+    monkeypatch.setattr(reminders.listing, "folders", lambda *_: asyncio.Event().wait())
     found = ask(platform.console, basic("operator:right"))[1]
     assert found == {"tokens": [], "set_aside": None, "problem": "the hosts are still measuring"}

@@ -11,12 +11,12 @@ from stand_ins.small_console import serving, small_console, token_of
 from services.common.accounts import tokens
 from services.common.accounts.people import ACTIONS, ON_REQUEST
 from services.console import login
-from services.console.records import _sets, history, previews, running
+from services.console.records import history, previews, running, sets
 from services.console.records.actions import KINDS
 from services.console.records.documents import Release
 from services.registry import rights
 from services.registry.errors import RegistryError
-from utopia.console import exec_messages
+from utopia.client.console import exec_messages
 
 LIVE, PREVIEW, ALIKE = "cart", "cart-preview--pr-1", "mail-preview--pr-1"
 ALL = (*ACTIONS, *ON_REQUEST)
@@ -130,10 +130,10 @@ async def with_preview(console):
     made = previews.Preview(by="dev1", at=0, until=1e12, apps=[f"shop/{PREVIEW}"])
     await previews.change(console.store, "shop", "pr-1", lambda *_: made)
     await history.create(console.store, f"shop/{ALIKE}", Release(release=1, id="", by="dev1"))
-    members = [_sets.Member(app=f"shop/{PREVIEW}", do="deploy", id="a", preview="pr-1")]
-    for digit, more in (("1", []), ("0", [_sets.Member(app=f"shop/{LIVE}", do="deploy", id="b")])):
-        ended = _sets.Set(id=digit * 16, by="dev1", at=0, members=members + more, end={"status": 0})
-        await _sets.close(console.store, ended)
+    members = [sets.Member(app=f"shop/{PREVIEW}", do="deploy", id="a", preview="pr-1")]
+    for digit, more in (("1", []), ("0", [sets.Member(app=f"shop/{LIVE}", do="deploy", id="b")])):
+        ended = sets.Set(id=digit * 16, by="dev1", at=0, members=members + more, end={"status": 0})
+        await sets.close(console.store, ended)
     return console
 
 
@@ -202,7 +202,7 @@ def test_neither_the_body_nor_the_advice_leads_out_of_previews():
                 members = [{"app": f"shop/{name}", "request": wanted}]
                 answer = await client.put(f"/v1/sets/{'2' * 16}", json={"members": members}, headers=headers)
                 assert '"error"' in await answer.text()
-            assert await _sets.unfinished(console.store) == []
+            assert await sets.unfinished(console.store) == []
             assert await running.apps(console.store) == []
             answer = await client.post(f"/v1/apps/shop/{PREVIEW}/backups", headers=headers)
             assert "--team shop --only-previews --also backup" in await answer.text()

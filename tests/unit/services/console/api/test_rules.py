@@ -12,7 +12,7 @@ from stand_ins.small_console import serving, token_of
 
 from services.console import audit
 from services.console.platform.shared import Shared
-from utopia.screen import rules as screen
+from utopia.client.screen import rules as screen
 
 PATH = "/v1/apps/shop/cart/exceptions/owner-named"
 SOON = {"until": time.strftime("%Y-%m-%d", time.gmtime(time.time() + 3 * 86400)), "why": "the team moves"}

@@ -21,7 +21,7 @@ from services.console.records import autoscaled, journals, running, scalings
 from services.console.releases import handover, requests
 from services.console.releases.request import Request
 from services.console.rules import published
-from utopia.screen import reports as screen
+from utopia.client.screen import reports as screen
 
 RULE = {"min": 2, "max": 10, "cpu": "70%"}
 LAX = "owner-named: off\nhealth-check: off\n"

@@ -10,7 +10,7 @@ from services.common.accounts.people import Person, is_name
 from services.console.company import members
 from services.console.errors import ConsoleError
 from services.console.settings import CompanyLogin
-from utopia.names import is_label
+from utopia.model.names import is_label
 
 KEYCLOAK = {"issuer": "https://login.example.com/realms/staff"}
 LOGIN = CompanyLogin("https://login.example.com", "utopia", "", team_prefix="team-", operators="team-platform")

@@ -10,18 +10,21 @@ from unittest.mock import AsyncMock, Mock
 import pytest
 from labs import data_console
 from labs.data_console import DB
-from utopia_mesos import data_copies, data_live, data_loss, data_stream, data_swap, docker_data
-from utopia_mesos.data_folders import Folder
-from utopia_mesos.task import TaskError
 
-from services.console.data import _loss, move_plan
+from services.agent.data import copies, live, loss, swap
+from services.agent.data import stream as data_stream
+from services.agent.data.folders import Folder
+from services.agent.executor.docker import data
+from services.agent.executor.task import TaskError
+from services.console.data import loss as console_loss
+from services.console.data import move_plan
 from services.console.data.transfer import Hosts
 from services.console.errors import AwayError, ConsoleError
 from services.console.explain import lost_data, why
 from services.console.platform import marathon
-from services.console.records import _folders, history
+from services.console.records import folders, history
 from services.console.records.documents import LIVE, Release
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 keys, platform = data_console.keys, data_console.platform
 
@@ -146,8 +149,8 @@ class Story:
     def start(self):
         container = {"volumes": [{"host_path": str(self.folder.path), "container_path": "/data"}]}
         task = {"container": container, "labels": {"labels": [{"key": key} for key in self.labels]}}
-        docker_data.announce(task, self.folder.root)
-        docker_data.prepare(container, Mock(fetch=lambda *_: "[]"), self.folder.root, {"folders": self.paths})
+        data.announce(task, self.folder.root)
+        data.prepare(container, Mock(fetch=lambda *_: "[]"), self.folder.root, {"folders": self.paths})
 
     def down(self):
         if not self.database:
@@ -159,7 +162,7 @@ class Story:
         assert sorted(self.folder.root.rglob("*")) == before
 
     def look(self):
-        return asyncio.run(_folders.exchange(self.console, self.app, seconds=60))["lost"]
+        return asyncio.run(folders.exchange(self.console, self.app, seconds=60))["lost"]
 
     def ask(self, method, path):
         return asyncio.run(Hosts(self.console.settings, APP).ask(method, self.host, path))
@@ -234,7 +237,7 @@ class Story:
     def receive(self, source=None):
         stream = io.BytesIO(b"".join(data_stream.pack(source or self.write(self.scratch / "backup"))))
         self.copy = uuid.uuid4().hex
-        self.inode = data_copies.receive(self.folder, self.copy, stream, replaces=True)
+        self.inode = copies.receive(self.folder, self.copy, stream, replaces=True)
 
     def load(self, source=None):
         self.receive(source)
@@ -247,19 +250,19 @@ class Story:
 
     def restore(self):
         self.receive()
-        data_swap.swap(self.folder, self.copy, self.inode, TIME, Mock())
+        swap.swap(self.folder, self.copy, self.inode, TIME, Mock())
 
     def undo(self):
-        data_swap.undo(self.folder, self.inode, TIME, Mock())
+        swap.undo(self.folder, self.inode, TIME, Mock())
 
 
 @pytest.fixture(autouse=True)
 def _launcher(tmp_path, monkeypatch):
-    monkeypatch.setattr(docker_data, "STARTS", tmp_path / "locks")
-    monkeypatch.setattr(docker_data, "_copy", Mock())
-    monkeypatch.setattr(docker_data, "_SERVICE", tmp_path)
-    monkeypatch.setattr(docker_data, "_RECORD_SECONDS", 0.01)
-    monkeypatch.setattr(data_loss, "_POLL_SECONDS", 0.01)
+    monkeypatch.setattr(data, "STARTS", tmp_path / "locks")
+    monkeypatch.setattr(data, "_copy", Mock())
+    monkeypatch.setattr(data, "_SERVICE", tmp_path)
+    monkeypatch.setattr(data, "_RECORD_SECONDS", 0.01)
+    monkeypatch.setattr(loss, "_POLL_SECONDS", 0.01)
 
 
 @pytest.fixture
@@ -279,7 +282,7 @@ def test_another_application(platform, tmp_path, name):
 
 def leading(story, work):
     async def both():
-        leader = asyncio.create_task(_loss.run(story.console))
+        leader = asyncio.create_task(console_loss.run(story.console))
         async with asyncio.timeout(30):
             await work()
         leader.cancel()
@@ -290,13 +293,13 @@ def leading(story, work):
 @pytest.mark.parametrize(("before", "result"), [("", "start"), (f"{USED} reinstall", "down")])
 def test_a_start_by_the_scheduler_waits_for_the_leaders_record(story, monkeypatch, before, result):
     story.tell(before)
-    monkeypatch.setattr(docker_data, "_RECORD_SECONDS", 40)
+    monkeypatch.setattr(data, "_RECORD_SECONDS", 40)
     leading(story, lambda: asyncio.to_thread(story.tell, result))
 
 
 def test_a_returned_disk_ends_the_schedulers_delay(story, monkeypatch, caplog):
     for name in ("LOOK_SECONDS", "BUSY_SECONDS", "LEAST_PAUSE"):
-        monkeypatch.setattr(_loss, name, 0.01)
+        monkeypatch.setattr(console_loss, name, 0.01)
     story.tell(f"{USED} unmount")
 
     async def work():
@@ -352,7 +355,7 @@ def test_an_emptied_database_cannot_move(story):
 
 def test_a_backup_fails_if_the_folder_is_emptied_meanwhile(story):
     story.tell(USED)
-    stream = data_loss.unless_lost(story.folder, data_live.pack(story.folder.path))
+    stream = loss.unless_lost(story.folder, live.pack(story.folder.path))
     next(stream)
     story.empty()
     assert json.loads(list(stream)[-1]) == {"error": "the folder was lost while it was read"}

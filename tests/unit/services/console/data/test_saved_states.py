@@ -6,14 +6,14 @@ from types import SimpleNamespace
 import pytest
 from stand_ins.planning_console import Planning
 
-from services.backup._archive import expiry
-from services.console.data import _exposure, _saved_states, backups, restore_origin
+from services.backup.archive import expiry
+from services.console.data import backups, exposure, restore_origin, saved_states
 from services.console.errors import ConsoleError, unchanged
 from services.console.platform import image_programs
 from services.console.releases.request import Request
 from services.console.settings import Endpoints
-from utopia import definition
-from utopia.databases.server import Server
+from utopia.model import definition
+from utopia.model.databases.server import Server
 
 DATABASE = definition.read(Server(team="shop", name="db", engine="postgres", version="15", memory=256).file(), "", "")
 BACKUP = {"name": "20260101-000000", "at": 1767225600, "bytes": 1, "sha256": "0"}
@@ -36,7 +36,7 @@ def console(monkeypatch):
 
 
 def chosen(console, at=""):
-    return asyncio.run(_saved_states.chosen(console, DATABASE.id, DATABASE, Request(do="restore", at=at)))
+    return asyncio.run(saved_states.chosen(console, DATABASE.id, DATABASE, Request(do="restore", at=at)))
 
 
 @pytest.mark.parametrize(("archive", "cause"), [(None, "too old to archive"), (AWAY, "no answer")])
@@ -46,7 +46,7 @@ def test_without_the_archive_a_backup_works_but_never_replaces_a_time(console, m
     with pytest.raises(ConsoleError) as caught:
         chosen(console, "2026-01-02T00:00:00Z")
     assert cause in caught.value.cause
-    assert asyncio.run(_exposure.of(console, DATABASE))["state"] == "unknown"
+    assert asyncio.run(exposure.of(console, DATABASE))["state"] == "unknown"
 
 
 def test_an_image_that_cannot_recover_is_refused_before_the_database_stops(console, monkeypatch):
@@ -58,13 +58,13 @@ def test_an_image_that_cannot_recover_is_refused_before_the_database_stops(conso
 
 
 def test_without_a_destination_all_data_could_be_lost():
-    found = asyncio.run(_exposure.of(Planning().console, DATABASE))
+    found = asyncio.run(exposure.of(Planning().console, DATABASE))
     assert (found["state"], found["text"].endswith("has no destination for backups")) == ("unsaved", True)
 
 
 @pytest.mark.parametrize(("size", "seconds"), [(None, 3600), (1 << 30, 3600), (20 << 30, 20480), (1 << 50, 86400)])
 def test_much_data_gets_more_time(size, seconds):
-    assert _saved_states.patient(DATABASE, SimpleNamespace(bytes=size)).health.start == seconds
+    assert saved_states.patient(DATABASE, SimpleNamespace(bytes=size)).health.start == seconds
 
 
 def test_a_base_of_the_archive_is_restored_only_by_name_or_as_the_last_choice():

@@ -11,8 +11,8 @@ from stand_ins.shop_console import CART, MARATHON, Answers, task
 from services.console.explain import reports
 from services.console.records import history
 from services.console.records.documents import Job
-from utopia.names import data_folder
-from utopia.screen import reports as screen
+from utopia.client.screen import reports as screen
+from utopia.model.names import data_folder
 
 SPREAD = ("agent-1", "agent-2")
 

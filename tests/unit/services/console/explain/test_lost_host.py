@@ -12,11 +12,11 @@ from stand_ins.small_console import serving, token_of
 from services.common import no_contact
 from services.console.data import backups
 from services.console.explain import lost_data, reports, waiting
-from services.console.explain._databases import asking
-from services.console.platform import _backup_service, marathon
-from services.console.records import _folders
+from services.console.explain.databases import asking
+from services.console.platform import backup_service, marathon
+from services.console.records import folders
 from services.console.settings import Endpoints
-from utopia.databases.server import Server
+from utopia.model.databases.server import Server
 
 DB = Server(team="shop", name="db", engine="postgres", version="17", memory=256)
 BACKUP = Endpoints(("https://127.0.0.1",))
@@ -36,7 +36,7 @@ def answers(console, *paths):
 def archived(monkeypatch, **facts):
     archive = {"state": "archiving", "saved": NOW, "lag": 300, "problem": ""} | facts
     monkeypatch.setattr(backups, "archive", lambda *_: asyncio.sleep(0, archive))
-    monkeypatch.setattr(_backup_service, "is_unsaved", lambda *_: asyncio.sleep(0, not archive["saved"]))
+    monkeypatch.setattr(backup_service, "is_unsaved", lambda *_: asyncio.sleep(0, not archive["saved"]))
 
 
 @pytest.mark.parametrize("stage", ["failing", "unreachable", "forgotten"])
@@ -75,7 +75,7 @@ def test_a_replacement_is_no_second_instance():
 
 
 def test_reports_answer_while_the_host_never_does(monkeypatch):
-    for source in ((asking, "_asked"), (_folders, "exchange")):
+    for source in ((asking, "_asked"), (folders, "exchange")):
         monkeypatch.setattr(*source, lambda *_: asyncio.Event().wait())
     for limit in ((asking, "_WAIT"), (lost_data, "_SECONDS")):
         monkeypatch.setattr(*limit, 0.01)

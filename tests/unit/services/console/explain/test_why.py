@@ -20,7 +20,7 @@ from services.console.platform.mesos import Agent
 from services.console.platform.shared import Shared
 from services.console.records.changes import Change
 from services.console.records.documents import Release
-from utopia import definition
+from utopia.model import definition
 
 CASES: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("why.yaml").read_text())
 NOW = datetime.fromisoformat("2026-12-18T12:00:00Z").timestamp()

@@ -7,7 +7,7 @@ from aiohttp import test_utils, web
 from samples.self_signed import certificate
 from stand_ins.small_console import small_console
 
-from services.console.platform import _backup_service
+from services.console.platform import backup_service
 from services.console.settings import Endpoints
 
 
@@ -16,7 +16,7 @@ from services.console.settings import Endpoints
     [(200, '{"saved": null}', True), (200, '{"saved": 7}', False), (404, "{}", False), (200, "{", False)],
 )
 def test_each_answer(tmp_path, monkeypatch, status, body, is_unsaved):
-    monkeypatch.setattr(_backup_service, "_SECONDS", 60)
+    monkeypatch.setattr(backup_service, "_SECONDS", 60)
     (key := tmp_path / "key").write_bytes(certificate("console"))
 
     async def answer(_request):
@@ -27,6 +27,6 @@ def test_each_answer(tmp_path, monkeypatch, status, body, is_unsaved):
         async with test_utils.TestServer(service) as server:
             backup = Endpoints((f"http://127.0.0.1:{server.port}",))
             settings = small_console(backup=backup, certificate=str(key), key=str(key)).settings
-            return await _backup_service.is_unsaved(settings, "shop/db")
+            return await backup_service.is_unsaved(settings, "shop/db")
 
     assert asyncio.run(ask()) == is_unsaved

@@ -8,7 +8,7 @@ import pytest
 from stand_ins.small_console import Tree, small_console
 
 from services.console.errors import ConsoleError
-from services.console.records import _receipts, history, journals, running
+from services.console.records import history, journals, receipts, running
 from services.console.records.documents import Job, Journal, Release
 from services.console.releases import stream
 
@@ -31,7 +31,7 @@ async def end(store, name):
 
 
 async def older_start(store, job):
-    return await store.create(_receipts.lock_path(APP), job)
+    return await store.create(receipts.lock_path(APP), job)
 
 
 LATE = {
@@ -95,7 +95,7 @@ def test_a_lock_without_an_open_receipt_ends(has_closed_receipt):
 
 
 def test_the_last_ends_are_kept_and_a_canary_outlasts_them():
-    console, names = small_console(), [str(number) for number in range(_receipts.KEPT + 3)]
+    console, names = small_console(), [str(number) for number in range(receipts.KEPT + 3)]
     canary = job("canary", do="deploy", release=2, canary={"share": 10, "promote": "manual", "compare": 0, "url": ""})
     run(running.start(store := console.store, canary))
     run(journals.begin(store, canary, Journal(id="canary", step="canary", canary={"stage": "waiting"})))

@@ -11,7 +11,7 @@ from stand_ins.small_console import serving, token_of
 from services.console.errors import ConsoleError
 from services.console.records import data_hosts, history, migration, spec
 from services.console.records.documents import FAILED, LIVE, Release
-from utopia import definition
+from utopia.model import definition
 
 run = asyncio.run
 RECORD = files.read("0.2.0", "developers")

@@ -3,7 +3,6 @@
 import asyncio
 import re
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from stand_ins.planning_console import Planning, file, lines
@@ -12,9 +11,9 @@ from services.console.errors import ConsoleError
 from services.console.platform import image_programs, registries
 from services.console.rules import published
 from services.console.settings import Registry
-from utopia import definition
-from utopia.databases import building
-from utopia.databases.server import Server
+from utopia.client.databases import building
+from utopia.model import definition
+from utopia.model.databases.server import Server
 
 OLD = Server(team="shop", name="db", engine="postgres", version="15", memory=300, only={"host": "agent-1"})
 
@@ -58,7 +57,7 @@ def test_an_outdated_image_is_the_last_choice_and_a_warning(platform, monkeypatc
         return dict.fromkeys(images, registries.Lookup("sha256:1"))
 
     async def own_labels(_settings, image):
-        dockerfile = Path(building.__file__).with_name("image").joinpath("Dockerfile").read_text()
+        dockerfile = building._CONTEXT.joinpath("Dockerfile").read_text()
         return () if image.split("/")[1] in outdated else re.findall(r"LABEL (\S+)=", dockerfile)
 
     monkeypatch.setattr(registries, "look_up", look_up)

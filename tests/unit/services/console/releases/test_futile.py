@@ -9,11 +9,11 @@ from stand_ins.planning_console import APP, Planning
 
 from services.console.errors import ConsoleError, Exit
 from services.console.explain import reports
-from services.console.records import _folders, history, running
+from services.console.records import folders, history, running
 from services.console.records.documents import Job
 from services.console.releases import plan, requests
 from services.console.releases.request import Request
-from utopia.databases.server import Server
+from utopia.model.databases.server import Server
 
 DB = Server(team="shop", name="db", engine="postgres", version="17", memory=256)
 STARTS = {
@@ -26,7 +26,7 @@ STARTS = {
 @pytest.fixture
 def folder(monkeypatch):
     answer = {"lost": True}
-    monkeypatch.setattr(_folders, "exchange", lambda *_: asyncio.sleep(0, dict(answer)))
+    monkeypatch.setattr(folders, "exchange", lambda *_: asyncio.sleep(0, dict(answer)))
     return answer
 
 

@@ -10,8 +10,8 @@ from stand_ins.small_console import small_console
 from services.console.records import history
 from services.console.records.documents import Job, Release
 from services.console.records.spec import Spec
-from services.console.releases import _seeding, as_preview
-from utopia import definition
+from services.console.releases import as_preview, seeding
+from utopia.model import definition
 
 ALL, SOME = "UTOPIA_PREVIEW_NEW", "UTOPIA_PREVIEW_NEW_DATABASES"
 
@@ -43,11 +43,11 @@ def test_the_second_push(before, then, now, expected):
         record = Release(release=1, id="1", by="ana", at=1, spec=Spec(application=first).document())
         await history.create(store, job.app, replace(record, version="1" if then == "sent by 0.4.0" else ""))
         if then in ("succeeded", "emptied"):
-            await _seeding.succeeded(console, job)
+            await seeding.succeeded(console, job)
         if then == "emptied":
             await history.create(store, "shop/a-preview--pr-1", record)
             await history.change(store, "shop/a-preview--pr-1", 1, data_removed=2)
-        assert await _seeding.variables(console, job, replace(preview(now), preview=None)) == {}
-        return await _seeding.variables(console, replace(job, release=2), preview(now))
+        assert await seeding.variables(console, job, replace(preview(now), preview=None)) == {}
+        return await seeding.variables(console, replace(job, release=2), preview(now))
 
     assert asyncio.run(story()) == expected

@@ -12,12 +12,12 @@ from services.console.records.documents import LIVE, ROLLED_BACK, Release
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.records.watches import PLATFORM
-from services.console.releases import _switches, plan, requests
-from services.console.releases._switches import MARK
+from services.console.releases import plan, requests, switches
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from utopia import definition
-from utopia.databases.server import Server
+from services.console.releases.switches import MARK
+from utopia.model import definition
+from utopia.model.databases.server import Server
 
 
 def value(version, engine="postgres", **config):
@@ -46,8 +46,8 @@ def live(spec):
 def test_each_way_to_other_data_is_noticed(spec, is_removed):
     facts = live(value("17"))
     facts = replace(facts, live=None, record=None) if is_removed else facts
-    assert _switches.of(facts, spec).aside
-    assert _switches.of(facts, value("17", MEMORY="300")) == _switches.Switch()
+    assert switches.of(facts, spec).aside
+    assert switches.of(facts, value("17", MEMORY="300")) == switches.Switch()
 
 
 @pytest.mark.parametrize(
@@ -55,12 +55,12 @@ def test_each_way_to_other_data_is_noticed(spec, is_removed):
 )
 def test_only_a_release_that_has_served_gets_its_data_back(result, outdated, returns):
     facts, target = live(value("15")), Release(release=2, id="", by="", result=result)
-    found = _switches.of(facts, _switches.marked(value("17", **{MARK: "X"}), facts, target, outdated=outdated))
+    found = switches.of(facts, switches.marked(value("17", **{MARK: "X"}), facts, target, outdated=outdated))
     assert (bool(found.aside), "converts a copy" in found.warning) == (returns, not returns)
 
 
 def test_an_older_image_gets_steps_instead_of_an_undo():
-    found = _switches.of(live(value("17")), value("15"))
+    found = switches.of(live(value("17")), value("15"))
     assert not found.undoable
     assert [each.rpartition(": utopia ")[2] for each in found.notes[1:]] == [
         "exec -a shop/db -- cat /data/history",
@@ -71,13 +71,13 @@ def test_an_older_image_gets_steps_instead_of_an_undo():
 
 def test_restored_data_does_not_know_its_mark():
     spec = value("17", **{MARK: "X"})
-    assert _switches.restored(spec, live(spec)).definition()["env"][MARK] != "X"
+    assert switches.restored(spec, live(spec)).definition()["env"][MARK] != "X"
 
 
 def test_the_platform_sets_no_writes_aside(monkeypatch):
     async def make(*_, **__):
         facts, spec = live(value("17")), value("15")
-        return plan.Plan(facts=facts, draft=Draft(title="", spec=spec), capacity={}, switch=_switches.of(facts, spec))
+        return plan.Plan(facts=facts, draft=Draft(title="", spec=spec), capacity={}, switch=switches.of(facts, spec))
 
     monkeypatch.setattr(plan, "make", make)
     with pytest.raises(ConsoleError, match="right to restore"):
@@ -90,6 +90,6 @@ def test_data_that_a_restore_has_set_aside_is_not_promised(old, new, text, numbe
     facts, spec = live(value(old, **{MARK: "Y"})), value(new, **{MARK: "X"})
     target = replace(facts.record, release=2, spec=spec.document())
     restore = replace(facts.record, release=number, result=result, do="restore")
-    found = _switches.of(replace(facts, releases=(*facts.releases, target, restore)), spec)
+    found = switches.of(replace(facts, releases=(*facts.releases, target, restore)), spec)
     assert found.aside
     assert (text in found.warning) == ("restore in release 4" in found.warning) == doubts

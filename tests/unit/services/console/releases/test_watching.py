@@ -11,8 +11,6 @@ from stand_ins.shop_console import Answers, task
 from stand_ins.simulated_log_index import SimulatedLogIndex
 from stand_ins.small_console import small_console
 
-from services.console._rollout import observe
-from services.console._rollout.decide.forward import PROBES
 from services.console.explain import reports
 from services.console.platform import edge, marathon, registries
 from services.console.platform.shared import Shared
@@ -20,6 +18,8 @@ from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
 from services.console.releases import deployment, ends, plan, requests, stream, watching
 from services.console.releases.request import Request
+from services.console.rollout import observe
+from services.console.rollout.decide.forward import PROBES
 
 APP, PATH = "shop/cart", "/v2/apps/shop/cart"
 LIVE_AT = 1797595200.0

@@ -8,8 +8,8 @@ from stand_ins.planning_console import Planning, file, lines
 
 from services.console.errors import ConsoleError
 from services.console.explain import reports
-from utopia.definition.labels import ALLOW, MAINTENANCE, ROUTES
-from utopia.screen.reports import one_app
+from utopia.client.screen.reports import one_app
+from utopia.model.definition.labels import ALLOW, MAINTENANCE, ROUTES
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import pytest
 from stand_ins.planning_console import Planning, file, lines
 
 from services.console.platform import image_programs
-from utopia._files.hidden import Layout
+from utopia.model.container_files.hidden import Layout
 
 
 def warnings(monkeypatch, program, **settings):

@@ -15,9 +15,9 @@ from services.console.records.watches import PLATFORM
 from services.console.releases import requests
 from services.console.releases.request import Request
 from services.console.rules import house, one_off, published, waivers
-from utopia.definition import Application
-from utopia.rules.waivers import Waiver
-from utopia.screen import layout
+from utopia.client.screen import layout
+from utopia.model.definition import Application
+from utopia.model.rules.waivers import Waiver
 
 run = asyncio.run
 GOOD = {"owner": "shop@example.com", "health": "/health", "instances": 2, "place": {"apart": "host"}}

@@ -16,7 +16,7 @@ from stand_ins.acme_directory import Directory, window
 
 from services.common import certificates
 from services.router.settings import Acme
-from services.router.tls import _advice
+from services.router.tls import advice
 
 HOUR, NOW = 3600, int(time.time())
 ONE, OTHER = (certificates.read(issue(CA, name).pem) for name in ("one.example", "other.example"))
@@ -25,7 +25,7 @@ LATER = window(NOW + 400 * HOUR, NOW + 448 * HOUR)
 
 class Lab:
     def __init__(self, tls):
-        self.now, self.answer, self.advice = NOW, (200, {}, LATER), _advice.Advice()
+        self.now, self.answer, self.advice = NOW, (200, {}, LATER), advice.Advice()
         self.ca = Directory(tls, lambda _id: self.answer)
         self._acme = Acme(self.ca.url, "ops@corp.example", str(tls))
 
@@ -40,7 +40,7 @@ class Lab:
 def lab(tmp_path, monkeypatch):
     (tmp_path / "tls").write_bytes(self_signed.certificate("ca"))
     made = Lab(tmp_path / "tls")
-    monkeypatch.setattr(_advice, "time", SimpleNamespace(time=lambda: made.now))
+    monkeypatch.setattr(advice, "time", SimpleNamespace(time=lambda: made.now))
     yield made
     made.ca.stop()
 
@@ -48,7 +48,7 @@ def lab(tmp_path, monkeypatch):
 @pytest.mark.parametrize(("serial", "text"), [(0x87654321, "AIdlQyE"), (0x7F, "fw"), (0x80, "AIA"), (0x7FFFFF, "f___")])
 def test_the_serial_number_is_encoded_as_in_der(monkeypatch, serial, text):
     monkeypatch.setattr(x509, "random_serial_number", lambda: serial)
-    assert _advice.identifier(certificates.read(issue(CA, "a.example").pem)).split(".")[1] == text
+    assert advice.identifier(certificates.read(issue(CA, "a.example").pem)).split(".")[1] == text
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_queries_follow_retry_after_and_come_twice_a_day(lab, header, pause):
 
 def test_all_edges_choose_one_moment_in_the_latest_window(lab):
     lab.queries(0)
-    first, lab.advice = lab.advice.moment(ONE), _advice.Advice()
+    first, lab.advice = lab.advice.moment(ONE), advice.Advice()
     lab.queries(0)
     assert NOW + 400 * HOUR <= first == lab.advice.moment(ONE) < NOW + 448 * HOUR
     lab.answer = 200, {}, window(NOW - HOUR, NOW)
@@ -85,7 +85,7 @@ def test_all_edges_choose_one_moment_in_the_latest_window(lab):
 def test_a_wrong_answer_keeps_the_last_advice_and_spares_other_names(lab, caplog, status, body):
     lab.queries(0)
     before, both = lab.advice.moment(ONE), (ONE, OTHER)
-    lab.ca.advise = lambda name: (status, {}, body) if name == _advice.identifier(ONE) else lab.answer
+    lab.ca.advise = lambda name: (status, {}, body) if name == advice.identifier(ONE) else lab.answer
     assert [lab.queries(each, both) for each in (12 * HOUR, 13 * HOUR - 1, 13 * HOUR)] == [True, False, True]
     assert (lab.advice.moment(ONE), lab.advice.moment(OTHER) < math.inf) == (before, True)
     assert "no renewal information for one.example" in caplog.text

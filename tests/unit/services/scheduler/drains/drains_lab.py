@@ -10,7 +10,7 @@ from unit.services.scheduler.simulated_cluster import Cluster, app
 
 from services.common.constraints import Constraint
 from services.scheduler.definitions.app import App
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 WEB, DB = "/team/web", "/team/db"
 HOST = "host-0"

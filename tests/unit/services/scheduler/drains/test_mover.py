@@ -24,7 +24,7 @@ from services.common.constraints import Constraint
 from services.common.edge_report import Report
 from services.scheduler.definitions.app import UnreachableStrategy
 from services.scheduler.instances.instance import Condition
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 
 @pytest.mark.parametrize(

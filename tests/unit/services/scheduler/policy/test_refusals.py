@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 import yaml
-from e2e.test_task_kinds import GROUP, KINDS
+from e2e.applications.test_task_kinds import GROUP, KINDS
 from unit.services.scheduler.api.api_lab import Api, run
 
 from bootstrap.base import paths

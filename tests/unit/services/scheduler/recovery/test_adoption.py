@@ -17,7 +17,7 @@ from services.scheduler.definitions import command
 from services.scheduler.definitions.app import App, HealthCheck
 from services.scheduler.definitions.run import MANUAL, Run, State
 from services.scheduler.instances.instance import Condition
-from utopia.definition import labels
+from utopia.model.definition import labels
 
 
 def database(**fields: Any) -> App:

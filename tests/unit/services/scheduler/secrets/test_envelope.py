@@ -6,7 +6,6 @@ import asyncio
 import base64
 import json
 import random
-import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -15,19 +14,16 @@ import pytest
 from unit.services.scheduler.placement.example import APP, WHEN, Json, task
 from unit.services.scheduler.secrets.memory import CART, NEW, OLD, MemorySecrets, put, with_keys
 
-from bootstrap.base import paths
 from bootstrap.state.secrets_key import Ring
+from services.agent.executor import envelope
+from services.agent.executor.docker import run
+from services.agent.executor.task import TaskError
 from services.scheduler.definitions import parse
 from services.scheduler.launching.task_info import TaskSettings
 from services.scheduler.secrets.errors import SecretError
 from services.scheduler.secrets.vault import Vault
 
-sys.path.insert(0, str(paths.CHECKOUT / "packaging/mesos/python"))
-
-from utopia_mesos import docker_run, envelope
-from utopia_mesos.task import TaskError
-
-RUN = docker_run.RunSettings("mesos-C", "/sandbox")
+RUN = run.RunSettings("mesos-C", "/sandbox")
 
 
 def sealed(folder: Path, *, seal_variables: bool = True, db: bytes = b"hush-db", **fields: Any) -> Json:
@@ -37,9 +33,9 @@ def sealed(folder: Path, *, seal_variables: bool = True, db: bytes = b"hush-db",
     return task(app, TaskSettings(vault=vault, seal_variables=seal_variables))
 
 
-def line_of(info: Json, folder: Path, node: str = "h-1", ring: Ring = Ring((OLD,))) -> docker_run.RunLine:  # noqa: B008
+def line_of(info: Json, folder: Path, node: str = "h-1", ring: Ring = Ring((OLD,))) -> run.RunLine:  # noqa: B008
     (folder / "agent").write_text(ring.for_agent(node))
-    return docker_run.compose(info, RUN, envelope.opened(info, folder / "agent"))
+    return run.compose(info, RUN, envelope.opened(info, folder / "agent"))
 
 
 @pytest.mark.parametrize("seal_variables", [True, False])
@@ -69,7 +65,7 @@ def test_a_task_that_is_on_its_way_survives_a_rotation(tmp_path: Path) -> None:
 
 def test_an_executor_that_does_not_open_it_refuses_the_task(tmp_path: Path) -> None:
     with pytest.raises(TaskError, match="by reference are not possible in Docker tasks: UTOPIA_SEALED_NEEDS_AGENT"):
-        docker_run.compose(sealed(tmp_path), RUN)
+        run.compose(sealed(tmp_path), RUN)
 
 
 def test_commands_and_containers_without_variables_have_no_envelope(tmp_path: Path) -> None:

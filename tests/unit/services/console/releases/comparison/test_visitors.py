@@ -10,7 +10,7 @@ from unit.services.console.releases.comparison.simulated_canary import Release, 
 from unit.services.console.releases.comparison.simulated_visitors import simulate
 
 from services.common.canary_counts import GROUPS, Counts, Group, Side
-from services.console.releases.comparison import _visitors, evidence
+from services.console.releases.comparison import evidence, visitors
 from services.console.releases.comparison.verdict import SAME, TOO_FEW, WORSE, judge
 
 
@@ -40,7 +40,7 @@ def test_the_bet_on_ranks_is_fair_for_any_values():
     for _ in range(300):
         values = [chance.choice([0, 0, 1, chance.random()]) for _ in range(chance.randint(2, 40))]
         cut = chance.randint(1, len(values) - 1)
-        won += _visitors._on_ranks(values[:cut], values[cut:]) >= 10
+        won += visitors._on_ranks(values[:cut], values[cut:]) >= 10
     assert won <= 300 / 10
 
 

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/log-canary/files/canary_journal.py
+# managed by Salt - edit services/node/log_watch/canary_journal.py
 """Count the lines that the journal has suppressed, or has deleted before the shipper read them."""
 
 import json

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/log-canary/files/log_canary.py
+# managed by Salt - edit services/node/log_watch/log_canary.py
 """Write a test line with the node's counters of log lines, regularly: log_canary.py CONFIGURATION.
 
 `bootstrap status` reads that line from the index. The exporter reads counters.json, which works without the index.

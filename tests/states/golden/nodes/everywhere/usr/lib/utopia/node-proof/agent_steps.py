@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/node-proof/files/agent_steps.py
+# managed by Salt - edit services/node/self_check/agent_steps.py
 """Do what an application needs from an agent: a pull, a container with a published port, names, a call from an edge."""
 
 import base64

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/node-proof/files/node_proof.py
+# managed by Salt - edit services/node/self_check/node_proof.py
 """Prove regularly that this node works, and publish the result. The argument is the file with the settings.
 
 GET /proof              the last result

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/node-proof/files/node_steps.py
+# managed by Salt - edit services/node/self_check/node_steps.py
 """Check what other tools of a host overwrite on any node: its packet filter, its names and its name servers."""
 
 import http.client

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/access-log/files/access_documents.py
+# managed by Salt - edit services/node/access_log/access_documents.py
 """Turn the lines of a segment into documents of the log index. Pure, so a second attempt has the same ids."""
 
 import json

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/access-log/files/access_outputs.py
+# managed by Salt - edit services/node/access_log/access_outputs.py
 """Deliver documents: to the log index, or to Fluentd if that sends to aggregators."""
 
 import base64

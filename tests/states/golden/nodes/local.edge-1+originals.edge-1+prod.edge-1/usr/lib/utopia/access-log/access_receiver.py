@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/access-log/files/access_receiver.py
+# managed by Salt - edit services/node/access_log/access_receiver.py
 """Move HAProxy's lines from the socket on standard input to disk: access_receiver.py MEGABYTES.
 
 Requests share the processors with this program. So it leaves all work that can wait to the sender.

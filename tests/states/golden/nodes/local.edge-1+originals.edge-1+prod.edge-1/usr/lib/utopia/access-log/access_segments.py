@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/access-log/files/access_segments.py
+# managed by Salt - edit services/node/access_log/access_segments.py
 """Define the files that the receiver and the sender of the access log share.
 
 A segment has compressed batches of one application's lines. Its name is APP.TIME.open while it grows, and then

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/access-log/files/access_sender.py
+# managed by Salt - edit services/node/access_log/access_sender.py
 """Send the segments of the access log, and delete each when it has arrived. Standard input has the configuration."""
 
 import json

@@ -1,4 +1,4 @@
-# managed by Salt - edit salt/access-log/files/access_spool.py
+# managed by Salt - edit services/node/access_log/access_spool.py
 """Keep lines on disk within a limit. At the limit, the application that takes the most space loses its oldest ones."""
 
 import os

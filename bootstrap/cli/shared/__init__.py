@@ -1,0 +1,1 @@
+"""What several commands use: the parser, the guards and the options of operations."""

@@ -1,0 +1,1 @@
+"""What only programs for older releases need of the checks."""

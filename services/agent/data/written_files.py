@@ -1,0 +1,163 @@
+"""List the files that containers have written, and that their end would delete. The console judges them.
+
+They are read from the engine's folders on the host, so nothing runs in the container. No link is followed.
+"""
+
+from __future__ import annotations
+
+import http
+import os
+import re
+import stat
+import time
+from collections import deque
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from datetime import datetime
+from itertools import islice
+from pathlib import Path
+
+from services.agent.data import tree
+from services.agent.exec.docker import DockerError, call
+from services.agent.executor.docker import disk
+from services.agent.executor.docker import files as docker_files
+from services.agent.values import Json
+
+PATH = "/v1/written"
+SECONDS = 1.0  # for one container
+START_SECONDS = 30.0  # in which a container is taken to set itself up
+MOST_TASKS, MOST_ENTRIES = 32, 10_000
+MOST_FILES, MOST_CHARACTERS = 500, 50_000  # of one answer, and as many again for databases
+MOST_READ, MOST_LISTED = 2000, 200  # of one folder
+_DEEPEST = 20
+_SQLITE, _SMALLEST_PAGE = b"SQLite format 3\0", 512
+_STEP, _MOST_STEPS, _LONGEST = re.compile(r"\b(WORKDIR|COPY|ADD) "), 100, 1000
+
+
+def read(docker_socket: str, tasks: Collection[str], skipped: Collection[str]) -> Json:
+    """Return {"files", "complete", "image"} or {"error"} for each task that runs. Raise DockerError.
+
+    `skipped`: names and paths of folders that do not matter.
+    """
+    found: Json = {}
+    for each in call(docker_socket, "GET", "/containers/json"):
+        task = (each.get("Labels") or {}).get("MESOS_TASK_ID", "")
+        if task in tasks and len(found) < MOST_TASKS:
+            try:
+                found[task] = _of_container(docker_socket, each["Id"], frozenset(skipped))
+            except OSError as error:
+                if not (isinstance(error, DockerError) and error.status == http.HTTPStatus.NOT_FOUND):  # just removed
+                    found[task] = {"error": str(error)}
+    return found
+
+
+def _of_container(docker_socket: str, container: str, skipped: Collection[str]) -> Json:
+    inspected = call(docker_socket, "GET", f"/containers/{container}/json")
+    places = disk.places(inspected)
+    if "/" not in places:
+        raise OSError("Docker's storage driver does not show the files of a container")
+    for mount in inspected.get("Mounts") or ():
+        source = Path(mount.get("Source") or "/")
+        if mount.get("RW") and source.parent.name.startswith(docker_files.STORE):
+            places[mount["Destination"]] = source
+    created, started = (
+        datetime.fromisoformat(each).timestamp() for each in (inspected["Created"], inspected["State"]["StartedAt"])
+    )
+    search = Search(created, started, skipped)
+    search.run(places)
+    image = _image(docker_socket, inspected) if search.files else {}
+    return {"files": search.files, "complete": search.complete, "image": image}
+
+
+def _image(docker_socket: str, inspected: Json) -> Json:
+    """Return what shows where the code is, so that the console does not advise `data` for that folder."""
+    history = call(docker_socket, "GET", f"/images/{inspected['Image']}/history") or []
+    steps = [text[:_LONGEST] for each in reversed(history) if _STEP.search(text := each.get("CreatedBy") or "")]
+    command = " ".join([inspected["Path"], *(inspected["Args"] or ())])[:_LONGEST]
+    return {"workdir": inspected["Config"]["WorkingDir"], "history": steps[-_MOST_STEPS:], "command": command}
+
+
+@dataclass
+class Search:
+    """One bounded search. `created` and `started`: the container's, in seconds since 1970."""
+
+    created: float
+    started: float
+    skipped: Collection[str] = ()
+    files: list[Json] = field(default_factory=list)
+    complete: bool = True
+    _entries: int = 0
+    _characters: int = 0
+
+    def run(self, places: Mapping[str, Path]) -> None:
+        """Search the host's folder for each path of the container. Raise OSError if one cannot be opened.
+
+        Outer folders come first, so that one deep tree cannot use up the limits.
+        """
+        end = time.monotonic() + SECONDS
+        with ExitStack() as stack:
+            waiting: deque[tuple[int, str, tuple[str, ...]]] = deque(
+                (stack.enter_context(tree.opened(host, tree.FOLDER)), inside.rstrip("/"), ())
+                for inside, host in places.items()
+            )
+            while waiting and self._entries < MOST_ENTRIES and time.monotonic() < end:
+                top, inside, names = waiting.popleft()
+                try:
+                    waiting += [(top, inside, (*names, name)) for name in self._folder(top, inside, names)]
+                except (FileNotFoundError, NotADirectoryError):  # the application has just removed or replaced it
+                    continue
+                except OSError:  # its text would name a file
+                    self.complete = False
+            self.complete &= not waiting
+
+    def _folder(self, handle: int, inside: str, names: tuple[str, ...]) -> Iterator[str]:
+        """Note the files of a folder, and yield the names of its subfolders."""
+        with ExitStack() as stack:
+            for name in names:
+                handle = stack.enter_context(tree.opened(name, tree.FOLDER, handle))
+            entries = list(islice(stack.enter_context(os.scandir(handle)), MOST_READ + 1))
+            self._entries += len(entries)
+            self.complete &= len(entries) <= MOST_READ
+            before = len(self.files)
+            for entry in entries:
+                path = "/".join([inside, *names, entry.name])
+                if entry.name in self.skipped or path in self.skipped:
+                    continue
+                if entry.is_file(follow_symlinks=False):
+                    self._file(handle, entry.name, path, has_room=len(self.files) - before < MOST_LISTED)
+                elif entry.is_dir(follow_symlinks=False):
+                    if len(names) < _DEEPEST:
+                        yield entry.name
+                    else:
+                        self.complete = False
+
+    def _file(self, folder: int, name: str, path: str, *, has_room: bool) -> None:
+        try:
+            # O_PATH opens no device and no pipe, should the application have put one here meanwhile.
+            handle = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=folder)
+        except FileNotFoundError:
+            return
+        try:
+            status = os.fstat(handle)
+            # The engine copies a file of the image as soon as it is opened for writing, but keeps its time.
+            if not stat.S_ISREG(status.st_mode) or not status.st_size or status.st_mtime < self.created:
+                return
+            is_database = status.st_size % _SMALLEST_PAGE == 0 and _start_of(handle) == _SQLITE
+        finally:
+            os.close(handle)
+        used = max(len(self.files) / MOST_FILES, (self._characters + len(path)) / MOST_CHARACTERS)
+        if not (used < 2 if is_database else has_room and used < 1):
+            self.complete = False
+            return
+        self._characters += len(path)
+        text, is_early = os.fsencode(path).decode(errors="replace"), status.st_mtime < self.started + START_SECONDS
+        self.files.append({"path": text, "is_database": is_database, "only_at_start": is_early, "at": status.st_mtime})
+
+
+def _start_of(handle: int) -> bytes:
+    file = os.open(f"/proc/self/fd/{handle}", os.O_RDONLY | os.O_NONBLOCK)
+    try:
+        return os.read(file, len(_SQLITE))
+    finally:
+        os.close(file)

@@ -1,0 +1,1 @@
+"""Connect `utopia exec`, `utopia forward` and a run's input to a container."""

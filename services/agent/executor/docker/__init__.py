@@ -1,0 +1,1 @@
+"""Run a task as a Docker container."""

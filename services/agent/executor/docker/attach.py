@@ -1,0 +1,106 @@
+"""Do what an attached `docker run` does after it has created the container, without a process that stays."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import socket
+import sys
+import threading
+import time
+from collections.abc import Sequence
+
+from services.agent.exec.docker import PIECE_HEAD, attached
+from services.agent.executor.docker.client import CLIENT_FAILED, Daemon, DockerClient
+from services.agent.executor.output import write_what_fits
+
+# Parameters that `docker create` lacks, or that change what the client of `docker run` does.
+_OF_THE_CLIENT = frozenset({"attach", "detach", "detach-keys", "help", "interactive", "rm", "sig-proxy", "tty"})
+# The exit status of `docker run`, by a part of the daemon's error.
+_STATUSES = {
+    "executable file not found": 127,
+    "no such file or directory": 127,
+    "permission denied": 126,
+    "is a directory": 126,
+}
+_LOST = (OSError, http.client.HTTPException, ValueError, KeyError)
+
+
+def needs_client(options: Sequence[str]) -> bool:
+    """Return whether only `docker run` itself can follow these options."""
+    return any(each.startswith("--") and each[2:].partition("=")[0] in _OF_THE_CLIENT for each in options)
+
+
+class Started:
+    """Starts the created container with this id. Its output and Docker's errors go to the sandbox's files."""
+
+    def __init__(self, docker_socket: str, container: str) -> None:
+        self._socket, self._path = docker_socket, f"/containers/{container}"
+        self._failed = 0
+        try:
+            # Both before the start, so that no output is missed, nor the status of a container that is removed.
+            stream = _attach(docker_socket, container)
+            self._copying = threading.Thread(target=copy_output, args=(stream,), name="output", daemon=True)
+            self._copying.start()
+            self._exit = self._post("wait?condition=next-exit")
+            self._post("start").close()
+        except _LOST as error:
+            print(f"docker: {error}", file=sys.stderr, flush=True)
+            self._failed = next((status for text, status in _STATUSES.items() if text in str(error)), CLIENT_FAILED)
+
+    def is_attached(self) -> bool:
+        """Return whether the container has started, and its output has not ended."""
+        return not self._failed and self._copying.is_alive()
+
+    def wait(self) -> int:
+        """Return the status that `docker run` would have, when all output is written."""
+        if self._failed:
+            return self._failed
+        self._copying.join()
+        try:
+            with self._exit:
+                result = json.load(self._exit)
+            return CLIENT_FAILED if result.get("Error") else int(result["StatusCode"])
+        except _LOST:
+            return CLIENT_FAILED
+
+    def _post(self, action: str) -> http.client.HTTPResponse:
+        daemon = Daemon(self._socket)
+        daemon.timeout = None
+        daemon.request("POST", f"{self._path}/{action}", headers={"Connection": "close"})
+        response = daemon.getresponse()
+        if response.status >= http.HTTPStatus.BAD_REQUEST:
+            with response:
+                raise OSError(f"Error response from daemon: {json.load(response)['message']}")
+        return response
+
+
+def follow(docker: DockerClient, container: str) -> None:
+    """Copy the output of a running container until its end, or until the daemon goes away. Raise OSError."""
+    with _attach(docker.socket_path, container) as stream:
+        state = docker.inspect()  # the stream of a container that has ended would wait for its next start
+        if state is not None and state.running:
+            copy_output(stream, terminal=state.inspected[0]["Config"]["Tty"])
+
+
+def copy_output(stream: socket.socket, *, terminal: bool = False, deadline: float | None = None) -> None:
+    """Copy a stream of Docker to our standard output and error, and close it. Raise TimeoutError."""
+    stream.setblocking(True)
+    with stream, stream.makefile("rb") as source, contextlib.suppress(ConnectionResetError):
+        while terminal and (data := source.read1()):
+            write_what_fits(1, data)
+        while True:
+            if deadline is not None:
+                if (left := deadline - time.monotonic()) <= 0:
+                    raise TimeoutError
+                stream.settimeout(left)
+            head = source.read(PIECE_HEAD.size)
+            if len(head) < PIECE_HEAD.size:
+                return
+            number, size = PIECE_HEAD.unpack(head)
+            write_what_fits(1 if number <= 1 else 2, source.read(size))
+
+
+def _attach(docker_socket: str, container: str) -> socket.socket:
+    return attached(docker_socket, f"/containers/{container}/attach?stream=1&stdout=1&stderr=1", None)

@@ -1,0 +1,145 @@
+"""Give a new `data` folder the owner, mode and content that its path has in the image.
+
+Docker does that for volumes, but not for folders of the host. So the new folder is first the volume of a container
+that never starts. No program of the image runs. Unlike a volume, the folder then goes to the container's user if that
+user could not write to it.
+"""
+
+from __future__ import annotations
+
+import csv
+import fcntl
+import io
+import json
+import os
+import stat
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from functools import partial
+from pathlib import Path
+
+from services.agent.data import folders as data_folders
+from services.agent.data import hold, layout, loss
+from services.agent.data.folders import Folder
+from services.agent.executor.docker import image as docker_image
+from services.agent.executor.docker.client import DockerClient
+from services.agent.executor.task import TaskError
+from services.agent.values import Json
+
+STARTS = Path("/run/utopia-data-starts")  # a lock for each folder. It has the inode of a folder that we have divided
+_SERVICE = Path("/etc/utopia-data/config.json")  # without the data service, no console can send its record
+_RECORD_SECONDS = 120.0  # enough for another console to take the lead. Schedulers give a start 300 s
+_DATABASE = "utopia-database"  # the label of utopia/model/databases/server.py
+
+
+def is_database(task: Json) -> bool:
+    """Return whether a TaskInfo is of one of the platform's databases."""
+    return any(label["key"] == _DATABASE for label in (task.get("labels") or {}).get("labels", ()))
+
+
+def announce(task: Json, root: Path = data_folders.ROOT) -> None:
+    """Let the host learn whether the database of a TaskInfo has had data, before `prepare` creates an empty one."""
+    if is_database(task):
+        for volume in task["container"].get("volumes", []):
+            if folder := _folder(volume, root):
+                loss.expect_database(folder, _RECORD_SECONDS if _SERVICE.exists() else 0)
+
+
+@contextmanager
+def turn(container: Json, root: Path = data_folders.ROOT) -> Iterator[None]:
+    """Keep other tasks from dividing the folders, from `prepare` until the container has started. Raise TaskError."""
+    folders = {folder for volume in container.get("volumes", []) if (folder := _folder(volume, root))}
+    with ExitStack() as stack:
+        try:
+            for folder in sorted(folders, key=lambda each: each.app):
+                fcntl.flock(lock := stack.enter_context(_lock(folder).open("a")), fcntl.LOCK_EX)
+                if not layout.is_divided(folder):  # a new folder may have the inode of a removed one
+                    lock.truncate(0)
+        except OSError as error:
+            raise TaskError(f"Failed to lock the data folder: {error}") from error
+        yield
+
+
+def prepare(container: Json, docker: DockerClient, root: Path = data_folders.ROOT, setup: Json | None = None) -> Json:
+    """Create the missing `data` folders of a ContainerInfo. Return it with a volume for each. Raise TaskError."""
+    volumes = []
+    for volume in container.get("volumes", []):
+        folder = _folder(volume, root)
+        try:
+            volumes += _volumes(folder, volume, container, docker, setup or {}) if folder else [volume]
+        except OSError as error:
+            paths = ", ".join((setup or {}).get("folders") or [volume["container_path"]])
+            raise TaskError(f"Failed to create the data folder from {paths} of the image: {error}") from error
+    return {**container, "volumes": volumes}
+
+
+def _folder(volume: Json, root: Path) -> Folder | None:
+    """Return the `data` folder that a volume names, if it names one."""
+    host = Path(volume.get("host_path", ""))
+    return data_folders.named(root, str(host.relative_to(root))) if host.is_relative_to(root) else None
+
+
+def _volumes(folder: Folder, volume: Json, container: Json, docker: DockerClient, setup: Json) -> list[Json]:
+    if hold.holder(folder):
+        raise TaskError("The data folder is being moved to another host, so nothing may start on it")
+    layout.resume(folder)
+    with loss.watched(folder):
+        return _created(folder, volume, container, docker, setup)
+
+
+def _created(folder: Folder, volume: Json, container: Json, docker: DockerClient, setup: Json) -> list[Json]:
+    inside = volume["container_path"]
+    paths, original = (setup["folders"], setup.get("original", inside)) if setup.get("folders") else ([inside], inside)
+    if layout.is_divided(folder):
+        _check_closed(folder, docker)
+    elif paths == [original]:
+        folder.create(partial(_copy, docker, container, inside))
+        return [volume]
+    else:
+        layout.divide(folder)
+        _lock(folder).write_text(str(folder.path.stat().st_ino))
+    if original.startswith("/"):  # not a path in the sandbox
+        layout.align(folder, paths, original)
+    parts = {path: layout.part(folder, path, original, partial(_copy, docker, container, path)) for path in paths}
+    return [{**volume, "container_path": path, "host_path": str(host)} for path, host in parts.items()]
+
+
+def _check_closed(folder: Folder, docker: DockerClient) -> None:
+    """Raise OSError if a container has the whole folder. One from before our division has only a subfolder now."""
+    lock = _lock(folder)
+    if lock.exists() and lock.read_text() == str(folder.path.stat().st_ino):
+        return
+    for each in json.loads(docker.fetch("GET", "/containers/json") or "[]"):
+        if any(Path(mount.get("Source") or "/").resolve() == folder.path.resolve() for mount in each["Mounts"] or ()):
+            raise OSError(f"the name {layout.MARK} belongs to the platform; remove this file from the folder")
+
+
+def _lock(folder: Folder) -> Path:
+    STARTS.mkdir(mode=0o700, exist_ok=True)
+    return STARTS / folder.app.replace("/", ":")
+
+
+def _copy(docker: DockerClient, container: Json, inside: str, target: Path) -> None:
+    if not inside.startswith("/"):  # a path in the sandbox
+        return
+    options = (f"volume-opt={option}" for option in ("type=none", "o=bind", f"device={target}"))
+    mount = io.StringIO()
+    # Docker reads CSV here. With quotes, a comma in the path stays a part of the path.
+    csv.writer(mount, quoting=csv.QUOTE_ALL, lineterminator="").writerow(["type=volume", f"target={inside}", *options])
+    # The files stay afterwards: the volume only refers to them.
+    with docker_image.opened(docker, container, f"--mount={mount.getvalue()}") as image:
+        if image.has_default_user:
+            return
+        ids, status = image.ids(), target.stat()
+        # With `user`, the image has prepared the folder for another user.
+        if docker_image.parameter(container, "user") or not _may_write(status, *ids):
+            os.chown(target, *ids)
+            target.chmod(stat.S_IMODE(status.st_mode) | stat.S_IRWXU)
+            for parent, folders, files in os.walk(target):
+                for name in (*folders, *files):
+                    os.lchown(Path(parent, name), *ids)
+
+
+def _may_write(folder: os.stat_result, user: int, group: int) -> bool:
+    shift = 6 if folder.st_uid == user else 3 if folder.st_gid == group else 0
+    return user == 0 or folder.st_mode >> shift & 0o3 == 0o3

@@ -1,0 +1,111 @@
+"""Ask the agents what running instances have written, with one request for all viewers."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from functools import partial
+from typing import Any, NamedTuple
+
+import aiohttp
+import orjson
+
+from services.console.data.agents import EXTRA_SECONDS
+from services.console.errors import ConsoleError
+from services.console.platform import data_service
+from services.console.platform.context import Console
+from services.console.settings import Settings
+from utopia.model.container_files import hidden, written
+
+log = logging.getLogger(__name__)
+
+_SECONDS = 8.0  # for the request, which goes on for the next viewer
+LATE = data_service.reason(TimeoutError())
+
+
+class Patience(NamedTuple):
+    """In seconds from the start of a request: how long callers `wait` for it, and how long its answer is `kept`."""
+
+    wait: float
+    kept: float
+
+
+STATUS = Patience(1.5, 30.0)  # each request starts a program on the host, and pages ask every few seconds
+PLAN = Patience(3.0, 0.0)
+
+
+@dataclass(frozen=True, slots=True)
+class Seen:
+    """The lasting files of an instance. `unknown`: why there may be others."""
+
+    folders: tuple[written.Folder, ...] = ()
+    unknown: str = ""
+
+
+async def seen(
+    console: Console, host: str, tasks: Mapping[str, str], kept: tuple[str, ...], patience: Patience
+) -> dict[str, Seen]:
+    """Return what each task on a host has written, except for one that has just stopped.
+
+    `tasks`: when each first became healthy, or an empty text. `kept`: their `data`.
+    """
+    key = ("written files", host, tuple(tasks.items()), kept, patience.kept)
+
+    async def now() -> float:
+        return time.monotonic()
+
+    began = await console.shared.get((*key, "began"), now, patience.kept)
+    asking = asyncio.ensure_future(
+        console.shared.get(key, partial(_asked, console.settings, host, tasks, kept), patience.kept)
+    )
+    try:  # a silent host delays only the first viewer
+        done, _ = await asyncio.wait([asking], timeout=max(0.02, began + patience.wait - time.monotonic()))
+    finally:
+        asking.cancel()
+    return asking.result() if done else dict.fromkeys(tasks, Seen(unknown=f"{host}: {LATE}"))
+
+
+async def _asked(settings: Settings, host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> dict[str, Seen]:
+    query = [*(("task", each) for each in tasks), *(("skip", each) for each in written.SKIPPED)]
+    try:
+        urls, tls = data_service.access(settings, "the files of instances")
+        async with (
+            aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=_SECONDS + EXTRA_SECONDS.get())) as session,
+            session.get(f"{urls[host]}/v1/written", params=query, ssl=tls, allow_redirects=False) as response,
+        ):
+            if response.status == 400:  # an agent of 0.4.0
+                return dict.fromkeys(tasks, Seen(unknown=f"{host} runs an older release"))
+            response.raise_for_status()
+            answers = orjson.loads(await response.read())["tasks"]
+        return {each: _judged(answers[each], host, kept, tasks[each]) for each in tasks if each in answers}
+    except ConsoleError as error:
+        reason = error.what
+    except (aiohttp.ClientResponseError, LookupError, ValueError, TypeError, AttributeError) as error:
+        log.info("%s gives no report on written files: %s", host, type(error).__name__)
+        reason = f"{host} gives no report"
+    except (aiohttp.ClientError, TimeoutError) as error:
+        reason = f"{host}: {data_service.reason(error)}"
+    return dict.fromkeys(tasks, Seen(unknown=reason))
+
+
+def _judged(answer: Mapping[str, Any], host: str, kept: tuple[str, ...], healthy: str) -> Seen:
+    if "error" in answer:
+        return Seen(unknown=f"{host}: {hidden.printable(answer['error'])}")
+    image = answer["image"]
+    layout = hidden.layout(image.get("workdir", ""), image.get("history", ()), [image.get("command", "")])
+    files = (written.File(each["path"], each["is_database"], _is_of_start(each, healthy)) for each in answer["files"])
+    unknown = "" if answer["complete"] else "an instance has too many files"
+    return Seen(tuple(written.folders(files, kept, layout)), unknown)
+
+
+def _is_of_start(file: Mapping[str, Any], healthy: str) -> bool:
+    """Return whether no user can have caused the file. Requests arrive as soon as the instance is healthy."""
+    if not file["only_at_start"]:
+        return False
+    if healthy and "at" in file:
+        return bool(file["at"] < datetime.fromisoformat(healthy).timestamp())
+    return written.is_asset(file["path"])  # without a health check, its work can begin at once

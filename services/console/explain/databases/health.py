@@ -1,0 +1,134 @@
+"""Decide whether a client can connect to a database and commit now. No restart and no link depends on this."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Awaitable, Iterable
+from dataclasses import dataclass
+
+from services.console.explain import lost_data, lost_host
+from services.console.explain.databases import asking
+from services.console.explain.databases.report import Report
+from services.console.explain.problem import Problem
+from services.console.phrases import duration, short_duration
+from services.console.platform import drains, marathon_lists
+from services.console.platform.context import Console
+from services.console.platform.marathon import App
+from services.console.records import specs
+from services.console.records.progress import serves
+from utopia.model.databases import server
+from utopia.model.definition.labels import DATABASE
+
+HEALTHY, UNHEALTHY, UNKNOWN, STOPPED = "healthy", "unhealthy", "unknown", "stopped"
+LOST, DOWN = "lost", "down"  # the causes that no probe reports
+OLDEST = 30.0  # s of a report that describes the present
+_LEAST_FREE = 32 << 20  # as in the image
+_KILL_SECONDS, _BRIEF = 300, 0.7
+_AT_ONCE = 40  # databases in one request
+_Reports = Awaitable[dict[str, Report]]
+_CAUSES = {
+    "disk-full": "its disk is full",
+    "disk-fails": "it cannot write to its disk",
+    "connections": "its connections are used up",
+    "read-only": "it is read-only",
+    "password": "it rejects the applications' password",
+    "recovery": "it is starting or recovering",
+    "hangs": "its server does not answer",
+    "memory-full": "its memory is full",
+    "refused": "it refuses clients",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Health:
+    """`cause`: a word for programs, if it is unhealthy. `text`: the same for people, or why the state is unknown."""
+
+    app: App
+    server: server.Server
+    host: str
+    report: Report
+    state: str
+    cause: str = ""
+    text: str = ""
+    loss: Problem | None = None  # of its folder or its host, with the way back
+
+    @property
+    def kill(self) -> str:
+        """Return that a process was recently killed for lack of memory, or an empty text."""
+        ago = self.report.killed_ago
+        return f"it ran out of memory {short_duration(ago)} ago" if ago is not None and ago < _KILL_SECONDS else ""
+
+
+async def of(console: Console, apps: Iterable[App | None], *, brief: bool = False) -> dict[str, Health]:
+    """Return the health of those applications that are databases, by TEAM/NAME. `brief`: for a list of all."""
+    labelled = (app for app in apps if app and DATABASE in app.labels)
+    found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
+    if not found:
+        return {}
+    reports = asyncio.ensure_future(_reports(console, [app for app, _ in found]))  # noqa: RUF006 - each one awaits it
+    judged = await asyncio.gather(*(_of_one(console, app, own, reports, brief=brief) for app, own in found))
+    return {each.app.id.strip("/"): each for each in judged}
+
+
+async def _of_one(console: Console, app: App, own: server.Server, reports: _Reports, *, brief: bool) -> Health:
+    """Query all sources at once: on a dead host, each takes its whole time."""
+    known, lost_on, loss = await asyncio.gather(
+        reports,
+        _lost_on(console, app, reports, brief=brief),
+        lost_host.problem(console, app) if app.wanted and not brief else asyncio.sleep(0),
+    )
+    report = known.get(app.id[1:], Report())
+    if lost_on:
+        loss = lost_data.explained(app, lost_on, has_backups=console.settings.has_backups)[0]
+        return Health(app, own, lost_on, report, UNHEALTHY, LOST, lost_data.SHORT, loss)
+    host = next((each.host for each in app.instances), drains.pinned_to(app.definition))
+    if loss:
+        return Health(app, own, host, report, UNHEALTHY, DOWN, f"its host {host} does not answer", loss)
+    return Health(app, own, host, report, *_verdict(app, report))
+
+
+async def named(console: Console, names: Iterable[str], *, brief: bool = False) -> dict[str, Health]:
+    """Return `of` these TEAM/NAME. Raise AwayError."""
+    apps = await asyncio.gather(*(marathon_lists.app(console, f"/{name}") for name in names))
+    return await of(console, apps, brief=brief)
+
+
+async def _lost_on(console: Console, app: App, reports: _Reports, *, brief: bool) -> str:
+    """Keep a dead host from delaying a list. Without a report, its database is not called healthy anyway."""
+    report = (await reports).get(app.id[1:]) if brief else None
+    try:
+        async with asyncio.timeout(_BRIEF if brief and (report is None or report.unknown) else None):
+            return await lost_data.host(console, app)
+    except TimeoutError:
+        return ""
+
+
+def _verdict(app: App, report: Report) -> tuple[str, str, str]:
+    if not app.wanted:
+        return STOPPED, "", ""
+    unknown, cause = report.unknown, report.cause
+    if report.free is not None and report.free < _LEAST_FREE:
+        cause = "disk-full"
+    if cause:
+        cause = cause if cause in _CAUSES else "refused"  # a later image may know more causes
+        return UNHEALTHY, cause, _CAUSES[cause]
+    if not any(serves(app, each) for each in app.instances):
+        return UNHEALTHY, DOWN, "it has no healthy instance"
+    return (UNKNOWN if unknown else HEALTHY), "", unknown
+
+
+async def _reports(console: Console, apps: Iterable[App]) -> dict[str, Report]:
+    hosts = defaultdict(list)
+    for app in sorted(apps, key=lambda each: each.id):
+        if instance := next((each for each in app.instances if each.running), None):
+            hosts[instance.host].append(f"{app.id.strip('/')}:{instance.id}")
+    parts = [(host, own[at : at + _AT_ONCE]) for host, own in hosts.items() for at in range(0, len(own), _AT_ONCE)]
+    answers = await asyncio.gather(*(asking.reports(console, host, tuple(own)) for host, own in parts))
+    return {name.partition(":")[0]: _fresh(report) for answer in answers for name, report in answer.items()}
+
+
+def _fresh(report: Report) -> Report:
+    if report.age <= OLDEST:
+        return report
+    return Report(unknown=f"its last report is {duration(report.age)} old", free=report.free)

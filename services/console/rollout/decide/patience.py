@@ -1,0 +1,46 @@
+"""Wait for a rollback or a removal in the scheduler, but not forever."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import replace
+
+from services.console.phrases import exact_duration
+from services.console.records import documents, progress
+from services.console.releases import ends
+from services.console.rollout import questions
+from services.console.rollout.decide import ending, parts
+from services.console.rollout.decide.turn import Turn
+from services.console.rollout.snapshot import Part
+from utopia.model.definition.labels import DATABASE
+
+BACK_SECONDS = 120.0  # that a rollback may take at least without progress
+
+
+def wait(turn: Turn, part: Part, what: str) -> None:
+    """Give up if the deployment of a part makes no progress, or is known to make none."""
+    journal, app, patience = turn.journal, part.app, max(turn.job.patience, BACK_SECONDS)
+    left = next(iter(parts.deployments(turn, part)), journal.back or journal.deployment)
+    # A removal starts nothing, and a failed restore has yet to put the former folder back.
+    starts_database = app and app.wanted and DATABASE in app.labels and not (turn.job.kind.removes or turn.job.target)
+    if app and starts_database and (loss := turn.get(questions.LostData(app))):
+        end = ends.not_rolled_back(turn.job, loss.text, "", "the database cannot start")
+        ending.end(turn, documents.FAILED, end | {"error": end["error"] | {"next": list(loss.next)}}, left)
+        return
+    before = progress.start(journal.progress if turn.count(f"waits for {part.id}") > 1 else {})
+    seconds, before = progress.elapsed(before, turn.now), replace(before, at=turn.now)
+    if app is None:  # its last instances stop
+        now = replace(before, waited=before.waited + seconds)
+    else:
+        now = progress.look(
+            app, before, version=app.version, seconds=seconds, patience=math.inf, replaces=True
+        ).progress
+    turn.remember(progress=progress.document(now))
+    if now.waited < patience:
+        return
+    allowed = patience + turn.get(questions.StopSeconds())
+    if progress.overdue(app, now, allowed, parts.settings(turn, app) if app else None):
+        failure = journal.failure or {"cause": "", "advice": ""}
+        reason = f"{what} makes no progress for {exact_duration(patience)} (`update.patience`)"
+        end = ends.not_rolled_back(turn.job, failure["cause"], failure["advice"], reason)
+        ending.end(turn, documents.FAILED, end, left)

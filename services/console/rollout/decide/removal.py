@@ -1,0 +1,25 @@
+"""Finish the removal of an application, once the scheduler has accepted it."""
+
+from __future__ import annotations
+
+from services.console.records import documents
+from services.console.releases import ends
+from services.console.rollout import effects, questions
+from services.console.rollout.decide import ending, parts, patience
+from services.console.rollout.decide.turn import Turn
+
+
+def watch(turn: Turn) -> None:
+    """Wait until all instances have stopped. Then the host names lead nowhere."""
+    job = turn.job
+    if parts.deployments(turn, turn.main):
+        patience.wait(turn, turn.main, "the removal")
+    elif turn.main.app:
+        reason = f"{job.app} was created again outside `utopia`"
+        ending.end(turn, documents.FAILED, ends.not_rolled_back(job, "", "", reason))
+    else:
+        if not job.base:  # the scheduler only stops the runs of an application that it has had
+            turn.do(*(effects.StopRun(each.id) for each in turn.get(questions.ActiveRuns())))
+        if parts.drop(turn):
+            turn.do(effects.Route([]), effects.RecordRemoval())
+            ending.end(turn, documents.LIVE, ends.live(job, turn.now - job.at))

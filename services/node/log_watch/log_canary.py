@@ -1,0 +1,119 @@
+# managed by Salt - edit services/node/log_watch/log_canary.py
+"""Write a test line with the node's counters of log lines, regularly: log_canary.py CONFIGURATION.
+
+`bootstrap status` reads that line from the index. The exporter reads counters.json, which works without the index.
+"""
+
+import json
+import select
+import subprocess
+import sys
+import time
+from contextlib import suppress
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+import canary_access
+import canary_journal
+import canary_tasks
+from canary_rescue import Rescue
+from canary_watch import Watch
+
+_REPORT = "/usr/lib/utopia/log-shipper-report"
+_COUNTERS = Path("/run/log-canary/counters.json")
+_CHECK_SECONDS = 10
+_EVENT_SECONDS = 0.1  # events of this time are handled together
+_STUCK_SECONDS = 180
+_BACKLOG = 1000  # lines. With more, each check writes a test line
+
+
+@dataclass
+class Counters:
+    """The numbers since the boot. Times are monotonic. `marks`: how far each source has been counted."""
+
+    dropped: dict[str, int] = field(default_factory=lambda: {"access": 0, "containers": 0, "journal": 0})
+    dropped_at: float = 0
+    marks: dict[str, int] = field(default_factory=dict)
+    waiting: int = 0
+    sent: int = 0
+    unread_bytes: int = 0
+    stuck: bool = False
+    moved_at: float = field(default_factory=time.monotonic)
+
+    def drop(self, source: str, lines: int) -> None:
+        """Count lost lines."""
+        if lines:
+            self.dropped[source] += lines
+            self.dropped_at = time.monotonic()
+
+    def take(self, access: canary_access.Access) -> None:
+        """Add the state of the access log. Its counters can start again."""
+        for name, total in (("dropped", access.dropped), ("overflow", access.overflow)):
+            before, self.marks[name] = self.marks.get(name, 0), total
+            self.drop("access", total - before if total >= before else total)
+        if access.idle or access.sent != self.sent:
+            self.moved_at = time.monotonic()
+        self.waiting, self.sent = access.waiting, access.sent
+        self.stuck = time.monotonic() - self.moved_at > _STUCK_SECONDS
+
+    def has_backlog(self, last: dict[str, Any]) -> bool:
+        """Return whether much waits now, or did in the last test line, which has the shipper's buffer too."""
+        waiting: int = max(self.waiting, last.get("waiting", 0))
+        return waiting > _BACKLOG
+
+    def line(self, shipper: dict[str, Any]) -> dict[str, Any]:
+        """Return the test line, from the shipper's own counters."""
+        return shipper | {
+            "waiting": shipper.get("waiting", 0) + self.waiting,
+            "unread_bytes": self.unread_bytes,
+            "dropped": self.dropped,
+            "dropped_ago": round(time.monotonic() - self.dropped_at),
+            "stuck": self.stuck,
+        }
+
+
+def _write_line(counters: Counters, config: dict[str, Any]) -> dict[str, Any]:
+    counters.drop("journal", canary_journal.rotated(Path("/var/log/journal"), Path(config["shipper"]), counters.marks))
+    try:
+        counters.drop("journal", canary_journal.suppressed(canary_journal.notices(), config["units"], counters.marks))
+        shipper = json.loads(subprocess.check_output([_REPORT], timeout=20))
+    except (OSError, ValueError, subprocess.SubprocessError) as error:  # an exit would close the logs
+        shipper = {"canary": True, "error": str(error)}
+    line = counters.line(shipper)
+    print(json.dumps(line, separators=(",", ":")))
+    return line
+
+
+def main() -> None:
+    """Run until the process is killed."""
+    config = json.loads(Path(sys.argv[1]).read_bytes())
+    counters = Counters(marks={"suppressed": time.monotonic_ns() // 1000})  # after an upgrade, old losses are no news
+    with suppress(FileNotFoundError, ValueError, TypeError):
+        counters = Counters(**json.loads(_COUNTERS.read_bytes()))
+    watch = Watch(config["logs"])
+    rescue = Rescue(Path("/var/lib/log-canary/runs"), Path(config["shipper"]), config["rescue_megabytes"] << 20)
+    check_at = written_at = -float("inf")
+    unlinked: set[Path] = set()
+    last: dict[str, Any] = {}
+    while True:
+        now = time.monotonic()
+        is_due = now >= written_at + config["seconds"]
+        if (changed := watch.changed()) or is_due:
+            counters.drop("containers", rescue.update(changed))
+            counters.unread_bytes = rescue.unread
+            unlinked = canary_tasks.link(changed | unlinked, Path("/var/lib/log-canary/tasks/runs"))
+        if now >= check_at:
+            check_at = now + min(_CHECK_SECONDS, config["seconds"])
+            counters.take(canary_access.read() if config["edge"] else canary_access.Access())
+            if is_due or counters.dropped_at > written_at or counters.has_backlog(last):
+                last, written_at = _write_line(counters, config), now
+            draft = _COUNTERS.with_suffix(".new")
+            draft.write_text(json.dumps(asdict(counters)))
+            draft.replace(_COUNTERS)
+        if select.select([watch.descriptor], [], [], max(0, check_at - time.monotonic()))[0]:
+            time.sleep(_EVENT_SECONDS)
+
+
+if __name__ == "__main__":
+    main()

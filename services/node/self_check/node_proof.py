@@ -1,0 +1,177 @@
+# managed by Salt - edit services/node/self_check/node_proof.py
+"""Prove regularly that this node works, and publish the result. The argument is the file with the settings.
+
+GET /proof              the last result
+POST /proof             the result of a round that starts after the request
+GET /witness/container  on edges: call the test container of the agent that sends the request
+GET /witness/registry   on edges: call the registry
+"""
+
+import http.client
+import json
+import os
+import random
+import socket
+import socketserver
+import ssl
+import sys
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from http.server import BaseHTTPRequestHandler
+from typing import Any
+
+import agent_steps
+import node_steps
+from node_steps import ERRORS, Findings, Settings
+
+ROUND_SECONDS = (87, 93)  # a range, so that agents do not call the registry together
+CONFIRM_SECONDS = 1  # before a new problem is tried again
+STALE_SECONDS = 115  # so that a round that hangs is also reported within two minutes
+FRESH_SECONDS = 290  # that a request waits for its round: the first pull may be slow
+RETRY_SECONDS = (3, 30)  # while there is a problem: at first, and at last
+_HARMLESS = ("filter", "hosts", "encryption")  # steps without which an application still works
+# The second one is missing until an upgrade reaches the role docker.
+_AGENT_FILES = ("/etc/systemd/system/mesos-agent.service", "/usr/lib/utopia/docker-network")
+
+
+def one_round(file: str) -> Findings:
+    """Do all steps of this node."""
+    settings, found = Settings.read(file), Findings()
+    node_steps.run(settings, found)
+    if settings.image and all(settings.path(name).exists() for name in _AGENT_FILES):
+        agent_steps.run(settings, found)
+    elif settings.image:
+        found.problems["proof"] = "it is not set up as an agent yet"
+    return found
+
+
+class Prover:
+    """Repeats `attempt`, and keeps its last result."""
+
+    def __init__(self, attempt: Callable[[], Findings], now: Callable[[], float] = time.monotonic) -> None:
+        self._attempt, self._now = attempt, now
+        self._found = Findings({"proof": "its first proof is not finished yet"})
+        self._ended = self._changed = now()
+        self._begun = self._done = 0  # rounds
+        self._wanted, self._news = threading.Event(), threading.Condition()
+
+    def run(self) -> None:
+        """Work until the process stops."""
+        while True:
+            self._wanted.wait(self.prove())
+
+    def prove(self) -> float:
+        """Do one round, and return the seconds until the next one. A problem counts when it is seen twice."""
+        with self._news:
+            self._wanted.clear()
+            self._begun += 1
+        found = self._attempt()
+        if found.problems.keys() - self._found.problems.keys():
+            time.sleep(CONFIRM_SECONDS)
+            found = self._attempt()
+        if found.problems.keys() != self._found.problems.keys():
+            print("; ".join(found.problems.values()) or "no step fails")
+            self._changed = self._now()
+        with self._news:
+            self._found, self._ended, self._done = found, self._now(), self._begun
+            self._news.notify_all()
+        if not found.problems:
+            return random.uniform(*ROUND_SECONDS)  # noqa: S311 - no secret
+        return min(max(RETRY_SECONDS[0], (self._ended - self._changed) / 30), RETRY_SECONDS[1])
+
+    def fresh(self) -> dict[str, Any]:
+        """Return the result of a new round. Requests at the same time share one."""
+        with self._news:
+            begun = self._begun
+            self._wanted.set()
+            self._news.wait_for(lambda: self._done > begun, FRESH_SECONDS)
+        return self.result()
+
+    def result(self) -> dict[str, Any]:
+        """Return the document. `failing`: the problems that harm new instances, or None without a current result."""
+        with self._news:
+            found, age = self._found, self._now() - self._ended
+        problems = dict(found.problems)
+        if age >= STALE_SECONDS:
+            problems["proof"] = f"its proof has not finished for {age:.0f} s"
+        failing = None if "proof" in problems else {k: v for k, v in problems.items() if k not in _HARMLESS}
+        result = {"age": round(age, 1), "problems": problems, "unproven": found.unproven, "failing": failing}
+        return result | ({"encrypted": True} if found.encrypted else {})
+
+
+class Server(socketserver.ThreadingTCPServer):
+    """Not HTTPServer: that one looks up its own name, which hangs with a broken resolver."""
+
+    allow_reuse_address = daemon_threads = True
+    request_queue_size = 128
+
+    def __init__(self, file: str, prover: Prover) -> None:
+        self.file, self.prover = file, prover
+        settings = Settings.read(file)
+        super().__init__((settings.address, settings.port), _Handler)
+
+
+class _Handler(BaseHTTPRequestHandler):
+    server: Server
+    timeout = 5
+
+    def handle(self) -> None:
+        with suppress(ConnectionError):  # the client has a time limit of its own
+            super().handle()
+
+    def do_GET(self) -> None:
+        self._send(self._with_feed(self.server.prover.result()) if self.path == "/proof" else self._witness())
+
+    def do_POST(self) -> None:
+        self._send(self._with_feed(self.server.prover.fresh()) if self.path == "/proof" else None)
+
+    def _with_feed(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Add the present state: after an outage of the schedulers, that of the last round would be wrong."""
+        return result | {"unproven": result["unproven"] | agent_steps.stale_feed(Settings.read(self.server.file))}
+
+    def _witness(self) -> dict[str, Any] | None:
+        """The request names no target, so no client can send an edge to another place."""
+        settings = Settings.read(self.server.file)
+        if settings.address not in settings.edges:
+            return None
+        try:
+            if self.path == "/witness/container":
+                return {"edge": settings.name, "page": agent_steps.page(settings, self.client_address[0])}
+            if self.path == "/witness/registry" and settings.registry:
+                trust = ssl.create_default_context(cafile=settings.path("/etc/utopia/ca.crt"))
+                to = http.client.HTTPSConnection(settings.registry, timeout=agent_steps.CONNECT_SECONDS, context=trust)
+                return {"edge": settings.name, "page": agent_steps.get(to, "/health")}
+        except ERRORS as error:
+            return {"edge": settings.name, "error": str(error)}
+        return None
+
+    def _send(self, document: dict[str, Any] | None) -> None:
+        if document is None:
+            self.send_error(404)
+            return
+        body = json.dumps(document).encode()
+        self.send_response(200)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: Any) -> None:
+        """Log no requests: the scheduler sends one every few seconds."""
+
+
+def main(file: str) -> None:
+    """Prove in the main thread, so that an unexpected error ends the service."""
+    prover = Prover(partial(one_round, file))
+    threading.Thread(target=Server(file, prover).serve_forever, args=(60,), daemon=True).start()
+    if systemd := os.environ.pop("NOTIFY_SOCKET", ""):  # its start ends when the port is open
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
+            connection.sendto(b"READY=1", systemd)
+    prover.run()
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])

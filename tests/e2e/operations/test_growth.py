@@ -1,0 +1,171 @@
+"""One host grows into a highly available cluster under load, and is switched off. Then the cluster is encrypted.
+
+The tests share one environment, and run in this order.
+"""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from clients import encrypted_cluster
+from clients.log_index import LogIndex
+from clients.marathon_api import web_app
+from labs import growing, lab
+from labs.backup_lab import BackupLab
+from labs.growing import FIRST
+from loads.steady_client import SteadyClient
+from loads.steady_load import APP, HOST, marathon_of, served
+
+from bootstrap.base import paths
+from bootstrap.health.net import get
+from bootstrap.phases import Context
+from bootstrap.phases.live import masters, members
+from bootstrap.topology import config, plan
+from utopia.model.names import data_folder
+
+pytestmark = [pytest.mark.e2e, pytest.mark.release]
+
+NAME, NET = "growth", "172.30.96"
+COUNTER = "growth/counter"
+# A number that is missing or doubled shows a lost write or a second writer.
+COUNT = "touch /data/count; while :; do echo $(( $(wc -l < /data/count) + 1 )) >> /data/count; sleep 1; done"
+GROW = ("cluster", "--accept-downtime", COUNTER, "--json")
+LINE = "/applogs-growth/_doc/early"
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[BackupLab]:
+    made = BackupLab(tmp_path_factory.mktemp(NAME), NAME)
+    try:
+        set_up(made)
+        fill(made)
+        yield made
+    finally:
+        made.run("destroy", "--state").expect()
+
+
+def set_up(site: BackupLab) -> None:
+    document = growing.one_host(NET)
+    document["driver"]["publish"] = {FIRST: ["127.0.0.1:12096:443"]}
+    Path(site.spec).parent.mkdir(exist_ok=True)
+    Path(site.spec).write_text(yaml.safe_dump(document))
+    lab.say(f"one host: {site.run('cluster').expect().seconds:.0f} s")
+
+
+def fill(site: BackupLab) -> None:
+    """Give the host data of each kind. No run puts the counter's image into a new registry."""
+    cluster = config.load(site.spec)
+    site.on(FIRST, "cd /var/lib/docker-registry/docker/registry/v2/repositories && cp -aT base growth")
+    image = f"registry.{cluster.domain}:5000/growth/debian:latest"
+    settings = {"name": "counter", "team": "growth", "image": image, "command": ["sh", "-c", COUNT], "data": "/data"}
+    settings |= {"cpu": 0.1, "memory": 32, "update": {"watch": 0, "stop": "1s"}}
+    (site.folder / "utopia.yaml").write_text(yaml.safe_dump(settings))
+    utopia(site, "deploy")
+    marathon_of(cluster).create(web_app(APP, HOST, instances=2))
+    LogIndex(cluster).must("PUT", LINE, {"message": "from the first host"})
+    lab.wait_for("the application", lambda: served(cluster), within=60)
+
+
+def utopia(site: BackupLab, *words: str) -> str:
+    command = [sys.executable, "-m", "utopia.cli", *words, "-e", NAME]
+    done = subprocess.run(command, capture_output=True, text=True, cwd=site.folder, timeout=300, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def context(site: BackupLab) -> Context:
+    return Context(plan.make(config.load(site.spec)), print)
+
+
+def metrics(site: BackupLab, at: float) -> list[Any]:
+    now = context(site)
+    address, login = str(now.cluster.with_role("alerts")[0].address), members.operator(now, "prometheus-operator")
+    path = f"/api/v1/query?query=count(up)&time={at:.0f}"
+    return list(get(address, 9090, path, login=login, ca=now.authority.ca_path, seconds=30).json()["data"]["result"])
+
+
+def grown(document: dict[str, Any]) -> None:
+    growing.grow(document, "ingress")
+    document["driver"]["publish"]["agent-1"] = ["127.0.0.1:13096:443"]
+
+
+@contextmanager
+def under_load(what: str, edge: int) -> Iterator[None]:
+    """Send some 20 requests a second to the edge at NET.EDGE. None may fail."""
+    began = time.monotonic()
+    with SteadyClient(f"{NET}.{edge}", 80, HOST, pause=0.2) as client:
+        try:
+            yield
+        finally:
+            lab.say(f"{what}: {time.monotonic() - began:.0f} s, {client.summary()}")
+    client.expect_no_failure()
+
+
+def kill_in(phase: str, site: BackupLab) -> None:
+    seen, process = len(lab.events(NAME)), lab.start(*GROW, "--env", site.spec)
+    with ThreadPoolExecutor() as pool:
+        printed = pool.submit(process.communicate)
+        try:
+            lab.wait_for(phase, lambda: printed.done() or lab.in_phase(phase, seen, NAME), within=900)
+        finally:
+            process.kill()
+    assert process.returncode == -signal.SIGKILL, "\n".join(text[-4000:] for text in printed.result())
+
+
+def test_the_roles_move_with_their_data_although_the_run_is_killed(site: BackupLab) -> None:
+    began, framework = time.time(), marathon_of(config.load(site.spec)).get("/v2/info")["frameworkId"]
+    site.change(grown)
+    with under_load("growth", 10):
+        kill_in("carry", site)
+        site.run(*GROW, timeout=3600).expect()
+    expect_all_data(site, began, framework)
+
+
+def expect_all_data(site: BackupLab, began: float, framework: str) -> None:
+    now = context(site)
+    assert marathon_of(now.cluster).get("/v2/info")["frameworkId"] == framework
+    assert (sorted(masters.agents(now)), masters.unreachable(now)) == (["agent-1", "agent-2"], set())
+    assert LogIndex(now.cluster).must("GET", LINE)["found"]
+    assert metrics(site, began)
+    (folder,) = json.loads(utopia(site, "data", "list", "--json"))["folders"]
+    old, new = (site.on(node, f"cat {data_folder(COUNTER)}/count").split() for node in (FIRST, folder["host"]))
+    assert len(new) > len(old) > 0
+    assert new == [str(number) for number in range(1, len(new) + 1)]
+    units = "zookeeper mesos-master mesos-agent utopia-scheduler elasticsearch docker-registry prometheus salt-master"
+    states = site.on(FIRST, f"systemctl is-active {units}; systemctl is-enabled {units}", check=False)
+    assert set(states.split()) == {"inactive", "disabled"}
+
+
+def test_the_first_host_is_switched_off(site: BackupLab) -> None:
+    with under_load("removal", 21):  # as after the change of the DNS names
+        subprocess.run(["docker", "kill", lab.container(NAME, FIRST)], check=True, capture_output=True)
+        lab.bootstrap("node", "remove", FIRST, "--env", site.spec).expect()
+        last = site.run("cluster", "--json").expect().document
+        utopia(site, "restart")
+    assert (last["changes"], [each for each in last["phases"] if ":" in each["name"]]) == (0, [])
+    assert not list(paths.state_path(NAME).glob(f"ca/{FIRST}*"))
+
+
+def test_encryption_is_switched_on_and_nothing_is_readable(site: BackupLab) -> None:
+    site.change(lambda document: document["settings"].update(wireguard={"enabled": True}))
+    with under_load("encryption", 21):
+        site.run("cluster").expect()
+        encrypted_cluster.overhear(config.load(site.spec), lambda node: lab.container(NAME, node))
+
+
+def test_the_keys_are_rotated_and_a_node_reboots(site: BackupLab) -> None:
+    with under_load("rotation and reboot", 21):
+        site.run("rotate", "wireguard-keys").expect()
+        lab.bootstrap("node", "reboot", "control-2", "--env", site.spec).expect()
+    site.run("verify", "--role", "wireguard").expect()

@@ -1,0 +1,166 @@
+"""The service node-proof on loopback, with its readers. tests/e2e/faults/test_damage.py has the real engine."""
+
+import asyncio
+import importlib
+import json
+import socket
+import threading
+import time
+from contextlib import ExitStack
+from dataclasses import asdict, replace
+from ipaddress import IPv4Address
+from types import SimpleNamespace
+
+import pytest
+
+from bootstrap.base import paths
+from bootstrap.base.errors import NotReadyError
+from bootstrap.health import View, base, self_check
+from bootstrap.phases.live import reboot
+from bootstrap.topology import config
+from services.common import self_check as common_self_check
+from services.exporter.metrics import Metrics
+from services.exporter.sources import self_check as exported
+
+with pytest.MonkeyPatch.context() as patch:
+    patch.syspath_prepend(paths.NODE_PROGRAMS / "self_check")
+    patch.setattr("sys.dont_write_bytecode", True)  # the folder is served to the nodes
+    service, node_steps, agent_steps = map(importlib.import_module, ("node_proof", "node_steps", "agent_steps"))
+
+
+@pytest.fixture
+def settings(tmp_path, monkeypatch):
+    monkeypatch.setattr(service, "CONFIRM_SECONDS", 0)
+    for folder in ("etc/utopia", "etc/mesos/registries", "var/lib/node-proof"):
+        (tmp_path / folder).mkdir(parents=True)
+    return node_steps.Settings(socket.gethostname(), "127.0.0.1", "lab", 0, 0, [], False, root=str(tmp_path))
+
+
+@pytest.fixture
+def lab(settings, tmp_path, monkeypatch):
+    """Yield an agent and an edge. The agent's steps find `problems`."""
+    whole = config.load("local")
+    nodes = [whole.with_role(role)[0] for role in ("mesos-agent", "ingress")]
+    nodes = tuple(replace(node, address=IPv4Address(f"127.0.0.{n}")) for n, node in enumerate(nodes, 1))
+    made = SimpleNamespace(cluster=replace(whole, nodes=nodes, upgrade_from=""), problems={}, now=0, port=0)
+    made.agent = service.Prover(lambda: node_steps.Findings(dict(made.problems)), lambda: made.now)
+    with ExitStack() as stack:
+        for node, prover in zip(nodes, (made.agent, service.Prover(node_steps.Findings)), strict=True):
+            file = tmp_path / node.name
+            file.write_text(json.dumps(asdict(replace(settings, address=str(node.address), port=made.port))))
+            made.edge = server = stack.enter_context(service.Server(file, prover))
+            made.port = server.server_address[1]
+            threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+            stack.callback(server.shutdown)
+            prover.prove()
+        monkeypatch.setattr(self_check, "PROOF_PORT", made.port)
+        monkeypatch.setattr(base, "open_ports", lambda targets, **_: dict.fromkeys(targets, ""))
+        yield made
+
+
+def wrong(cluster):
+    return {(each.role, each.node): each.detail for each in base.check(View(cluster, seconds=10)) if each.wrong}
+
+
+def test_status_metrics_and_the_scheduler_get_the_result(lab):
+    assert wrong(lab.cluster) == {}
+    lab.problems |= {"filter": "off", "pull": "no\x1b pull"}
+    assert lab.agent.prove() < 5
+    assert wrong(lab.cluster) == {("base", "agent-1"): "off", ("docker", "agent-1"): "no pull"}
+    assert asyncio.run(common_self_check.fetch("127.0.0.1", lab.port, 10)).failing == {"pull": "no pull"}
+    asyncio.run(exported.collect(metrics := Metrics(), f"127.0.0.1:{lab.port}"))
+    assert b'utopia_proof_step_failed{step="pull"} 1' in metrics.text()
+
+
+def links_status(settings, **changes):
+    for folder in ("etc", "run"):
+        settings.path(f"{folder}/utopia-links").mkdir(parents=True, exist_ok=True)
+    settings.path("etc/utopia-links/config.json").touch()
+    file = settings.path("run/utopia-links/status.json")
+    file.write_text(json.dumps({"at": time.monotonic(), "faults": [], "heard": -100, "silence": "", **changes}))
+    return file
+
+
+def test_a_stale_feed_shows_only_while_it_lasts(lab, settings):
+    links_status(settings, silence="status 401")
+    assert wrong(lab.cluster)["docker", "agent-1"].endswith("s old: status 401")
+    links_status(settings)
+    assert wrong(lab.cluster) == {}
+
+
+def test_links_that_are_stopped_stuck_or_faulty_fail_the_proof(settings, monkeypatch):
+    def problem():
+        agent_steps.run(settings, found := node_steps.Findings())
+        return found.problems.get("links", "")
+
+    monkeypatch.setattr(agent_steps, "_RESTART_SECONDS", 0)
+    assert not problem()
+    file = links_status(settings)
+    assert not problem()
+    file.unlink()
+    assert "does not run" in problem()
+    links_status(settings, at=-100)
+    assert "has not checked" in problem()
+    links_status(settings, faults=["nft failed"])
+    assert "nft failed" in problem()
+
+
+def test_an_old_result_is_not_healthy(lab):
+    lab.now += 115
+    assert wrong(lab.cluster) == {("base", "agent-1"): "its proof has not finished for 115 s"}
+
+
+def test_agents_are_not_blamed_for_dead_edges(lab):
+    lab.problems["edges"] = "no edge"
+    lab.agent.prove()
+    assert list(wrong(lab.cluster)) == [("docker", "agent-1")]
+    lab.edge.shutdown()
+    lab.edge.server_close()
+    assert list(wrong(lab.cluster)) == [("base", "edge-1")]
+    assert wrong(replace(lab.cluster, upgrade_from="0.3.0")) == {}
+
+
+def test_a_reboot_does_not_resume_a_broken_agent(lab, monkeypatch):
+    resumed = []
+    monkeypatch.setattr(reboot.services, "await_ready", lambda *_: None)
+    monkeypatch.setattr(reboot, "_answering", lambda *_: [])
+    monkeypatch.setattr(reboot, "resume", lambda *given: resumed.extend(given[2]))
+    monkeypatch.setattr(reboot, "_PROOF_SECONDS", 0)
+    threading.Thread(target=lab.agent.run, daemon=True).start()
+    given = (SimpleNamespace(cluster=lab.cluster, progress=print), SimpleNamespace(name="reboot"), ["agent-1"])
+    reboot.finish(*given)
+    lab.problems["hosts"] = "lost"
+    with pytest.raises(NotReadyError) as caught:
+        reboot.finish(*given)
+    assert (list(caught.value.lines), resumed) == (["agent-1: lost"], ["agent-1"])
+    lab.problems.clear()
+
+
+def test_a_single_failure_does_not_count(settings):
+    prover = service.Prover([node_steps.Findings(), node_steps.Findings({"pull": "once"})].pop)
+    assert prover.result()["problems"]
+    prover.prove()
+    assert not prover.result()["problems"]
+
+
+def test_silent_name_servers_count_only_in_place_of_working_ones(settings, monkeypatch):
+    monkeypatch.setattr(node_steps, "_answers", lambda server, _: server == "good")
+    for server, fails in (("dead", False), ("good", False), ("dead", True), ("", True), ("good", False)):
+        settings.path("/etc/resolv.conf").write_text(f"nameserver {server}\n")
+        node_steps.run(settings, found := node_steps.Findings())
+        assert ("Put `nameserver good` back" in str(found.problems)) == fails
+
+
+@pytest.mark.parametrize(("answers", "blamed"), [([{"page": ""}], True), ([{"error": "down"}], False), ([], False)])
+def test_a_failed_pull_counts_only_if_an_edge_reaches_the_registry(settings, monkeypatch, answers, blamed):
+    settings.path("/etc/mesos/registries/config.json").write_text("{}")
+    monkeypatch.setattr(agent_steps, "_engine", lambda *_, **__: b'{"status": "Pulling"}\r\n{"error": "cut"}\r\n')
+    monkeypatch.setattr(agent_steps, "_from_edges", lambda *_: answers)
+    with pytest.raises(OSError if blamed else node_steps.UnprovenError):
+        agent_steps._pull(replace(settings, edges=["edge"]))
+
+
+@pytest.mark.parametrize("body", [b"", b"[" * 30_000, b"{}", b'{"problems": []}', b"\xff"], ids=len)
+def test_other_answers_are_no_proof(body):
+    with pytest.raises(ValueError, match=r"."):
+        common_self_check.parse(body)

@@ -1,0 +1,80 @@
+"""The questions before a change, for a person and for a script that has a terminal."""
+
+import sys
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from unit.utopia.cli.test_transcripts import CASES, Keyboard, Terminal
+
+from utopia import cli
+from utopia.base.errors import Exit
+from utopia.client.console import environments
+from utopia.client.console.client import Console
+from utopia.client.machine import secrets
+
+PLAN = next(each for each in CASES if each["title"].startswith("a person keeps the files"))["console"][0]
+FILE = "name: cart\nteam: shop\nimage: cart:1\n"
+CHANGES = ["deploy", "deploy --all", "preview pr-1", "restart", "rollback", "scale 1", "config set A=1"]
+
+
+class StartedError(Exception):
+    """The command has sent its change."""
+
+
+@pytest.fixture
+def run(settings, tmp_path, monkeypatch):
+    """Return a function that runs a command at a terminal where no one types. It returns the result and the screen."""
+    monkeypatch.chdir(tmp_path)
+    environments.save(environments.Environment("prod", "https://utopia.invalid", "token", "dev1"))
+    Path("utopia.yaml").write_text(FILE)
+
+    def call(command, **plan):
+        def answer(_, method, path, *_rest, **_more):
+            if path.endswith("/plan"):
+                return {**PLAN["POST /v1/apps/shop/cart/plan"], "image": "cart:1", "production": False, **plan}
+            if method == "GET" or path.startswith("/v1/previews/"):
+                return {"environment": "prod", "domain": "example.com", "exists": True, "secrets": []}
+            raise StartedError
+
+        screen = Terminal()
+        with monkeypatch.context() as patch:
+            patch.setattr(Console, "request", answer)
+            patch.setattr(Console, "stream", Mock(side_effect=StartedError))  # that of a set
+            for name, stream in (("stdin", Keyboard()), ("stdout", screen), ("stderr", screen)):
+                patch.setattr(sys, name, stream)
+            try:
+                return cli.main(command.split()), screen.getvalue()
+            except StartedError:
+                return "started", screen.getvalue()
+
+    return call
+
+
+@pytest.mark.parametrize("command", CHANGES)
+@pytest.mark.parametrize("plan", [{}, {"deletes_files": False, "may_delete_files": True}])
+@pytest.mark.parametrize(
+    ("ci", "option", "asks"), [("", "", True), ("false", "", True), ("true", "", False), ("", "--yes", False)]
+)
+def test_only_a_person_is_asked_about_files(run, monkeypatch, *, command, plan, ci, option, asks):
+    monkeypatch.setenv("CI", ci)
+    result, shown = run(f"{command} {option}", **plan)
+    assert result == (Exit.USAGE if asks else "started")
+    assert ("Go on, and lose" in shown, "so this goes on, and loses" in shown) == (asks, not asks)
+
+
+@pytest.mark.parametrize("command", ["remove", "rollback", "scale 0"])
+def test_ci_does_not_answer_the_questions_of_production(run, monkeypatch, command):
+    monkeypatch.setenv("CI", "true")
+    assert run(command, production=True)[0] == Exit.USAGE
+    assert run(f"{command} --yes", production=True)[0] == "started"
+
+
+@pytest.mark.parametrize(("ci", "command"), [("true", "deploy"), ("", "deploy --yes"), ("", "deploy --all --yes")])
+def test_a_script_is_not_asked_for_local_secrets_and_keeps_them(run, monkeypatch, ci, command):
+    monkeypatch.setenv("CI", ci)
+    Path("Dockerfile").write_text("FROM scratch\n")
+    Path("utopia.yaml").write_text("name: cart\nteam: shop\nsecrets: [KEY]\n")
+    secrets.write("shop/cart", {"KEY": b"weak"})
+    result, shown = run(command)
+    assert (result, "(y/n)" in shown, "--local-secrets" in shown) == (Exit.INVALID, False, True)

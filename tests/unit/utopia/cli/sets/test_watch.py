@@ -1,0 +1,31 @@
+"""A request without an answer may have been accepted. The client repeats it, and never conducts that set itself."""
+
+from unittest import mock
+
+import pytest
+
+from utopia.base.errors import Exit, UtopiaError
+from utopia.cli.sets import watch
+from utopia.client.console.client import LostError
+
+OLDER = UtopiaError("any words", Exit.USAGE)
+OLDER.http = 404
+AWAY = {"error": {"status": Exit.UNREACHABLE, "what": "ZooKeeper does not answer; nothing was changed"}}
+
+
+@pytest.fixture(autouse=True)
+def _no_pause(monkeypatch):
+    monkeypatch.setattr(watch, "ASK_SECONDS", 0)
+
+
+@pytest.mark.parametrize("first", [LostError("reset"), [{}], [{}, AWAY]])
+def test_a_repetition_has_the_same_id(first):
+    console = mock.Mock(**{"stream.side_effect": [first, OLDER, [{}, {"id": "a"}]]})
+    assert watch._sent(console, {}) == {"id": "a"}
+    assert len({call.args[0] for call in console.stream.call_args_list}) == 1
+
+
+def test_without_an_answer_the_result_is_unknown():
+    with pytest.raises(UtopiaError, match="has not confirmed") as raised:
+        watch._sent(mock.Mock(**{"stream.side_effect": [LostError("reset"), [AWAY], [AWAY]]}), {})
+    assert "nothing was changed" not in str(raised.value.document())

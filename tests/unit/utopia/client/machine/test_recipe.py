@@ -1,0 +1,73 @@
+"""`build` -> the builder's options, in a repository with several applications."""
+
+import pytest
+
+from utopia.base.errors import UtopiaError
+from utopia.client.machine import recipe
+from utopia.model.definition import Build, BuildSecret
+
+
+@pytest.fixture
+def web(tmp_path):
+    folder = tmp_path / "apps" / "web"
+    folder.mkdir(parents=True)
+    text = "\ufeffARG REGISTRY \\\r\n  V=1\r\n# ARG OLD\r\nFROM $REGISTRY/base/debian:${V}\r\n"
+    (folder / "Dockerfile").write_bytes(text.encode())
+    return folder
+
+
+@pytest.mark.parametrize("context", ["../..", "..\\..\\"])
+def test_paths_start_at_the_folder_of_the_file(context, web, tmp_path):
+    found = recipe.of(web, Build(context, target="web", args={"V": "2"}))
+    arguments = ["--build-arg=REGISTRY=r.test", "--build-arg=V=2"]
+    assert found.options("r.test") == [f"--file={web}/Dockerfile", "--target=web", *arguments, str(tmp_path)]
+    assert (found.bases("r.test"), list(found.warnings())) == (["base/debian:2"], [])
+
+
+def test_two_dockerfiles_need_a_choice(web, tmp_path):
+    (tmp_path / "Dockerfile").touch()
+    with pytest.raises(UtopiaError) as error:
+        recipe.of(web, Build("../.."))
+    assert "build.dockerfile must choose" in error.value.lines[0]
+    assert recipe.of(web, Build("../..", "Dockerfile")).dockerfile == web / "Dockerfile"
+
+
+def test_all_that_is_missing_is_reported_at_once(web):
+    with pytest.raises(UtopiaError) as error:
+        recipe.of(web, Build("a", "b", secrets={"c": BuildSecret(env="NOT_SET"), "d": BuildSecret(file="d")}))
+    assert error.value.lines == (
+        f"build.context: there is no folder {web}/a",
+        f"there is no {web}/b",
+        "build.secrets.c: the variable NOT_SET is empty or not set",
+        f"build.secrets.d: there is no file {web}/d",
+    )
+
+
+def test_unused_settings_and_secrets_in_the_context_cause_warnings(web):
+    (web / "key").touch()
+    found = recipe.of(web, Build(args={"OLD": "1", "http_proxy": ""}, secrets={"key": BuildSecret(file="key")}))
+    assert [text.split()[0] for text in found.warnings()] == ["build.args.OLD", "build.secrets.key", "COPY"]
+    (web / ".dockerignore").write_text("key\n")
+    assert len(list(found.warnings())) == 2
+
+
+def test_a_copied_env_file_causes_a_warning(web, tmp_path):
+    (web / "Dockerfile").write_text("FROM scratch\nCOPY \\\n . .\n")
+    (web / ".env").touch()
+    (warning,) = recipe.of(web, Build("../..")).warnings()
+    assert warning.endswith(f"add the line `apps/web/.env` to {tmp_path}/.dockerignore")
+    (tmp_path / ".dockerignore").write_text("apps/web/.env\n")
+    assert not list(recipe.of(web, Build("../..")).warnings())
+
+
+def test_the_builder_clones_a_repository(web):
+    found = recipe.of(web, Build("https://git.test/a.git#main", "ci/Dockerfile", args={"V": "2"}))
+    assert found.options("r.test") == ["--file=ci/Dockerfile", "--build-arg=V=2", "https://git.test/a.git#main"]
+    assert list(found.warnings()) == []
+
+
+def test_a_login_in_the_url_is_refused_and_not_shown(web):
+    with pytest.raises(UtopiaError) as raised:
+        recipe.of(web, Build("https://me:hunter2@git.test/a.git"))
+    assert "without a login" in raised.value.lines[0]
+    assert "hunter2" not in str(raised.value.document())

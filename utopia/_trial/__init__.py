@@ -1,6 +1,0 @@
-"""Start a set of applications in a throwaway network, and observe them. utopia/README.md describes the trial."""
-
-from utopia._trial.conducting import run
-from utopia._trial.model import RELEASE, Observed, State, Subject, Trial, Want, Written
-
-__all__ = ["RELEASE", "Observed", "State", "Subject", "Trial", "Want", "Written", "run"]

@@ -1,0 +1,1 @@
+"""Errors, files and words of the command line. `bootstrap` and the services use them, too."""

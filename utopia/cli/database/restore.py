@@ -1,0 +1,86 @@
+"""Restore a database: to a backup or a time, in place or into a new database."""
+
+from __future__ import annotations
+
+import argparse
+import time
+from typing import Any
+
+from utopia.base.errors import DeclinedError, Exit, UsageError
+from utopia.cli.data import backups
+from utopia.cli.deploy.busy import ASK_SECONDS
+from utopia.cli.deploy.deployment import Deployment, check_capacity
+from utopia.client.console.client import Console, app_path
+from utopia.client.screen import layout
+from utopia.client.screen.output import Screen
+from utopia.model.databases import times
+from utopia.model.names import is_label
+
+Json = dict[str, Any]
+
+
+def run(args: argparse.Namespace, screen: Screen, console: Console, row: Json) -> int:
+    """Restore the database of this row. An older console rejects the newer keys, so they are sent only if needed."""
+    if args.at and args.backup:
+        raise UsageError("--at cannot be combined with --backup; nothing was changed", "use one of them")
+    more = {"at": _time(args.at, screen)} if args.at else {}
+    if not args.into:
+        args.name = args.backup
+        return backups.restore(args, screen, **more)
+    name = args.into.removeprefix(f"{row['team']}/")
+    if name == row["name"]:
+        what = f"--into: {name} is the database itself; nothing was changed"
+        raise UsageError(what, f"use --into {name}-restored", "or leave out --into, to restore it in place")
+    if not is_label(name):
+        what = f"--into: expected a new name in team {row['team']}, of small letters, digits and hyphens"
+        raise UsageError(f"{what}; nothing was changed", f"add --into {row['name']}-restored")
+    request = {"do": "restore", "backup": args.backup, "to": args.to, "of": row["name"], **more}
+    new = Deployment(screen=screen, console=console, app=f"{row['team']}/{name}", wait=args.wait)
+    with backups.known_to_console(), screen.about(screen.file, new.app):
+        if args.plan:
+            check_capacity(new.free_plan(request))
+            return Exit.OK
+        if (status := _create(new, request, asks=not args.yes)) == Exit.OK:
+            steps = [
+                f"utopia database connect {new.app}    opens it",
+                f"to switch to it, write `{{engine: {row['engine']}, name: {name}}}` in `databases`, and deploy",
+                f"utopia database remove {new.app}    deletes it",
+            ]
+            screen.lines(layout.steps("next: ", steps))
+    return status
+
+
+def _time(given: str, screen: Screen) -> str:
+    if given in (times.LATEST, "newest"):  # the word of `bootstrap restore`
+        return times.LATEST
+    try:
+        at, is_local = times.parse(given, time.time())
+    except ValueError as error:
+        what = f"--at {given[:80]!r}: {error}; nothing was changed"
+        raise UsageError(what, "utopia database backups    shows the times that can be restored") from None
+    if is_local:
+        screen.warn(f"--at names no time zone, so that of this computer applies: it is {times.text(at)}")
+    return times.word(at)
+
+
+def _create(new: Deployment, request: Json, *, asks: bool) -> int:
+    """Deploy the database without an instance, and restore into it. An earlier command may have done a part."""
+    plan = new.console.post(app_path(new.app, "plan"), request)
+    if plan["running"] and plan.get("move"):  # the console recognises the same restore
+        new.screen.line(f"The restore into {new.app} is in progress.")
+        return new.followed(plan["running"])
+    if not (plan := new.free_plan(request))["changed"]:
+        return new.unchanged(plan)
+    check_capacity(plan)
+    if asks and not new.screen.confirm(f"Create the database {new.app}?"):
+        raise DeclinedError
+    request = {**request, "to": plan["move"]["to"], "backup": "" if "at" in request else plan["move"]["backup"]}
+    new.screen.gap()
+    if plan.get("databases"):
+        first = new.started(plan["databases"][0]["request"])
+        new.screen.line(f"Creating {new.app}. After an interruption, the same command continues.")
+        while (plan := new.console.post(app_path(new.app, "plan"), request))["running"]:
+            time.sleep(ASK_SECONDS)
+        if plan.get("databases") and (status := new.followed(first)):  # only its failure is of interest
+            return status
+    return new.start({**request, "base": plan["base"]})

@@ -1,0 +1,185 @@
+"""Describe the application in a folder: from its files, from what its framework needs, and from a trial."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from utopia.base import yaml_file
+from utopia.base.errors import Exit, UsageError, UtopiaError
+from utopia.cli.init import identity, trying
+from utopia.cli.shared import context
+from utopia.cli.shared import variables as shared_variables
+from utopia.client.console.environments import Environment
+from utopia.client.machine import recipe
+from utopia.client.screen import layout
+from utopia.client.screen.output import Screen
+from utopia.init import original_marathon, source
+from utopia.init.application import conclusions, databases, file_stores, meant_folders, problems
+from utopia.init.application.outcome import Attempt, Outcome
+from utopia.init.frameworks import image
+from utopia.init.frameworks.result import Needs
+from utopia.model import definition, variables
+from utopia.model.definition import Application, DefinitionError, generated_secrets, procfile
+from utopia.model.rules.of_safety import looks_secret
+
+
+def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Environment) -> Outcome:
+    """Return the file for the folder's Dockerfile. Write that first, if it is missing."""
+    commands = _procfile(screen, Path(args.file).with_name("Procfile"))
+    commands |= {"command": args.command} if args.command else {}
+    has_recipe = args.context or (folder / "Dockerfile").is_file()
+    draft = None if has_recipe else source.drafted(folder, commands.get("command", ""), saved.registry)
+    team, name, reason = identity.of(args, screen, folder, saved)
+    given: dict[str, Any] = {"name": name, "team": team, "build": args.context, "config": dict(args.config)} | commands
+    _checked(args, databases.with_named(given, args.database))
+    files, reserved = _env_files(args)
+    passed = {name: value for each in files.values() for name, value in each.items()}
+    is_original, is_bamboo = original_marathon.originals(screen, saved)
+    if is_original and args.database:
+        raise UsageError("the original Marathon has no `databases`", "leave out --database")
+    if draft:
+        source.write(screen, folder, draft)
+    needs = _needs(args, folder, given, passed, is_original=is_original, is_bamboo=is_bamboo)
+    app = _checked(args, needs.settings)
+    source.keep_secrets(app.id, needs)
+    build = recipe.of(folder, app.build or definition.Build())
+    for text in build.warnings():
+        screen.warn(text)
+    if has_recipe and not args.command:
+        _name_replaced_command(screen, commands.get("command", ""), build)
+    attempt = Attempt(settings=needs.settings)
+    if not args.no_trial:
+        if files and not args.offline:
+            screen.remark(f"In the trial, the server can reach what {', '.join(files)} names. --offline prevents that.")
+        attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)
+    found = conclusions.of(
+        attempt,
+        build.text,
+        is_server=bool(needs.found),
+        speaks_http=bool({*needs.found} - {"Go"}),
+        lacks_tables=bool(needs.afterwards),
+    )
+    settings, notes = original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
+    facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
+    shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]
+    screen.lines(layout.fact(key, text, indent=2, width=14) for key, text in shown)
+    for note in (
+        *attempt.notes,
+        *found.notes,
+        *notes,
+        *file_stores.warnings(build),
+        *meant_folders.warnings(build, settings),
+    ):
+        screen.warn(note)
+    own = replace(needs, settings=settings).variables - dict(args.config).keys()
+    own |= frozenset(settings["config"])
+    secret = {
+        file: [name for name, value in each.items() if name not in own and _is_private(name, value)]
+        for file, each in files.items()
+        if not is_original  # it has no secrets
+    }
+    listed = dict.fromkeys([*settings.get("secrets", ()), *(name for each in secret.values() for name in each)])
+    labels = {generated_secrets.LABEL: " ".join(needs.generated)} if needs.generated else {}
+    return Outcome(
+        text=definition.file_text({**settings, "secrets": list(listed), "labels": labels}),
+        needs=_without_settled(needs, settings),
+        trial=attempt.trial,
+        open=problems.of(attempt, needs, build.text),
+        shadowed={file: [name for name in each if name in own] for file, each in files.items()},
+        secret=secret,
+        reserved=reserved,
+        unused=not files and (folder / ".env").is_file(),
+    )
+
+
+_MAY_BE_DROPPED = ("edge", "private", "release")  # a fact must not name a setting that the file lacks
+
+
+def _without_settled(needs: Needs, settings: Mapping[str, Any]) -> Needs:
+    """Leave out the doubt about a driver, if the trial has added its database."""
+    settled = tuple(f"found a driver of {engine}," for engine in databases.engines(settings).values())
+    return replace(needs, notes=tuple(each for each in needs.notes if not each.startswith(settled)))
+
+
+def _needs(
+    args: argparse.Namespace,
+    folder: Path,
+    given: Mapping[str, Any],
+    passed: Mapping[str, str],
+    *,
+    is_original: bool,
+    is_bamboo: bool,
+) -> Needs:
+    """Return what the framework needs. A database that the developer names beats the one that it would choose."""
+    elsewhere = [name for name in databases.elsewhere(given["config"], passed) if name not in given["config"]]
+
+    def ask(settings: Mapping[str, Any]) -> Needs:
+        # As `secrets`, these variables count as given.
+        found = source.needs(
+            folder, {**settings, "secrets": elsewhere}, original=is_original, passed=passed, bamboo=is_bamboo
+        )
+        secrets = [name for name in found.settings["secrets"] if name not in elsewhere]
+        return replace(found, settings={**found.settings, "secrets": secrets})
+
+    needs = ask(given)
+    if lacking := databases.lacking(needs.settings, args.database):
+        named = databases.with_named(given, lacking)
+        elsewhere = [name for name in elsewhere if name not in named["databases"]]
+        needs = ask(named)
+    return needs
+
+
+def _checked(args: argparse.Namespace, settings: Mapping[str, Any]) -> Application:
+    try:
+        return trying.read(settings)
+    except DefinitionError as error:
+        lines = [f"{finding.key} needs {finding.needs}" for finding in error.findings]
+        step = "correct -a TEAM/NAME, --command, --config, --database or the Procfile"
+        raise UsageError(f"{args.file} would not be valid", step, lines=lines) from error
+
+
+def _is_private(name: str, value: str) -> bool:
+    return looks_secret(name, value) or bool(value and name.rpartition("_")[2] == "PIN")
+
+
+def _env_files(args: argparse.Namespace) -> tuple[dict[str, dict[str, str]], dict[str, list[str]]]:
+    """Return the variables of each .env file, and apart from them the names that the platform would not pass on."""
+    reserved: dict[str, list[str]] = {each: [] for each in args.env_files}
+
+    def is_wanted(file: str, name: str) -> bool:
+        if (name == "PORT" or variables.is_reserved(name)) and name not in reserved[file]:
+            reserved[file].append(name)
+        return name not in reserved[file]
+
+    return {each: shared_variables.from_file(each, wanted=partial(is_wanted, each)) for each in reserved}, reserved
+
+
+def _name_replaced_command(screen: Screen, command: str, build: recipe.Recipe) -> None:
+    """Warn if the Procfile's command differs from the image's, which may also migrate or prepare files."""
+    own = image.of(build.text).command
+    if command and own and own != image.of(f"CMD {command}").command:
+        screen.warn(
+            f"`web` of the Procfile replaces the CMD of {build.dockerfile.name}, so that does not run. "
+            "To use the CMD, delete `command` from utopia.yaml"
+        )
+
+
+def _procfile(screen: Screen, path: Path) -> dict[str, Any]:
+    """Return the settings in the Procfile, if there is one."""
+    if not path.is_file():
+        return {}
+    try:
+        found = procfile.settings(yaml_file.read(path), str(path))
+    except DefinitionError as error:
+        screen.file = str(path)
+        raise context.invalid(error) from error
+    except (OSError, yaml_file.NotTextError) as error:
+        raise UtopiaError(f"cannot read {path}", Exit.INVALID, cause=str(error)) from error
+    if taken := [f"`{key}`" for key, value in found.items() if value]:
+        screen.line(f"The Procfile gives {', '.join(taken)}.")
+    return found

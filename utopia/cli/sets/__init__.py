@@ -1,0 +1,1 @@
+"""Plan, deploy and remove all applications of a folder together: `--all`."""

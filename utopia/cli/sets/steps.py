@@ -1,0 +1,114 @@
+"""Show how the applications of a set change, and report what runs afterwards."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from utopia.base.errors import Exit, UtopiaError
+from utopia.cli.deploy.deployment import Deployment
+from utopia.cli.sets import watch as set_watch
+from utopia.cli.sets.reading import Member
+from utopia.client.console.client import app_path
+from utopia.client.screen import layout, reports
+from utopia.client.screen.output import Screen
+
+Json = dict[str, Any]
+
+_DONE = {"deploy": "deployed", "remove": "removed"}
+_STOPPED: dict[int, str] = {Exit.CONTINUES: "continues", Exit.INTERRUPTED: "interrupted", Exit.UNREACHABLE: "unknown"}
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """The change of one member, and the plan that was shown for it."""
+
+    member: Member
+    deployment: Deployment
+    request: Json
+    plan: Json
+
+
+def check_free(deployment: Deployment, plan: Json) -> None:
+    """Raise UtopiaError if another deployment would stop the set half way."""
+    if (running := plan["running"]) and not deployment.wait:
+        raise UtopiaError(
+            f"{running['by']} is deploying release {running['release']} of {plan['app']}; nothing was changed",
+            Exit.IN_PROGRESS,
+            next_steps=["try again later, or wait with `--wait 10m`"],
+            more={"running": running},
+        )
+
+
+def run(screen: Screen, steps: Sequence[Step]) -> int:
+    """Send the steps and show them until one fails. Raise UtopiaError with its status, or for a later problem."""
+    watch = set_watch.submit([(step.deployment, step.request, step.plan) for step in steps])
+    results: dict[str, str] = {}
+    for number, step in enumerate(steps, 1):
+        app, do = step.deployment.app, step.request["do"]
+        screen.gap()
+        screen.line(f"[{number}/{len(steps)}] {app}")
+        if status := _status(screen, step, watch):
+            _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
+            if watch and status in _STOPPED and not watch.state["end"]:
+                what = f"you no longer watch the set at {app}; the platform continues it"
+                raise UtopiaError(what, status, next_steps=watch.next_steps)
+            again = "the same command continues there; it skips what is done"
+            canary = step.deployment.paused
+            first = [f"utopia promote {canary} -a {app}"] if canary and status == Exit.CONTINUES else []
+            command = "preview" if step.request.get("preview") else f"{do} --all"
+            raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
+        results[app] = watch.result(app) if watch else _DONE[do] if step.plan["changed"] else "unchanged"
+    if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
+        what = f"the set is deployed, but there is a problem with {', '.join(sick)}"
+        raise UtopiaError(what, Exit.PROBLEM, next_steps=[f"utopia why -a {app}" for app in sick])
+    return Exit.OK
+
+
+def _status(screen: Screen, step: Step, watch: set_watch.Watch | None) -> int:
+    with screen.about(step.member.path, step.deployment.app):
+        try:
+            step.deployment.sends_sets = False  # a console of 0.4.0 gets each step from here
+            status = watch.show(step.deployment, step.plan) if watch else step.deployment.run(step.request)
+        except UtopiaError as error:
+            error.what = error.what.replace("nothing was changed", f"{step.deployment.app} was not changed")
+            screen.error(error)
+            return error.status
+        except KeyboardInterrupt:
+            return Exit.INTERRUPTED
+    # Later members may need the new release, so a canary that waits stops the set.
+    return status or (Exit.CONTINUES if step.deployment.paused else Exit.OK)
+
+
+def _report(screen: Screen, steps: Sequence[Step], results: Mapping[str, str]) -> list[Json]:
+    """Show and return each member's state as the platform has it: an early one may have failed since its step."""
+    rows, is_away = [], "unknown" in results.values()
+    for step in steps:
+        app = step.deployment.app
+        row: Json = {"app": app, "file": step.member.path, "result": results.get(app, "not started")}
+        row |= {"release": None, "problem": "", "state": "does not run"}
+        if row["result"] != "removed":
+            row |= {"state": "unknown"} if is_away else _state(step.deployment)
+        is_away = is_away or row["state"] == "unknown"  # each further request would wait as long
+        rows.append(row)
+    screen.json({"results": rows})
+    screen.gap()
+    screen.lines(layout.table([("", "result", "now"), *((row["app"], row["result"], row["state"]) for row in rows)]))
+    return rows
+
+
+def _state(deployment: Deployment) -> Json:
+    try:
+        found = deployment.console.get(app_path(deployment.app))
+    except UtopiaError as error:
+        if error.status == Exit.INVALID:  # it does not exist
+            return {}
+        deployment.screen.warn(f"cannot read the state of {deployment.app}: {error.what}")
+        return {"state": "unknown"}
+    facts = [f"release {found['release']}" if found["release"] else "no release", f"{reports.healthy(found)} healthy"]
+    facts += ["deploying" if found["deploying"] else "", found["problem"]]
+    # No deployment repairs a past run. A console of 0.4.0 does not say whether that is the only problem.
+    is_job = found.get("only_jobs_failed", found.get("failed_jobs") and found["healthy"] >= found["instances"])
+    problem = "" if is_job else found["problem"]
+    return {"release": found["release"], "problem": problem, "state": ", ".join(filter(None, facts))}

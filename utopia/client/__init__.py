@@ -1,0 +1,1 @@
+"""Talk to the console, to Docker on this machine, and to the screen."""

@@ -1,0 +1,22 @@
+"""Recognise refusals by their two statuses, which consoles of all releases send. Messages are only for people."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+
+from utopia.base.errors import Exit, UtopiaError
+
+
+def is_unknown_route(error: UtopiaError) -> bool:
+    """Return whether the console is too old for the request."""
+    return error.status == Exit.USAGE and error.http in (HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED)
+
+
+def is_missing(error: UtopiaError) -> bool:
+    """Return whether the subject of the request does not exist."""
+    return error.status == Exit.INVALID and error.http == HTTPStatus.NOT_FOUND
+
+
+def is_late(error: UtopiaError) -> bool:
+    """Return whether another change has come between a plan and its start. A new plan shows what applies now."""
+    return error.status == Exit.IN_PROGRESS or (error.status == Exit.INVALID and error.http == HTTPStatus.CONFLICT)

@@ -1,0 +1,266 @@
+"""Send requests to the console. Say within 3 s if there is none, but wait for one that is only busy."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import re
+import socket
+import ssl
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import closing, suppress
+from typing import Any
+from urllib.parse import quote, urlencode, urlsplit
+
+from utopia import __version__
+from utopia.base.errors import Exit, UtopiaError
+from utopia.client.console import edges, ending
+from utopia.client.console.connection import Connect, Connection, opened
+from utopia.client.console.environments import Environment, explained
+
+Json = Any
+
+AWAY_SECONDS = 2.6  # then people learn that no console responds; 3 with the start of the program
+CONNECT_SECONDS = 1.5
+QUIET_SECONDS = 1.0  # without an answer; then the edge is asked whether it has a console
+ANSWER_SECONDS = 12.0  # the console itself gives up after 10 s
+_BUSY_SECONDS = 15.0  # more, to connect and for an answer, if this console has answered before
+_DATA_SECONDS = 50  # for requests about `data`, which wait for hosts that may be busy
+_PLAN_SECONDS = 25  # a plan asks hosts which files it would delete
+SILENCE_SECONDS = 12.0  # in a stream, which has a heartbeat every 5 s
+
+
+class AwayError(UtopiaError):
+    """No console answers."""
+
+    def __init__(self, environment: Environment, reason: str) -> None:
+        moved = [f"if the edges have moved: utopia login {environment.url} --address HOST"]
+        super().__init__(
+            f"the console of {environment.name or environment.url} does not respond",
+            Exit.UNREACHABLE,
+            lines=[f"{environment.url}: {reason}"],
+            next_steps=[
+                "check your network, then run the same command again",
+                *(moved if environment.addresses else []),
+                "if it lasts, ask an operator",
+            ],
+        )
+
+
+class UnknownNameError(AwayError):
+    """The console's host name has no address here. The console itself may be healthy."""
+
+    def __init__(self, environment: Environment, reason: str) -> None:
+        UtopiaError.__init__(
+            self,
+            f"this computer cannot resolve the name {urlsplit(environment.url).hostname}",
+            Exit.UNREACHABLE,
+            lines=[f"{environment.url}: {reason}"],
+            next_steps=[
+                "check the name and your network",
+                f"without DNS, name an edge: utopia login {environment.url} --address HOST",
+            ],
+        )
+
+
+class UntrustedError(UtopiaError):
+    """The console's certificate cannot be verified. `link` is what the user logs in with."""
+
+    def __init__(self, url: str, cause: str, link: str = "") -> None:
+        super().__init__(
+            f"the certificate of {url} is not trusted",
+            Exit.UNREACHABLE,
+            cause=cause,
+            next_steps=[
+                f"ask an operator for the CA file, then: utopia login {link or url} --ca FILE",
+                *([] if link else ["in CI, without a login: set SSL_CERT_FILE to this file"]),
+            ],
+        )
+
+
+class LostError(Exception):
+    """A stream ended early. Connect again."""
+
+
+class Console:
+    """All requests have the login of the environment. `connect` opens their sockets, for example through SSH."""
+
+    def __init__(
+        self, environment: Environment, connect: Connect | None = None, headers: Mapping[str, str] | None = None
+    ) -> None:
+        self.environment, self._connect, self._headers = environment, connect, headers or {}
+        self._has_answered = False
+
+    def get(self, path: str, query: Mapping[str, object] | None = None) -> Json:
+        """Return the answer to a GET request. Raise UtopiaError."""
+        return self.request("GET", _with(path, query))
+
+    def post(self, path: str, body: Json) -> Json:
+        """Return the answer to a POST request. Raise UtopiaError."""
+        return self.request("POST", path, body)
+
+    def delete(self, path: str) -> Json:
+        """Return the answer to a DELETE request. Raise UtopiaError."""
+        return self.request("DELETE", path)
+
+    def request(self, method: str, path: str, body: Json = None) -> Json:
+        """Return the document of a successful answer. Raise UtopiaError."""
+        connection = self._patiently_connected()
+        try:
+            response = self._answer(connection, method, path, body)
+            return self._document(response, response.read())
+        except (OSError, http.client.HTTPException) as error:
+            raise AwayError(self.environment, _reason(error)) from error
+        finally:
+            connection.close()
+
+    def stream(
+        self, path: str, query: Mapping[str, object] | None = None, method: str = "GET", body: Json = None
+    ) -> Iterator[Json]:
+        """Yield the documents of a stream; empty ones are heartbeats. Raise LostError if it ends early."""
+        connection = self._patiently_connected()
+        try:
+            response = self._answer(connection, method, _with(path, query), body)
+            if response.status != http.client.OK:
+                self._document(response, response.read())
+            if connection.sock is not None:
+                connection.sock.settimeout(SILENCE_SECONDS)
+            while line := response.readline():
+                yield json.loads(line)
+        except (OSError, http.client.HTTPException, ValueError) as error:
+            raise LostError(_reason(error)) from error
+        finally:
+            connection.close()
+
+    def upgraded(self, path: str, headers: Mapping[str, str]) -> tuple[ssl.SSLSocket, http.client.HTTPMessage]:
+        """Return a connection that has switched to another protocol, and the answer's headers. Raise UtopiaError.
+
+        In that protocol, the client must speak first: what follows the answer at once is lost.
+        """
+        connection = self._patiently_connected()
+        try:
+            response = self._answer(connection, "GET", path, None, headers)
+            if response.status != http.client.SWITCHING_PROTOCOLS:
+                self._document(response, response.read())
+                raise AwayError(self.environment, f"status {response.status}; a proxy may not allow WebSockets")
+            switched, connection.sock = connection.sock, None
+        except (OSError, http.client.HTTPException) as error:
+            raise AwayError(self.environment, _reason(error)) from error
+        finally:
+            connection.close()
+        return switched, response.headers
+
+    def _patiently_connected(self) -> Connection:
+        try:
+            return self._connected(CONNECT_SECONDS)
+        except AwayError:
+            if not self._has_answered:
+                raise
+        return self._connected(_BUSY_SECONDS)
+
+    def _connected(self, seconds: float) -> Connection:
+        try:
+            if self._connect:
+                return opened(self.environment.url, self.environment.ca, seconds, connect=self._connect)
+            return edges.connect(self.environment, self.environment.url, seconds)
+        except ssl.SSLCertVerificationError as error:
+            raise UntrustedError(self.environment.url, error.verify_message) from error
+        except socket.gaierror as error:
+            raise UnknownNameError(self.environment, _reason(error)) from error
+        except OSError as error:
+            raise AwayError(self.environment, _reason(error)) from error
+
+    def _answer(
+        self, connection: Connection, method: str, path: str, body: Json, more: Mapping[str, str] | None = None
+    ) -> http.client.HTTPResponse:
+        """Send the request and wait for its answer, as long as the console is alive."""
+        headers = {"User-Agent": f"utopia/{__version__}", "Accept": "application/json", **self._headers, **(more or {})}
+        if self.environment.token:
+            headers["Authorization"] = f"Bearer {self.environment.token}"
+        data = None if body is None else json.dumps(body).encode()
+        if data is not None:
+            headers["Content-Type"] = "application/json"
+        seconds = ANSWER_SECONDS
+        if wait := _time_for_hosts(path, body):
+            headers["Prefer"] = f"wait={wait}"
+            seconds += wait
+        connection.request(method, path, data, headers)
+        _limit(connection, QUIET_SECONDS)
+        try:
+            response = connection.getresponse()
+        except TimeoutError:
+            if self._has_answered:
+                seconds += _BUSY_SECONDS
+            else:
+                self._check_alive(connection.began + AWAY_SECONDS - time.monotonic())
+            _limit(connection, seconds)
+            response = connection.getresponse()
+        if self.environment.token and path != "/v1/about":  # that one needs no login, so it has no warning
+            ending.hear(self.environment.url, response.getheader(ending.HEADER, ""))
+        return response
+
+    def _check_alive(self, seconds: float) -> None:
+        """Raise AwayError if the edge reports within this time that it has no console. Silence proves nothing."""
+        deadline, status = time.monotonic() + seconds, int(http.client.OK)
+        with suppress(AwayError, OSError), closing(self._connected(max(seconds, 0.05))) as connection:
+            _limit(connection, max(deadline - time.monotonic(), 0.05))
+            connection.request("GET", "/health")
+            status = connection.getresponse().status
+        if status != http.client.OK:
+            raise AwayError(self.environment, f"status {status}")
+
+    def _document(self, response: http.client.HTTPResponse, content: bytes) -> Json:
+        try:
+            document = json.loads(content) if content else {}
+        except ValueError:  # a page of the edge, because no console is behind it
+            raise AwayError(self.environment, f"status {response.status}") from None
+        self._has_answered = True
+        if response.status < http.client.BAD_REQUEST:
+            return document
+        error = error_of(document, f"status {response.status}")
+        error.http = response.status
+        raise explained(error, self.environment)
+
+
+def error_of(document: Json, reason: str = "") -> UtopiaError:
+    """Return the error that a document of the console describes."""
+    error = document.get("error") if isinstance(document, dict) else None
+    if not isinstance(error, dict):
+        return UtopiaError("the console sent an unknown answer", Exit.DEFECT, lines=[reason])
+    return UtopiaError(
+        error["what"],
+        error["status"],
+        lines=error.get("lines") or (),
+        cause=error.get("cause") or "",
+        next_steps=error.get("next") or (),
+        findings=error.get("findings") or (),
+        more={key: value for key, value in document.items() if key != "error"},
+    )
+
+
+def app_path(app: str, *parts: object) -> str:
+    """Return the path of an application in the API, or of something below it."""
+    return "/v1/apps/" + "/".join(quote(str(part), safe="/") for part in (app, *parts))
+
+
+def _time_for_hosts(path: str, body: Json) -> int:
+    copies = isinstance(body, dict) and body.get("do") in ("move", "restore")
+    if copies or re.match(r"/v1/(apps/[^/]+/[^/]+/)?(data|backups)\b", path):
+        return _DATA_SECONDS
+    return _PLAN_SECONDS if re.fullmatch(r"/v1/apps/[^/]+/[^/]+/plan", path) else 0
+
+
+def _with(path: str, query: Mapping[str, object] | None) -> str:
+    chosen = {name: value for name, value in (query or {}).items() if value}
+    return f"{path}?{urlencode(chosen)}" if chosen else path
+
+
+def _limit(connection: Connection, seconds: float) -> None:
+    connection.sock.settimeout(seconds)
+
+
+def _reason(error: BaseException) -> str:
+    if isinstance(error, TimeoutError):
+        return "no answer in time"
+    return str(getattr(error, "strerror", "") or error or type(error).__name__)

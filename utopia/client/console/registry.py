@@ -1,0 +1,171 @@
+"""Read and write the manifests and blobs of one repository. Everything that is read is checked against its digest."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import http.client
+import json
+import ssl
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+from urllib.parse import quote, urlencode, urlsplit
+
+from utopia.base.errors import Exit, UtopiaError
+from utopia.base.sizes import byte_size
+from utopia.client.console import edges
+from utopia.client.console.environments import Environment
+
+Json = dict[str, Any]
+
+PIECE = 1 << 20
+OCI = "application/vnd.oci.image"
+_LARGEST_MANIFEST = 4 << 20  # docker-registry's own limit
+_MANIFESTS = (
+    f"{OCI}.index.v1+json",
+    f"{OCI}.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+_ACCEPT = {"Accept": ", ".join(_MANIFESTS)}
+_PROGRESS_SECONDS = 2.0
+_CONNECT_SECONDS = 10.0
+_SILENCE_SECONDS = 300.0  # a registry checks a whole layer before it answers
+_STATUSES = {400: Exit.INVALID, 401: Exit.NO_PERMISSION, 403: Exit.NO_PERMISSION, 404: Exit.INVALID}
+
+
+@dataclass(frozen=True, slots=True)
+class Repository:
+    """`name` in the registry at `address`, with the login of its environment."""
+
+    environment: Environment
+    address: str
+    name: str
+
+    def path(self, kind: str, reference: str) -> str:
+        """Return the path of a manifest or a blob."""
+        return quote(f"/v2/{self.name}/{kind}/{reference}", safe="/:")
+
+    @contextmanager
+    def answer(
+        self,
+        method: str,
+        path: str,
+        headers: Mapping[str, str] | None = None,
+        body: bytes | Iterator[bytes] | None = None,
+    ) -> Iterator[http.client.HTTPResponse]:
+        """Yield a successful answer, or the 404 for a HEAD. Raise UtopiaError."""
+        login = base64.b64encode(f"token:{self.environment.token}".encode()).decode()
+        try:
+            with closing(edges.connect(self.environment, f"https://{self.address}", _CONNECT_SECONDS)) as opened:
+                opened.sock.settimeout(_SILENCE_SECONDS)
+                opened.request(method, path, body, {"Authorization": f"Basic {login}", **(headers or {})})
+                response = opened.getresponse()
+                if response.status >= http.client.MULTIPLE_CHOICES and (method, response.status) != ("HEAD", 404):
+                    raise self.failure(_refusal(response), _STATUSES.get(response.status, Exit.UNREACHABLE))
+                yield response
+        except ssl.SSLCertVerificationError as error:
+            raise self.failure(f"its certificate is not trusted: {error.verify_message}") from error
+        except (OSError, http.client.HTTPException) as error:
+            raise self.failure(str(error) or type(error).__name__) from error
+
+    def failure(self, cause: str, status: int = Exit.UNREACHABLE) -> UtopiaError:
+        """Return the error that names this registry."""
+        step = "when that is repaired, the same command continues the copy"
+        return UtopiaError(
+            "the image cannot be copied; nothing was changed",
+            status,
+            cause=f"{self.address}/{self.name}: {cause}",
+            next_steps=["check the name and the tag of the image, or push it" if cause == "manifest unknown" else step],
+        )
+
+
+class Manifest(NamedTuple):
+    """`kind` is its media type."""
+
+    content: bytes
+    kind: str
+
+    @property
+    def document(self) -> Json:
+        """Return the parsed content."""
+        return dict(json.loads(self.content))
+
+
+def digest_of(content: bytes) -> str:
+    """Return the digest as registries write it."""
+    return f"sha256:{hashlib.sha256(content).hexdigest()}"
+
+
+def has(place: Repository, kind: str, reference: str) -> bool:
+    """Return whether the repository has one of its "blobs" or "manifests"."""
+    with place.answer("HEAD", place.path(kind, reference), _ACCEPT) as answer:
+        return answer.status == http.client.OK
+
+
+def manifest(source: Repository, reference: str) -> Manifest:
+    """Return the manifest of a tag or a digest."""
+    with source.answer("GET", source.path("manifests", reference), _ACCEPT) as answer:
+        found = Manifest(answer.read(_LARGEST_MANIFEST), answer.headers.get_content_type())
+        expected = reference if ":" in reference else answer.headers.get("Docker-Content-Digest")
+    if expected != digest_of(found.content) or found.kind not in _MANIFESTS:
+        raise source.failure(f"its answer is not the image {reference}", Exit.INVALID)
+    return found
+
+
+def publish(target: Repository, tag: str, image: Manifest) -> None:
+    """Store a manifest whose blobs the repository has."""
+    with target.answer("PUT", target.path("manifests", tag), {"Content-Type": image.kind}, image.content):
+        pass
+
+
+def mount(target: Repository, digest: str, origin: str) -> bool:
+    """Take a blob from another repository of the same registry. Return whether that one had it."""
+    query = urlencode({"mount": digest, "from": origin})
+    with target.answer("POST", f"{target.path('blobs', 'uploads/')}?{query}") as answer:
+        return answer.status == http.client.CREATED
+
+
+def upload(target: Repository, blob: Json, pieces: Iterator[bytes]) -> None:
+    """Store a blob. The registry refuses content that does not match the digest."""
+    with target.answer("POST", target.path("blobs", "uploads/")) as answer:
+        place = urlsplit(answer.headers.get("Location", ""))
+    headers = {"Content-Type": "application/octet-stream", "Content-Length": str(blob["size"])}
+    with target.answer("PUT", f"{place.path}?{place.query}&digest={quote(blob['digest'])}", headers, pieces):
+        pass
+
+
+def download(source: Repository, blob: Json) -> Iterator[bytes]:
+    """Yield a blob. If it is damaged, raise UtopiaError instead of its last piece."""
+    digest, left, seen = blob["digest"], blob["size"], hashlib.sha256()
+    with source.answer("GET", source.path("blobs", digest)) as answer:
+        while left:
+            if not (piece := answer.read(min(left, PIECE))):
+                raise source.failure(f"the layer {digest} ends too early")
+            left -= len(piece)
+            seen.update(piece)
+            if not left and digest != f"sha256:{seen.hexdigest()}":
+                raise source.failure(f"the layer {digest} does not match its digest", Exit.INVALID)
+            yield piece
+
+
+def counted(pieces: Iterable[bytes], size: int, title: str, show: Callable[[str], None]) -> Iterator[bytes]:
+    """Yield the pieces, and show the progress."""
+    show(f"{title}, {byte_size(size)}")
+    done, shown = 0, time.monotonic()
+    for piece in pieces:
+        yield piece
+        done += len(piece)
+        if time.monotonic() - shown >= _PROGRESS_SECONDS:
+            show(f"{title}, {byte_size(done)} of {byte_size(size)}")
+            shown = time.monotonic()
+
+
+def _refusal(response: http.client.HTTPResponse) -> str:
+    try:
+        return str(json.loads(response.read(PIECE))["errors"][0]["message"])
+    except (ValueError, LookupError, TypeError):  # a page of the edge, or the answer to a HEAD
+        return f"status {response.status} {response.reason}"

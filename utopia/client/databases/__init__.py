@@ -1,0 +1,1 @@
+"""Build the images of databases, and run them on this machine."""

@@ -1,0 +1,66 @@
+"""Find the private keys and database files in a build context. Every login can pull an image and read them."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+from utopia.base import reading_files
+from utopia.model.container_files import written
+
+PATTERNS = (  # for .dockerignore, so that later files stay out, too
+    *("**/*.sqlite", "**/*.sqlite3", "**/*.db", "**/*-wal", "**/*-shm", "**/*.db-journal", "**/*.sqlite*-journal"),
+    *("**/*.pem", "**/*.key", "**/*.p12", "**/*.pfx", "**/id_rsa", "**/id_ecdsa", "**/id_ed25519", "**/.ssh"),
+)
+_MAY_BE_KEY = re.compile(r".*\.(pem|key|p8|ppk|txt)|id_\w+|.*(key|secret|credential|service.?account|adminsdk).*\.json")
+_IS_KEY = re.compile(r".*\.(p12|pfx)|(master|secret\w*)\.key")
+_PRIVATE = re.compile(rb"-----BEGIN [A-Z ]*PRIVATE KEY|PuTTY-User-Key-File")
+_BY_PATTERN = re.compile(r".*\.(pem|key|db|sqlite3?)|.*-(wal|shm)")
+_SKIPPED = frozenset({".git", "vendor", "venv", ".venv", ".tox", "testdata", *written.SKIPPED})
+_MOST_INDEX = 32 * 1024 * 1024
+
+
+class Found(NamedTuple):
+    """`private`: keys, and databases that git does not have. `shared`: files of the project that PATTERNS match."""
+
+    private: list[str]
+    shared: list[str]
+
+
+def of(context: Path) -> Found:
+    """Return the paths in the context."""
+    found, index = Found([], []), None
+    for name in _files(context):
+        base = name.rpartition("/")[2].lower()
+        is_database = written.kind(written.File(f"/app/{name}")) == "database"
+        if is_database and index is None:
+            index = _git_index(context)
+        is_local = is_database and (base == "db.sqlite3" or os.fsencode(name) + b"\0" not in (index or b""))
+        if is_local or _IS_KEY.fullmatch(base) or (_MAY_BE_KEY.fullmatch(base) and _has_key(context / name)):
+            found.private.append(name)
+        elif _BY_PATTERN.fullmatch(base):
+            found.shared.append(name)
+    return found
+
+
+def _files(context: Path) -> Iterator[str]:
+    for folder, inner, names in os.walk(context):
+        inner[:] = sorted(set(inner) - _SKIPPED) if "pyvenv.cfg" not in names else []
+        start = f"{Path(folder).relative_to(context).as_posix()}/".removeprefix("./")
+        yield from (start + name for name in sorted(names))
+
+
+def _has_key(file: Path) -> bool:
+    try:
+        return file.is_file() and bool(_PRIVATE.search(reading_files.start(file, 64 * 1024)))
+    except OSError:
+        return file.suffix in (".pem", ".key")  # keys are often unreadable for others
+
+
+def _git_index(context: Path) -> bytes:
+    """Return git's list of committed files. Without one, every database counts as local."""
+    index = next((each / ".git" / "index" for each in (context, *context.parents) if (each / ".git").is_dir()), None)
+    return reading_files.start(index, _MOST_INDEX) if index and os.access(index, os.R_OK) else b""

@@ -1,1 +1,0 @@
-"""The applications that `databases` of utopia.yaml stands for, and their images."""

@@ -1,1 +1,0 @@
-"""The context from which the image of a database is built."""

@@ -1,0 +1,1 @@
+"""Derive the settings and warnings of a single application from its trial."""

@@ -1,0 +1,165 @@
+"""Find what Compose leaves to the image: ports, volumes and the entry point. Nothing is built."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import re
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from utopia.base import reading_files
+from utopia.client.machine import recipe
+from utopia.init.compose.project import Json, Port
+from utopia.init.compose.reading import attachments
+from utopia.init.compose.reading.interpolation import Interpolation
+from utopia.model.image_name import ImageName
+
+_STORES = {  # by the end of the image's name: the port, and MiB
+    r"postgres(ql)?|postgis|pgvector|pgvecto-rs|timescaledb(-ha)?": (5432, 512),
+    r"mariadb": (3306, 512),
+    r"(mysql|percona)(-server)?": (3306, 1024),
+    r"redis(mod|-stack-server)?|valkey|keydb": (6379, 256),
+    r"mongo(db)?": (27017, 1024),
+    r"memcached": (11211, 256),
+    r"rabbitmq": (5672, 512),
+    r"(elastic|open)search": (9200, 2048),
+    r"clickhouse(-server)?": (8123, 2048),
+    r"mssql/server|azure-sql-edge": (1433, 3072),
+}
+STORE_PORTS = frozenset({*(port for port, _ in _STORES.values()), 2181, 4222, 9042, 9092, 9300, 33060})
+_OFFICIAL = re.compile(
+    r"(docker\.io/)?(library/)?(postgres|mariadb|mysql|redis|mongo|memcached|rabbitmq|valkey/valkey)"
+)
+_PROXIES = re.compile(r"(.*/)?(nginx(-unprivileged)?|openresty|caddy|haproxy|httpd|traefik)")
+_INSTRUCTION = re.compile(r"^[ \t]*([A-Za-z]+)[ \t]+((?:--\S+[ \t]+)*)(.*\S)", re.MULTILINE)
+_HERE_DOCUMENT = re.compile(r"""<<-?["']?(\w+)["']?.*?\n\t*\1$""", re.MULTILINE | re.DOTALL)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Image:
+    """`name`: that of the image, or of its base. `entrypoint` is None if it is unknown.
+
+    `copied`: for each COPY of the Dockerfile, the path on this machine and that in the container.
+    """
+
+    name: str
+    is_known: bool = False
+    ports: tuple[Port, ...] = ()
+    volumes: tuple[str, ...] = ()
+    entrypoint: tuple[str, ...] | None = None
+    command: tuple[str, ...] = ()
+    workdir: str = "/"
+    has_shell: bool = True
+    copied: tuple[tuple[Path, str], ...] = ()
+
+    @property
+    def store(self) -> tuple[int, int] | None:
+        """Return the usual port and enough MiB, if this is a well-known database or queue."""
+        repository = ImageName.of(self.name).repository
+        return next((each for pattern, each in _STORES.items() if re.fullmatch(f"(.*/)?({pattern})", repository)), None)
+
+    @property
+    def is_proxy(self) -> bool:
+        """Return whether it is a well-known web server."""
+        return bool(_PROXIES.fullmatch(ImageName.of(self.name).repository))
+
+    @property
+    def memory(self) -> int:
+        """Return a first limit in MiB."""
+        return self.store[1] if self.store else 256 if self.is_proxy else 512
+
+
+Inspect = Callable[[str], Image | None]
+
+
+def of(service: Json, inspect: Inspect) -> Image:
+    """Return what is known about the image of a service. `inspect` returns None for an image that is not available."""
+    if "build" not in service:
+        return _named(service.get("image", ""), inspect)
+    build = service["build"]
+    arguments: dict[str, str] = dict(build.get("args", {}))
+    base, lines = _stage(text(build), build.get("target", ""), arguments)
+    image = _named(base, inspect)
+    for word, options, rest in lines:
+        with suppress(ValueError):  # a variable of the base image, or what the builder will reject
+            if word in ("ARG", "ENV"):
+                arguments |= _assigned(rest, arguments) | (build.get("args", {}) if word == "ARG" else {})
+            elif "--from=" not in options:
+                image = _after(image, word, rest, arguments, Path(build["context"]))
+    return image
+
+
+def text(build: Json) -> str:
+    """Return the Dockerfile with each instruction on one line."""
+    found = build.get("dockerfile_inline", "")
+    with suppress(OSError):  # the step for `build` reports it
+        found = found or reading_files.text(dockerfile(build), errors="replace")
+    return recipe.joined(_HERE_DOCUMENT.sub("", found))
+
+
+def sources(build: Json) -> list[str]:
+    """Return the images that a build takes, except those of the platform's registry."""
+    arguments: dict[str, str] = dict(build.get("args", {}))
+    stages, found = {"scratch"}, []
+    for word, options, rest in _INSTRUCTION.findall(text(build)):
+        if word.upper() == "FROM" and build.get("target", "").lower() in stages:
+            break
+        named = [rest.split()[0]] if word.upper() == "FROM" else re.findall(r"\bfrom=([^\s,]+)", options)
+        with suppress(ValueError):  # the builder will reject it
+            arguments = _assigned(rest, arguments) | arguments if word.upper() == "ARG" else arguments
+            named = [Interpolation().fill(each, arguments) for each in named if not re.match(r"\$\{?REGISTRY\b", each)]
+        found += [each for each in named if each.lower() not in stages and not each.isdigit()]
+        stages |= set(rest.lower().split()[2:]) if word.upper() == "FROM" else set()
+    return found
+
+
+def dockerfile(build: Json) -> Path:
+    """Return the path of the Dockerfile."""
+    return Path(build["context"], build.get("dockerfile") or "Dockerfile")
+
+
+def _named(name: str, inspect: Inspect) -> Image:
+    if name == "scratch":
+        return Image(name=name, is_known=True, entrypoint=(), has_shell=False)
+    is_official = _OFFICIAL.fullmatch(ImageName.of(name).repository)
+    return inspect(name) or Image(name=name, entrypoint=("docker-entrypoint.sh",) if is_official else None)
+
+
+def _stage(content: str, target: str, arguments: dict[str, str]) -> tuple[str, list[tuple[str, str, str]]]:
+    """Return the base image of a stage, and the instructions since then. `arguments` gets the global defaults."""
+    stages: dict[str, tuple[str, list[tuple[str, str, str]]]] = {}
+    current: tuple[str, list[tuple[str, str, str]]] = ("", [])
+    for word, options, rest in _INSTRUCTION.findall(content):
+        with suppress(ValueError):
+            if word.upper() == "FROM":
+                name = Interpolation().fill(rest.split()[0], arguments)
+                base, lines = stages.get(name.lower(), (name, []))
+                current = stages[" ".join(rest.lower().split()[2:])] = (base, list(lines))
+            elif stages:
+                current[1].append((word.upper(), options, rest))
+            else:
+                arguments |= _assigned(rest, arguments) | arguments
+    return stages.get(target.lower(), current) if target else current
+
+
+def _assigned(line: str, arguments: Mapping[str, str]) -> dict[str, str]:
+    found = re.findall(r"(\w+)=(\S*)", line) or re.findall(r"^(\w+)\s+(.*)", line)
+    return {name: Interpolation().fill(value.strip("\"'"), arguments) for name, value in found}
+
+
+def _after(image: Image, word: str, rest: str, arguments: Mapping[str, str], context: Path) -> Image:
+    if word in ("CMD", "ENTRYPOINT"):
+        start = tuple(map(str, json.loads(rest))) if rest.startswith("[") else ("/bin/sh", "-c", rest)
+        return replace(image, command=start) if word == "CMD" else replace(image, entrypoint=start)
+    words = re.findall(r'[^\s",\[\]]+', Interpolation().fill(rest, arguments))
+    paths = [posixpath.normpath(posixpath.join(image.workdir, each)) for each in words] or [image.workdir]
+    if word == "EXPOSE":
+        return replace(image, ports=(*attachments.ports(words), *image.ports))
+    if word == "VOLUME" and words:
+        return replace(image, volumes=(*image.volumes, *paths))
+    if word in ("COPY", "ADD"):
+        return replace(image, copied=(*image.copied, *((context / each.lstrip("/"), paths[-1]) for each in words[:-1])))
+    return replace(image, workdir=paths[0]) if word == "WORKDIR" else image

@@ -1,0 +1,42 @@
+"""Let the services of one network reach each other, and keep the order of their start.
+
+`uses` also orders a deployment, except for an entry that is in `callers`, too. So a call to a later service gets both.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from utopia.init.compose.conversion import calls
+from utopia.init.compose.conversion.draft import Draft
+
+
+def join(drafts: Sequence[Draft]) -> None:
+    """Complete `uses`, and set `aliases` and `callers`. A known database calls only what its settings name."""
+    place = {draft: number for number, draft in enumerate(_in_order(drafts))}
+    servers = [each for each in place if each.settings.get("port") or each.settings.get("ports")]
+    refused = {each for each in drafts if each.is_refused}
+    for draft in drafts:
+        known = {draft, *draft.uses}
+        if not draft.is_store:
+            calls.add(draft, [each for each in servers if each not in known])
+        # An unfinished file must not hold up a service that may never call it.
+        later = (each.id for each in draft.uses if place[each] > place[draft] or each in refused - known)
+        draft.settings["callers"] = list(dict.fromkeys(later))
+
+
+def _in_order(drafts: Sequence[Draft]) -> list[Draft]:
+    """Return them in the order of their deployment. In a cycle, `depends_on` counts more than a name in a setting."""
+
+    def rank(draft: Draft) -> tuple[bool, ...]:
+        settings = draft.settings
+        return draft.is_refused, not draft.is_store, draft.is_public, not settings.get("port"), not settings["data"]
+
+    left, found = dict.fromkeys(sorted(drafts, key=rank)), []
+    while left:
+        needs = {each: [used for used in each.uses if used in left and used is not each] for each in left}
+        free = (each for each in left if not needs[each])
+        unbound = (each for each in left if not any(used.key in each.awaited or used.runs_once for used in needs[each]))
+        found.append(next(free, None) or next(unbound, None) or next(iter(left)))
+        del left[found[-1]]
+    return found

@@ -1,0 +1,55 @@
+"""Write what `init` shows about a converted project. Pure."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+
+from utopia.client.screen import layout
+from utopia.init.compose.conversion import health, limits
+from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
+from utopia.init.compose.project import Project
+from utopia.model import names
+
+
+def lines(project: Project, files: Mapping[str, Draft]) -> Iterator[str]:
+    """Yield a part for each file, and then what concerns all of them."""
+    for file, draft in files.items():
+        yield f"{file}{f' ({draft.id})' if draft.prefix else ''}: {', '.join(_summary(draft))}"
+        for note in sorted(draft.notes, key=lambda each: (REFUSED, CHECK, LEFT_OUT).index(each.kind)):
+            yield layout.fact(note.kind, f"{note.key}: {note.reason}", indent=2, width=12)
+        yield ""
+    for key, profiles in project.inactive.items():
+        yield f"The service {key} is left out: it needs --profile {shlex.quote(profiles[0])}."
+    yield from _advice(list(files.values()))
+
+
+def _summary(draft: Draft) -> Iterator[str]:
+    settings = draft.settings
+    if port := settings.get("port"):
+        yield f"{'private' if settings.get('private') else 'public'} port {port}"
+    else:
+        yield "runs once" if draft.runs_once else "no route"
+    if data := settings["data"]:
+        yield f"keeps {data if isinstance(data, str) else ' '.join(data)}"
+    if settings["uses"]:
+        yield f"uses {' '.join(settings['uses'])}"
+
+
+def _advice(drafts: Sequence[Draft]) -> Iterator[str]:
+    if not any(each.is_public for each in drafts):
+        yield "Nothing is public. An application with `port` and without `private` gets a route."
+    if guessed := [each.name for each in drafts if not limits.memory_limit(each)]:
+        yield f"`memory` is a guess for {names.some(guessed)}. An instance that uses more is killed."
+    if any(each.settings.get("callers") for each in drafts):
+        yield "The services of a network reach each other. `callers` lists those in `uses` that are deployed later."
+    if any("health" in each.settings for each in drafts):
+        yield (
+            f"Compose never kills for bad health, so `health` allows {health.START // 60} minutes or more to start, "
+            f"and {health.MOST_FAILURES} failures. Lower both to replace a stuck instance sooner."
+        )
+    if secrets := sorted({name for each in drafts for name, value in each.secrets.items() if value}):
+        yield f"The values of {names.some(secrets)} are now secrets on this machine, outside the project."
+    if any(each.settings["data"] for each in drafts):
+        yield "`data` starts without your files. After deploying, load a dump into a database, or copy a folder:"
+        yield f"  docker compose cp SERVICE:FOLDER/. - | utopia exec -a {drafts[0].team}/NAME -- tar -xC FOLDER"

@@ -1,0 +1,1 @@
+"""The applications that `databases` of utopia.yaml stands for. Pure."""
