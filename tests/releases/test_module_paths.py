@@ -1,6 +1,7 @@
 """Each released module path leads to today's module, in every way that Python offers."""
 
 import pickle
+import pkgutil
 import subprocess
 import sys
 from importlib import import_module
@@ -9,7 +10,7 @@ import pytest
 from releases import files
 
 from bootstrap.base import paths
-from utopia.base.older.module_paths import MOVED, TABLE
+from utopia.base.older.module_paths import MOVED, NAMES, TABLE
 
 POINTER = paths.CHECKOUT / "packaging/mesos/python"
 
@@ -31,7 +32,8 @@ def python(*words):
 
 
 def test_each_row_leads_from_a_free_path_to_a_file():
-    assert [row.split()[0] for row in TABLE.read_text().splitlines()] == sorted(MOVED)
+    released = [row.split()[0] for row in TABLE.read_text().splitlines()]
+    assert released == sorted(set(released))
     assert [old for old, new in MOVED.items() if exists(old) or not exists(new)] == []
 
 
@@ -43,6 +45,23 @@ def test_a_search_finds_each_recorded_path(version):
 def test_an_old_path_gives_the_module_of_today():
     assert [old for old, new in MOVED.items() if import_module(old) is not import_module(new)] == []
     assert [new for new in MOVED.values() if import_module(new).__spec__.name != new] == []
+
+
+def test_a_name_that_left_its_module_gives_the_value_of_today():
+    for old, new in NAMES.items():
+        module, _, name = old.rpartition(".")
+        assert exists(module), f"{old} needs today's path of its module"
+        assert name not in vars(import_module(module)), f"{old} needs no row"
+        assert getattr(import_module(module), name) is pkgutil.resolve_name(new)
+        assert not hasattr(import_module(module), "never_released")
+
+
+def test_such_a_name_is_loaded_late_and_also_by_a_star():
+    program = (
+        "import sys, services.console.pages.charts; print('services.console.older.last_day' in sys.modules); "
+        "from services.console.pages.charts import *; print(Bar.__module__, Chart.__module__)"
+    )
+    assert python("-c", program) == "False\nservices.console.older.last_day services.console.pages.charts\n"
 
 
 def test_a_child_can_be_imported_from_its_old_package():

@@ -46,7 +46,7 @@ def test_the_picture_shows_the_imports_of_today() -> None:
 
 
 PACKAGES = ("bootstrap", "services", "utopia")
-BELOW_ALL = ("utopia.__version__", "services.console.older.names")  # they need nothing else of their package
+BELOW_ALL = ("utopia.__version__",)  # it needs nothing else of its package
 # Packages and single modules, from the top to the bottom.
 UTOPIA_LAYERS = ("__init__", "cli", "init", "client", "model", "base")
 CONSOLE_LAYERS = (

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from aiohttp import web
 
@@ -12,7 +11,6 @@ import services
 import utopia
 from services.console.api.requests import CONSOLE
 from services.console.errors import ConsoleError, Exit
-from services.console.older import names
 
 WHEELS = Path(services.__file__).parents[1] / "wheels"  # a release contains the wheel of its own `utopia`
 
@@ -71,7 +69,3 @@ ROUTES = (
     web.get("/v1/about", about),
     web.get("/utopia{version:.*}.whl", wheel),
 )
-
-
-if not TYPE_CHECKING:
-    __getattr__ = names.names_of(__name__)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from aiohttp import web
 
@@ -12,7 +11,6 @@ from services.console import audit
 from services.console.api.people import ACCOUNTS, answer
 from services.console.api.requests import body, source
 from services.console.errors import ConsoleError, Exit
-from services.console.older import names
 
 LEAST_CHARACTERS = 10
 MOST_CHARACTERS = 1000
@@ -57,7 +55,3 @@ def too_late() -> ConsoleError:
 
 
 ROUTES = (web.post("/v1/welcome/{code}", accepted),)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = names.names_of(__name__)

@@ -6,7 +6,7 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.console.errors import AwayError, ConsoleError, Exit
 from services.console.explain import (
@@ -33,7 +33,6 @@ from services.console.explain.symptoms import report as symptoms
 from services.console.explain.trends import Past, Period
 from services.console.explain.workers import in_explanation, in_state
 from services.console.logs.attribution import Attribution
-from services.console.older import names as moved
 from services.console.phrases import short_duration
 from services.console.platform import marathon_lists
 from services.console.platform.certificates import verdicts
@@ -256,7 +255,3 @@ async def _spec(console: Console, name: str, number: int) -> Spec:
         what = f"{name} has no release {number}" if release is None else f"release {number} is too old to compare"
         raise ConsoleError(what, status=Exit.INVALID, http=404, next_steps=("utopia releases",))
     return found
-
-
-if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)

@@ -5,11 +5,10 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.console.explain import autoscaling, queries
 from services.console.explain.usage import cpu_limit
-from services.console.older import names as moved
 from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
@@ -141,7 +140,3 @@ async def _releases(console: Console, name: str, since: float) -> list[Release]:
     if len(found) == recent.NUMBER and found[-1].at > since:
         found = await history.latest(console.store, name)
     return [release for release in found if release.at >= since]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = moved.names_of(__name__)

@@ -10,12 +10,11 @@ import time
 from collections.abc import Sequence
 from itertools import pairwise
 from operator import itemgetter
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.console.explain.autoscaling import Scaling
 from services.console.explain.queries import mean_seconds
 from services.console.explain.trends import FAILED, MEMORY, REQUESTS, RESPONSE_TIME, WEEK, Curve, Past, Window
-from services.console.older import names
 from services.console.phrases import duration
 from services.console.platform.metrics import Sample
 
@@ -227,7 +226,3 @@ def _x(window: Window, at: float) -> float:
 
 def _y(value: float, top: float) -> float:
     return round(100 - 100 * value / top, 1)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = names.names_of(__name__)

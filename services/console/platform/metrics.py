@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.console.errors import AwayError
-from services.console.older import names
 from services.console.platform.context import Console
 
 SECONDS = 2.0
@@ -49,7 +48,3 @@ async def _result(console: Console, path: str, question: dict[str, str]) -> list
     if answer.status != 200 or not isinstance(answer.document, dict):
         raise AwayError(metrics.name, f"it answered with status {answer.status}")
     return list(answer.document["data"]["result"])
-
-
-if not TYPE_CHECKING:
-    __getattr__ = names.names_of(__name__)

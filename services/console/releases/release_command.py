@@ -7,9 +7,7 @@ continue this step, and the command never runs twice.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
-from services.console.older import names
 from services.console.phrases import exact_duration
 from services.console.platform.context import Console
 from services.console.records import journals, steps
@@ -64,7 +62,3 @@ async def prepare(console: Console, job: Job, new: Spec | None) -> None:
     """Make the command the first step, if it is due. Call this before the job is stored: no leader can skip it then."""
     if first := first_journal(job, new):
         await journals.begin(console.store, job, first)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = names.names_of(__name__)
