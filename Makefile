@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -101,6 +101,9 @@ test-release test-nightly test-all: .venv/ready
 
 test-status: .venv/ready  ## which parts have passed on the present code; fails unless all have
 	@$(BIN)/python tests/run.py test-all --show
+
+test-times: .venv/ready  ## the slowest parts, files and tests of the last runs; PART=nightly-local and COUNT=50 choose
+	@$(BIN)/python tests/times.py $(if $(PART),--part=$(PART)) $(if $(COUNT),--count=$(COUNT))
 
 release-%: .venv/ready
 	@$(PYTEST) -v --durations=25 --capture=sys

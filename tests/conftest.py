@@ -1,10 +1,12 @@
 """What all kinds of test share."""
 
+import os
 from pathlib import Path
 
 import parts
 import pytest
 import pytest_timeout
+import times
 
 from bootstrap.base.errors import OperatorError
 
@@ -13,6 +15,33 @@ from bootstrap.base.errors import OperatorError
 MINUTES = {"services": 20, "e2e": 90, "virtual": 180}
 OTHER_MINUTES = 10
 TESTS = Path(__file__).parent
+
+
+class Timing:
+    """Record the times of each test. A shared fixture counts for the setup of the first test that needs it."""
+
+    def __init__(self, file):
+        self.file = file
+
+    def _timed(self, name, phase):
+        with times.recording(self.file, name, phase):
+            return (yield)
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_collection(self):
+        return (yield from self._timed("all files", "collect"))
+
+    @pytest.hookimpl(wrapper=True, tryfirst=True)
+    def pytest_runtest_setup(self, item):
+        return (yield from self._timed(item.nodeid, "setup"))
+
+    @pytest.hookimpl(wrapper=True, tryfirst=True)
+    def pytest_runtest_call(self, item):
+        return (yield from self._timed(item.nodeid, "call"))
+
+    @pytest.hookimpl(wrapper=True, tryfirst=True)
+    def pytest_runtest_teardown(self, item):
+        return (yield from self._timed(item.nodeid, "teardown"))
 
 
 def pytest_addoption(parser):
@@ -28,8 +57,14 @@ def _chosen(config):
 
 
 def pytest_configure(config):
-    """Reject an unknown part before the collection."""
+    """Reject an unknown part before the collection, and start a new record of times."""
     _chosen(config)
+    if not config.getoption("collectonly"):
+        given = os.environ.pop(times.VARIABLE, None)  # a pytest that a test starts must not inherit it
+        file = Path(given or TESTS.parent / "build" / "tests" / f"{config.getoption('part') or 'pytest'}.times")
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(b"")
+        config.pluginmanager.register(Timing(file))
 
 
 def pytest_ignore_collect(collection_path, config):

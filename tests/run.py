@@ -9,6 +9,7 @@ The long suites leave out the parts that have passed on the present code.
 from __future__ import annotations
 
 import argparse
+import os
 import subprocess
 import sys
 import time
@@ -20,6 +21,7 @@ from typing import NamedTuple
 
 import parts
 import results
+import times
 from results import FAILED, OK, OUTDATED, UNSUPPLIED, Result
 
 CHECKOUT = Path(__file__).resolve().parent.parent
@@ -86,14 +88,28 @@ BEFORE_LONG = ("basic-programs", "destroy-local")
 _printing = Lock()
 
 
+def make(part: str, before: Sequence[str], log: Path) -> int:
+    """Run the targets and record their times. Return the exit status."""
+    file, began = log.with_suffix(".times"), times.counters()
+    file.write_bytes(b"")
+    command = ["make", "--no-print-directory", "--jobs=1", "--no-keep-going", *before, part]
+    env = os.environ | {times.VARIABLE: str(file)}
+    with (
+        log.open("wb") as output,
+        subprocess.Popen(command, cwd=CHECKOUT, env=env, stdin=subprocess.DEVNULL, stdout=output) as process,
+    ):
+        _, status, usage = os.wait4(process.pid, 0)  # the time of all children would include other lanes
+        process.returncode = os.waitstatus_to_exitcode(status)
+    times.record(file, part, times.WHOLE, times.since(began, own=usage.ru_utime + usage.ru_stime))
+    return process.returncode
+
+
 def run_part(part: str, before: Sequence[str] = ()) -> Result:
     """Run one target of the Makefile after those of `before`. Store the result, and print the output's last line."""
     log = LOGS / f"{part}.log"
     began, code = time.monotonic(), results.fingerprint(CHECKOUT)
     results.write(LOGS, Result(part), code)  # an interrupted part has not passed
-    with log.open("wb") as output:
-        command = ["make", "--no-print-directory", "--jobs=1", "--no-keep-going", *before, part]
-        status = subprocess.run(command, cwd=CHECKOUT, stdin=subprocess.DEVNULL, stdout=output, check=False).returncode
+    status = make(part, before, log)
     text = log.read_text(errors="replace")
     with _printing:
         print(f"--- {part}: {text.splitlines()[-1] if text else 'no output'}", flush=True)

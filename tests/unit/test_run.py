@@ -9,6 +9,7 @@ import parts
 import pytest
 import results
 import run
+import times
 
 MAKEFILE = """
 good other: ; @echo '=== 3 passed in 0.1s ==='
@@ -57,6 +58,13 @@ def test_one_run_shows_all_failures(checkout: Path, capfd: pytest.CaptureFixture
     verdicts = [line.split()[::3] for line in printed.splitlines()[-5:-1]]
     assert verdicts == [["bad", "FAILED"], ["good", "ok"], ["other", "ok"], ["late", "ok"]]
     assert (checkout / "late").exists()
+
+
+def test_each_part_keeps_the_times_of_its_last_run() -> None:
+    run.run_lane(("good", "bad", "good"))
+    assert (run.LOGS / "good.times").read_text().count("\n") == 1
+    shown = times.slowest(run.LOGS.glob("*.times"), 1).splitlines()[2:]
+    assert sorted(line.split()[-1] for line in shown) == ["bad", "good"]
 
 
 def test_one_worker_takes_lanes_in_their_order(capfd: pytest.CaptureFixture[str]) -> None:
