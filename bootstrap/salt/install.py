@@ -21,7 +21,7 @@ VENV = "/opt/saltstack/salt"
 NEEDED = 77  # exit status of CHECK
 _SECONDS = 900
 _SEAL = f"{VENV}/.seal"
-_SEALS = shlex.join(["python3", "-I", "-c", (paths.SALT / "_modules/seals.py").read_text(encoding="utf-8")])
+_CHECKSUMS = shlex.join(["python3", "-I", "-c", (paths.SALT / "_modules/checksums.py").read_text(encoding="utf-8")])
 _INSTALL = f"""\
 set -eu
 umask 022
@@ -32,11 +32,11 @@ trap 'exit 1' INT TERM HUP
 tar --extract --no-same-owner --directory="$folder" --file=-
 wheels=${{wheels:-$folder}}
 # With its stamp, the installer would keep a damaged Salt.
-{_SEALS} check {_SEAL} 2>/dev/null || truncate --no-create --size=0 {VENV}/.stamp
+{_CHECKSUMS} check {_SEAL} 2>/dev/null || truncate --no-create --size=0 {VENV}/.stamp
 # Without their marks, Salt's services are restarted. They must not run on with the modules of another version.
 [ "$(cat "$wheels/STAMP")" = "$(cat {VENV}/.stamp 2>/dev/null)" ] || rm -f {units.MARKS}/salt-*
 sh "$folder/{wheelhouse.INSTALLER.name}" "$wheels" {VENV}
-{_SEALS} make {_SEAL} {VENV}
+{_CHECKSUMS} make {_SEAL} {VENV}
 """
 
 
@@ -49,7 +49,7 @@ def check() -> str:
     stamped = f'[ "$(cat {VENV}/.stamp 2>/dev/null || true)" = {wheelhouse.key()} ]'
     started = f"grep -qsxF '#!{VENV}/bin/python' {VENV}/bin/salt-call"
     current = f'[ -d {VENV}/lib/"$(basename "$(readlink -f {VENV}/bin/python)")" ]'
-    return f"{stamped} && {started} && {current} && {_SEALS} check {_SEAL} || exit {NEEDED}"
+    return f"{stamped} && {started} && {current} && {_CHECKSUMS} check {_SEAL} || exit {NEEDED}"
 
 
 class Installer:

@@ -3,7 +3,7 @@
 set -eu
 bake=/run/utopia-bake
 nice sh "$bake/salt-venv/install.sh" "$bake/wheelhouse"
-python3 -I "$bake/salt/_modules/seals.py" make /opt/saltstack/salt/.seal /opt/saltstack/salt
+python3 -I "$bake/salt/_modules/checksums.py" make /opt/saltstack/salt/.seal /opt/saltstack/salt
 # Once here, not on every machine. Salt never imports most of its dependencies, so those get bytecode by being imported.
 python=/opt/saltstack/salt/bin/python
 packages=$(echo /opt/saltstack/salt/lib/*/site-packages)

@@ -19,7 +19,7 @@ def fingerprint():
 
     CLI Example: salt '*' bootstrap.fingerprint
     """
-    damage = __salt__["seals.broken"](f"{_VENV}/.seal") if sys.prefix == _VENV else ""
+    damage = __salt__["checksums.broken"](f"{_VENV}/.seal") if sys.prefix == _VENV else ""
     return {
         "loaded": __opts__.get("utopia_bootstrap_hash", ""),
         "files": damage or files_hash(__opts__.get("utopia_bootstrap_files", [])),

@@ -14,7 +14,7 @@ def run(name, mark, makes=(), done_by=None):
     `done_by`: the ID of a required state. If that has changed something in this run, it has done the command's work.
     """
     path = Path(mark)
-    damage = __salt__["seals.broken"](mark) if makes and path.exists() else ""
+    damage = __salt__["checksums.broken"](mark) if makes and path.exists() else ""
     if path.exists() and not damage:
         return {"name": name, "result": True, "comment": f"{mark} says that it was run", "changes": {}}
     if __opts__["test"]:
@@ -25,7 +25,7 @@ def run(name, mark, makes=(), done_by=None):
         output = (done["stderr"] or done["stdout"]).strip()
         return {"name": name, "result": False, "comment": f"ended with {done['retcode']}: {output}", "changes": {}}
     if makes:
-        __salt__["seals.make"](mark, makes)
+        __salt__["checksums.make"](mark, makes)
     else:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.touch()

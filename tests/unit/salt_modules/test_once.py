@@ -29,9 +29,12 @@ def test_damage_to_what_it_made_repeats_the_command(load, tmp_path):
         program.write_text("whole")
         return {"retcode": 0}
 
-    seals, program = load("_modules/seals"), tmp_path / "program"
-    seals.CHECKED = tmp_path / "run"
-    state = load("_states/once", salt={"cmd.run_all": run_all, "seals.make": seals.make, "seals.broken": seals.broken})
+    checksums, program = load("_modules/checksums"), tmp_path / "program"
+    checksums.CHECKED = tmp_path / "run"
+    state = load(
+        "_states/once",
+        salt={"cmd.run_all": run_all, "checksums.make": checksums.make, "checksums.broken": checksums.broken},
+    )
     arguments = "unpack", str(tmp_path / "mark"), [str(program)]
     (tmp_path / "mark").touch()  # as an older release left it
     assert state.run(*arguments)["changes"]

@@ -37,9 +37,9 @@ def test_salt_is_needed_unless_the_pinned_one_can_start(
         (venv / "bin/python").symlink_to(sys.executable)
         (venv / ".stamp").write_text(stamp.replace("KEY", wheelhouse.key()) + "\n")
         (venv / "bin/salt-call").write_text(f"#!{interpreter.format(venv=venv)}\nimport sys\n")
-    seals = salt_module.load("_modules/seals")
-    seals.CHECKED = tmp_path / "run"
-    seals.make(f"{venv}/.seal", [str(venv)])
+    checksums = salt_module.load("_modules/checksums")
+    checksums.CHECKED = tmp_path / "run"
+    checksums.make(f"{venv}/.seal", [str(venv)])
     script = salt_install.check().replace(salt_install.VENV, str(venv)).replace("/run/", f"{tmp_path}/run/")
     assert subprocess.run(["sh", "-euc", script], check=False).returncode == status
     if not status:

@@ -1,4 +1,4 @@
-"""Find damage in unpacked programs. A seal lists the checksum of each file, as the installation left it.
+"""Find damage in unpacked programs. A file, `.seal` for Salt itself, lists the checksums after the installation.
 
 Files are read once after a boot, and again when one has changed. Phase `salt` also runs this file as a program, because
 a damaged Salt cannot check itself: `make SEAL PATH...` or `check SEAL`.
@@ -14,6 +14,7 @@ import zlib
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+__virtual_aliases__ = ("seals",)  # its name in 0.5.0
 CHECKED = Path("/run/utopia-seals")
 _BLOCK = 2**20
 
@@ -30,7 +31,7 @@ def make(seal: str, paths: Iterable[str]) -> None:
 def broken(seal: str) -> str:
     """Return what differs from the seal, or "". Further files do not count.
 
-    CLI Example: salt '*' seals.broken /opt/saltstack/salt/.seal
+    CLI Example: salt '*' checksums.broken /opt/saltstack/salt/.seal
     """
     try:
         content = Path(seal).read_bytes()

@@ -10,14 +10,14 @@ import pytest
 
 @pytest.fixture
 def sealed(load, tmp_path):
-    seals, tree = load("_modules/seals"), tmp_path / "tree"
-    seals.CHECKED = tmp_path / "run"
+    checksums, tree = load("_modules/checksums"), tmp_path / "tree"
+    checksums.CHECKED = tmp_path / "run"
     (tree / "lib/__pycache__").mkdir(parents=True)
     (tree / "lib/code").write_bytes(random.Random(1).randbytes(3000))
     (tree / "lib/__pycache__/code.pyc").write_text("bytecode")
     (tree / "python").symlink_to("/elsewhere")
-    seals.make(f"{tree}/.seal", [str(tree)])
-    return seals, tree
+    checksums.make(f"{tree}/.seal", [str(tree)])
+    return checksums, tree
 
 
 def flip(path):
@@ -33,25 +33,25 @@ def flip(path):
     "damage", [os.unlink, flip, lambda path: path.write_bytes(b""), lambda path: os.truncate(path, 9)]
 )
 def test_damage_is_named(sealed, name, damage):
-    seals, tree = sealed
-    assert seals.broken(f"{tree}/.seal") == ""
+    checksums, tree = sealed
+    assert checksums.broken(f"{tree}/.seal") == ""
     damage(tree / name)
-    assert str(tree / name) in seals.broken(f"{tree}/.seal")
+    assert str(tree / name) in checksums.broken(f"{tree}/.seal")
 
 
 def test_a_lost_link_is_damage_but_bytecode_and_further_files_are_not(sealed):
-    seals, tree = sealed
+    checksums, tree = sealed
     (tree / "lib/__pycache__/code.pyc").unlink()
     (tree / "plugin").touch()
-    assert seals.broken(f"{tree}/.seal") == ""
+    assert checksums.broken(f"{tree}/.seal") == ""
     (tree / "python").unlink()
-    assert "python" in seals.broken(f"{tree}/.seal")
+    assert "python" in checksums.broken(f"{tree}/.seal")
 
 
 def test_files_are_read_once_after_a_boot(sealed):
-    seals, tree = sealed
-    read, checksum = [], seals._sum
-    seals._sum = lambda file: read.append(file) or checksum(file)
-    seals.CHECKED = seals.CHECKED.with_name("next boot")
-    assert [seals.broken(f"{tree}/.seal") for _ in range(3)] == [""] * 3
+    checksums, tree = sealed
+    read, checksum = [], checksums._sum
+    checksums._sum = lambda file: read.append(file) or checksum(file)
+    checksums.CHECKED = checksums.CHECKED.with_name("next boot")
+    assert [checksums.broken(f"{tree}/.seal") for _ in range(3)] == [""] * 3
     assert sorted(read) == [f"{tree}/lib/code", f"{tree}/python"]
