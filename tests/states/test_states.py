@@ -205,7 +205,10 @@ def test_rendered_files_say_where_to_edit_them(rendered):
                 continue
             name = sources[path].removeprefix("salt://")
             head = "\n".join(text.splitlines()[:2])
-            assert f" managed by Salt - edit salt/{name}" in head, f"{node}: {path}"
+            source = paths.SALT / name
+            if not source.exists():
+                (source,) = paths.NODE_PROGRAMS.glob(f"*/{source.name}")
+            assert f" managed by Salt - edit {source.relative_to(paths.CHECKOUT)}" in head, f"{node}: {path}"
 
 
 def test_role_table_names_components_and_probes_that_exist():

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import importlib.util
+import io
 import subprocess
 import sys
+import sysconfig
+import zipfile
 from pathlib import Path
 from types import ModuleType
 
 import pytest
 
+from bootstrap.artifacts.builders import source_files
 from bootstrap.base import paths
 
 PROGRAM = paths.CHECKOUT / "packaging" / "services" / "cli_wheel.py"
@@ -42,6 +46,25 @@ def test_pip_installs_the_wheel_of_this_checkout(tmp_path: Path) -> None:
         check=True,
     )
     assert shown.stdout.split() == ["True", str(tmp_path / "site/utopia/__init__.py")]
+
+
+def test_the_wheel_alone_has_its_released_paths_and_the_image_of_databases(cli_wheel, tmp_path):
+    zipfile.ZipFile(io.BytesIO(cli_wheel.wheel(cli_wheel.FOLDER)[1])).extractall(tmp_path)
+    script = """if True:
+        import importlib.util, utopia
+        assert not importlib.util.find_spec("services")
+        from utopia.databases.image.database import postgres
+        list(map(importlib.import_module, utopia.MOVED))
+        print(utopia.client.databases.building._CONTEXT)
+    """
+    libraries = {"PYTHONPATH": sysconfig.get_path("purelib")}  # without its .pth files, which lead to the checkout
+    shown = subprocess.check_output([sys.executable, "-S", "-c", script], cwd=tmp_path, env=libraries, text=True)
+    shipped, own = (
+        {file.relative_to(folder): file.read_bytes() for file in source_files(folder)}
+        for folder in (Path(shown.strip()), paths.CHECKOUT / "services/database")
+    )
+    assert Path("Dockerfile") in shipped
+    assert shipped == own
 
 
 def test_the_same_files_make_the_same_wheel(cli_wheel: ModuleType, tmp_path: Path) -> None:

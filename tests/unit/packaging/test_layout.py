@@ -13,6 +13,22 @@ def test_the_data_server_starts_without_the_checkout(tmp_path):
     subprocess.run([sys.executable, "-I", "-S", program, "--help"], check=True, stdout=subprocess.DEVNULL)
 
 
-def test_a_running_executor_cannot_load_a_module_of_the_next_release():
-    late = re.compile(r"^ +(from (\.|utopia)\S* import|import utopia)", re.MULTILINE)
-    assert not [path.name for path in (package.HERE / "python").rglob("*.py") if late.search(path.read_text())]
+def test_a_running_executor_cannot_load_a_module_of_the_next_release(tmp_path):
+    package.lay_out(tmp_path)
+    late = re.compile(r"^ +(from (\.|utopia|services)\S* import|import (utopia|services))", re.MULTILINE)
+    assert not [path.name for path in tmp_path.rglob("*.py") if late.search(path.read_text())]
+
+
+def test_an_executor_of_0_5_0_still_removes_its_container(tmp_path):
+    package.lay_out(tmp_path)
+    program, log = tmp_path / package.HOME / "python/utopia_mesos/docker_log.py", tmp_path / "log"
+    subprocess.run([sys.executable, "-IS", program, log, "touch", tmp_path / "removed"], check=True)
+    assert (tmp_path / "removed").exists()
+
+
+def test_the_released_names_import_on_a_node(tmp_path):
+    package.lay_out(tmp_path)
+    program = "from utopia_mesos import data_server; import utopia.channels; print(data_server.__file__)"
+    folder = tmp_path / package.HOME / "python"
+    found = subprocess.check_output([sys.executable, "-ES", "-c", program], cwd=folder, text=True)
+    assert found.strip() == str(folder / "services/agent/server.py")

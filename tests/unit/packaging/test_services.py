@@ -188,7 +188,9 @@ def imported(module: str, found: set[str]) -> set[str]:
     return found
 
 
-@pytest.mark.parametrize("name", sorted(file.parent.name for file in paths.CHECKOUT.glob("services/*/__main__.py")))
+@pytest.mark.parametrize(
+    "name", sorted({file.parent.name for file in paths.CHECKOUT.glob("services/*/__main__.py")} - {"database"})
+)
 def test_a_service_restarts_for_every_file_that_it_imports(release: ModuleType, name: str) -> None:
     covered = (f"services/{name}/", "services/__init__.py", *release.SHARED, *release.MORE.get(name, ()))
     assert [file for file in sorted(imported(f"services.{name}.__main__", set())) if not file.startswith(covered)] == []

@@ -25,12 +25,8 @@ EVERYWHERE = {
     r"|create_(connection|server)|gaierror|getaddrinfo|socket",
     "time": r"gmtime|localtime|monotonic|sleep|strftime|time",
 }
-OF_EXEC = {
-    "streams.py",
-    "exec_session.py",
-    "job/streams.py",
-    "database/streams.py",
-}  # commands import them only on Unix
+# Commands import them only on Unix.
+OF_EXEC = ("screen/streams.py", "exec_session.py", "job/streams.py", "database/streams.py")
 UNIX = {"curses", "fcntl", "grp", "pty", "pwd", "readline", "resource", "select", "syslog", "termios", "tty"}
 
 
@@ -59,15 +55,14 @@ def unportable(node):
 
 
 def test_the_package_is_portable():
-    files = [file for file in Path(utopia.__file__).parent.rglob("*.py") if file.name not in OF_EXEC]
-    files = [file for file in files if "/databases/image/" not in str(file)]  # these run in a container
+    files = [file for file in Path(utopia.__file__).parent.rglob("*.py") if not any(map(file.match, OF_EXEC))]
     assert [(file.name, code) for file in files for code in unportable(ast.parse(file.read_bytes()))] == []
 
 
 def test_exec_refuses_windows_and_no_other_command_imports_its_modules(monkeypatch, capsys):
-    files = Path(utopia.__file__).parent.rglob("*.py")
-    imports = re.compile(r"^ *(from|import) .*\b(streams|exec_session)\b", re.MULTILINE)
-    assert {file.name for file in files if imports.search(file.read_text())} - OF_EXEC == {"exec.py"}
+    files = [file for file in Path(utopia.__file__).parent.rglob("*.py") if not any(map(file.match, OF_EXEC))]
+    imports = re.compile(r"^ *(from|import) utopia\.client\..*\b(streams|exec_session)\b", re.MULTILINE)
+    assert {file.name for file in files if imports.search(file.read_text())} == {"exec.py"}
     monkeypatch.setattr(sys, "platform", "win32")
     assert main(["exec"]) == Exit.USAGE
     assert "run it in WSL" in capsys.readouterr().err

@@ -19,7 +19,7 @@ from bootstrap.topology import config
 from bootstrap.topology.model import CA_FILE
 from bootstrap.topology.release_record import Record
 
-sys.path.insert(0, str(Path(__file__).parents[2] / "ssh"))
+sys.path.insert(0, str(Path(__file__).parents[1] / "ssh"))
 from ssh_server import SshLab
 
 FIRST, SECOND = "100.64.0.5", "100.99.0.6"

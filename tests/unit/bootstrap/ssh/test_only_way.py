@@ -14,7 +14,7 @@ OPENS = re.compile(
     r"|.*\.(sock_connect|create_connection|create_datagram_endpoint)|http\.client\.HTTPS?Connection"
     r"|urllib\.request\.(urlopen|urlretrieve|build_opener|HTTPS?Handler)|(requests|httpx|urllib3|aiohttp|pepper)\..*"
     r"|fabric\.Connection|paramiko\.(Transport|SSHClient)|kazoo\.client\.KazooClient"
-    r"|services\.common\.node_proof\.fetch|(services|utopia)\..*\.(Console|\w*Client|Connection|opened|connect)"
+    r"|services\.common\.self_check\.fetch|(services|utopia)\..*\.(Console|\w*Client|Connection|opened|connect)"
 )
 ALLOWED = {
     "ssh/tunnel/__init__.py": "the tunnel",

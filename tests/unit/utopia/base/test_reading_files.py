@@ -11,7 +11,7 @@ from bootstrap.topology import pure_yaml
 from utopia import cli
 from utopia.base import reading_files
 
-ROOT = Path(reading_files.__file__).parents[1]
+ROOT = Path(reading_files.__file__).parents[2]
 ALL = ("bootstrap", "services", "utopia")
 STREAMS = {"database/streams.py", "database/importing.py"}  # they pass a dump on, in pieces
 FIND_LEAKS = {"under_way.py", "local_files.py"}  # they only look for the start of a key
@@ -21,13 +21,18 @@ ONLY_IN = [  # what a reader contains, where to search, and the files that may h
     (r"re\.compile\(r?b?f?\"-----BEGIN(?! PGP)", ALL, {"pem_file.py", *FIND_LEAKS}),
     (r"import (dotenv|ruamel)|from (dotenv|ruamel)", ALL, set()),
     (r"get_close_matches", ALL, {"suggestions.py"}),
-    (r"read_(text|bytes)\(|\.open\(\"r|stdin\.(buffer\.)?read\(", ("utopia/cli", "utopia/model/definition"), STREAMS),
+    (
+        r"read_(text|bytes)\(|\.open\(\"r|stdin\.(buffer\.)?read\(",
+        ("utopia/cli", "utopia/init/application", "utopia/model/definition"),
+        STREAMS,
+    ),
 ]
 
 
 @pytest.mark.parametrize(("pattern", "folders", "allowed"), ONLY_IN)
 def test_there_is_no_second_reader(pattern, folders, allowed):
-    files = [file for folder in folders for file in (ROOT / folder).rglob("*.py") if file.name not in allowed]
+    files = [file for folder in folders for file in (ROOT / folder).rglob("*.py") if not any(map(file.match, allowed))]
+    assert files
     assert [file for file in files if re.search(pattern, file.read_text())] == []
 
 

@@ -116,9 +116,9 @@ def test_what_destroys_takes_the_name(name):
 
 
 def test_every_command_with_the_guard_is_known_here():
-    guarded = [
-        path.stem for path in (paths.CHECKOUT / "bootstrap/cli").glob("[!_]*.py") if "guard." in path.read_text()
-    ]
+    folder = paths.CHECKOUT / "bootstrap/cli"
+    files = (file.relative_to(folder).with_suffix("") for file in folder.rglob("*.py") if "guard." in file.read_text())
+    guarded = {file.parts[0] for file in files} & set(cli.command_names())
     assert sorted(guarded) == sorted(DESTRUCTIVE)
 
 

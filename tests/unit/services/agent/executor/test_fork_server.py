@@ -17,7 +17,7 @@ from services.agent.executor import fork_server
 
 PROGRAMS = f"""#!{sys.executable} -IS
 import json, os, pathlib, sys
-sys.path.insert(0, {str(Path(fork_server.__file__).parents[1])!r})
+sys.path.insert(0, {str(Path(fork_server.__file__).parents[3])!r})
 from services.agent.executor import fork_server
 fork_server._CODE = (pathlib.Path(__file__),)
 def program(leave):

@@ -62,7 +62,7 @@ def guards(marker: Path) -> list[Path]:
 @pytest.mark.parametrize(("way", "acts"), [("well", False), ("suddenly", True)])
 def test_the_guard_acts_when_its_process_dies_without_a_word(tmp_path: Path, way: str, acts: bool) -> None:
     marker = tmp_path / "stopped"
-    python = str(Path(survival.__file__).parents[1])
+    python = str(Path(survival.__file__).parents[3])
     subprocess.run([sys.executable, "-c", GUARDED, python, str(marker), way], check=True)
     eventually(lambda: not guards(marker), 10, "the guard does not end")
     assert marker.exists() is acts

@@ -123,7 +123,7 @@ def test_without_a_session_the_command_runs_once(console, job, monkeypatch, *, s
 def test_windows_refuses_input_without_the_modules_of_unix(console, job, monkeypatch, capsys):
     console.script = [ME]
     monkeypatch.setattr(sys, "platform", "win32")
-    monkeypatch.delattr(cli, "_run_streams")
+    monkeypatch.delattr(streams.__name__)
     monkeypatch.setitem(sys.modules, streams.__name__, None)
     assert job("--input", "--", "psql") == Exit.USAGE
     assert "run it in WSL" in capsys.readouterr().err

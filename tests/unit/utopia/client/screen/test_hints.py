@@ -17,7 +17,7 @@ from utopia.client.screen.output import Screen
 from utopia.model.target import Target, hints
 
 ROOT = Path(cli.__file__).parents[2]
-FOLDERS = ("utopia", "services/console", "services/backup", "services/registry", "services/router")
+FOLDERS = ("utopia", "services/console", "services/backup", "services/database", "services/registry", "services/router")
 NO_ADVICE = ("utopia/base/older/abbreviations/", "utopia/model/target/hints.py")
 COMMAND = re.compile(r"(?<![\w/-])utopia [a-z].*?(?=  | < |[`;\n]|, |$)")
 HOLE = "HOLE"  # a value of an f-string

@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +17,7 @@ def inspect(folder: Path, answer: Any, *words: str, then: str = "") -> subproces
     docker.chmod(0o755)
     script = (LIBEXEC / wrapper.name).read_text()
     wrapper.write_text(script.replace("/run/", f"{folder}/").replace("/usr/bin/docker", str(docker)))
-    (folder / "agent-inspect").write_text(f'#!/bin/sh\nexec {LIBEXEC}/agent-programs "$0" "$@"\n')
+    (folder / "agent-inspect").write_text(f'#!/bin/sh\nexec {sys.executable} {LIBEXEC}/agent-programs "$0" "$@"\n')
     (folder / "agent-inspect").chmod(0o755)
     command = ["sh", str(wrapper), "-H", "socket", "inspect", *words]
     return subprocess.run(command, input=json.dumps(answer), capture_output=True, text=True, check=False)
