@@ -2,7 +2,7 @@
 packages: [rsyslog, rsyslog-elasticsearch]  # Debian packages to install
 state_dir: /var/lib/log-shipper  # positions, buffers and rejected lines
 # Most disk space for lines that wait while the log index does not answer. It never takes more than half of the free space.
-# When the buffer is full, reading waits. The log canary rescues or counts the lines that their sources delete meanwhile.
+# When the buffer is full, reading waits. The log watch rescues or counts the lines that their sources delete meanwhile.
 buffer_megabytes: 512
 buffer_file_kilobytes: 128  # never lower it: rsyslog 8.2302 cannot read on in a file that is larger
 batch: 256  # lines per request to the log index
