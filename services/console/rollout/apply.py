@@ -1,4 +1,4 @@
-"""Carry out the effects of decisions. Nothing else in this package changes the platform."""
+"""Carry out the effects of a change. Only this file and watch/apply.py change the platform."""
 
 from __future__ import annotations
 
@@ -20,9 +20,10 @@ from services.console.platform.context import Console
 from services.console.platform.marathon import App, RejectedError, Sent
 from services.console.records import autoscaled, data_hosts, history, running, unreleased
 from services.console.records.documents import Job, Json
-from services.console.releases import canary_instances, draft, owners, promotion, release_command, seeding, watching
+from services.console.releases import canary_instances, draft, owners, promotion, release_command, seeding
 from services.console.rollout import effects
 from services.console.rollout.snapshot import Part, Role, Snapshot
+from services.console.rollout.watch import machine as watching
 from services.console.runs import scheduler
 from services.console.runs.run import RELEASE
 from services.console.webhooks import messages, outbox

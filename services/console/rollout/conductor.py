@@ -15,8 +15,9 @@ from services.console.platform.endings import Endings
 from services.console.records import running, steps, watches
 from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
-from services.console.releases import handover, watching
+from services.console.releases import handover
 from services.console.rollout.machine import Machine
+from services.console.rollout.watch import machine as watching
 from services.console.runs import scheduler
 
 log = logging.getLogger(__name__)

@@ -157,7 +157,7 @@ class Copy(Long):
 
 @dataclass(frozen=True)
 class Record(InRecords[None]):
-    """Change fields of the job's release."""
+    """Change fields of the release's record."""
 
     fields: Json
 
@@ -214,7 +214,7 @@ class Announce(InRecords[None]):
 
 @dataclass(frozen=True)
 class Audit(InRecords[None]):
-    """Write an audit record about the job's release."""
+    """Write an audit record about the release."""
 
     by: str
     action: str

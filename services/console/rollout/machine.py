@@ -6,6 +6,7 @@ import asyncio
 import logging
 import time
 from dataclasses import replace
+from functools import partial
 from typing import Any, Self
 
 from services.console.errors import AwayError
@@ -14,6 +15,7 @@ from services.console.records import journals, steps
 from services.console.records.documents import Job, Journal, load
 from services.console.rollout import observe
 from services.console.rollout.apply import Applier
+from services.console.rollout.asking import in_order
 from services.console.rollout.decide.rules import Rule, decide, of_step
 from services.console.rollout.effects import Effect, Unlock
 from services.console.rollout.questions import Lasting, Question
@@ -103,15 +105,11 @@ class Machine:
 
     async def _carry_out(self, snapshot: Snapshot, rule: Rule) -> tuple[Decision, Journal]:
         while True:
-            decision, answers = decide(snapshot, rule), list(snapshot.answers)
-            for request in decision.requests:
-                answers.append((request, answer := await self._answer(snapshot, request)))
-                if isinstance(answer, Exception):
-                    break
-            else:
-                if decision.journal:
-                    return decision, decision.journal
-            snapshot = replace(snapshot, answers=tuple(answers), now=time.time(), clock=time.monotonic())
+            decision = decide(snapshot, rule)
+            answers = await in_order(decision.requests, partial(self._answer, snapshot))
+            if decision.journal and not any(isinstance(answer, Exception) for _, answer in answers):
+                return decision, decision.journal
+            snapshot = replace(snapshot, answers=snapshot.answers + answers, now=time.time(), clock=time.monotonic())
 
     async def _answer(self, snapshot: Snapshot, request: Request[Any]) -> Any:
         if isinstance(request, Effect):

@@ -18,6 +18,9 @@ class Request(Generic[T]):
     """A question or an effect, whose answer is a T. Equal ones are carried out once in a turn."""
 
 
+Answers = tuple[tuple[Request[Any], Any], ...]
+
+
 class Role(Enum):
     """What a part is to its change."""
 
@@ -56,7 +59,7 @@ class Snapshot:
     is_original: bool = False  # the scheduler is Marathon
     restored: str = ""  # the platform's backup, if it was taken during this change and has been restored
     marks: Marks = field(default_factory=dict)
-    answers: tuple[tuple[Request[Any], Any], ...] = ()
+    answers: Answers = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,9 +21,11 @@ from services.console.platform.context import Console
 from services.console.platform.endings import Endings
 from services.console.platform.service import Service
 from services.console.records import turns
-from services.console.releases import requests, stream, watching
+from services.console.releases import requests, stream
 from services.console.releases.request import Request
 from services.console.rollout import conductor
+from services.console.rollout.watch import decide
+from services.console.rollout.watch import machine as watching
 from services.console.state.store import Store
 
 HOUR = 3600.0
@@ -98,11 +100,11 @@ def test_release_command(lab: ConsoleLab, app: str, exits: int, status: int) -> 
 
 @pytest.mark.parametrize(("release", "result"), [(1, "failed"), (2, "rolled back")])
 def test_crash(lab: ConsoleLab, app: str, monkeypatch: pytest.MonkeyPatch, release: int, result: str) -> None:
-    judged, judge = asyncio.Event(), watching._judge
+    judged, judge = asyncio.Event(), decide._judge
 
-    async def judging(console: Console, watch: Any, *more: Any, **named: Any) -> Any:
-        verdict = await judge(console, watch, *more, **named)
-        if (watch.app, watch.release) == (app, release):
+    def judging(turn: Any, *more: Any) -> Any:
+        verdict = judge(turn, *more)
+        if (turn.watch.app, turn.watch.release) == (app, release):
             judged.set()
         return verdict
 
@@ -116,7 +118,7 @@ def test_crash(lab: ConsoleLab, app: str, monkeypatch: pytest.MonkeyPatch, relea
             lab.do(lambda: lab.mesos.update(lab.mesos.tasks[task["id"]], "TASK_FAILED", message=message))
             assert (await end_of(stream.verdict(console, app, release)))["result"] == result
 
-    monkeypatch.setattr(watching, "_judge", judging)
+    monkeypatch.setattr(decide, "_judge", judging)
     asyncio.run(check())
 
 

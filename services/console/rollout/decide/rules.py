@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from services.console.records import steps
+from services.console.rollout.asking import UnansweredError
 from services.console.rollout.decide import back, canary, command, ending, forward, move, settling
-from services.console.rollout.decide.turn import Turn, UnansweredError
+from services.console.rollout.decide.turn import Turn
 from services.console.rollout.snapshot import Decision, Snapshot
 
 Rule = Callable[[Turn], None]

@@ -3,24 +3,21 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any, cast
+from typing import Any
 
 from services.console.records import steps
 from services.console.records.progress import Event
 from services.console.records.watches import PLATFORM
-from services.console.rollout.snapshot import Decision, Part, Request, Role, Snapshot, T
+from services.console.rollout.asking import Asking
+from services.console.rollout.snapshot import Decision, Part, Role, Snapshot
 
 
-class UnansweredError(Exception):
-    """The rule needs an answer that the snapshot lacks. It runs again from its start, with a snapshot that has it."""
-
-
-class Turn:
+class Turn(Asking):
     """A draft of the decision. Nothing happens until the machine carries that out."""
 
     def __init__(self, snapshot: Snapshot) -> None:
+        super().__init__(snapshot.answers)
         self.snapshot, self.job, self.journal, self.now = snapshot, snapshot.job, snapshot.journal, snapshot.now
-        self.requests: list[Request[Any]] = []
         self.again = False
         self._marks, self._stores = dict(snapshot.marks), False
 
@@ -46,26 +43,6 @@ class Turn:
     def is_stopped(self) -> bool:
         """Return whether a person has stopped it. `rollback` during the platform's rollback wants the same result."""
         return bool(self.job.stopped_by) and self.job.by != PLATFORM and not self.journal.final
-
-    # -- requests ----------------------------------------------------------------------------------------------
-
-    def get(self, request: Request[T]) -> T:
-        """Return the answer to a request, or raise its refusal."""
-        for asked, answer in self.snapshot.answers:
-            if asked == request:
-                if isinstance(answer, Exception):
-                    raise answer
-                return cast(T, answer)
-        self.requests.append(request)
-        raise UnansweredError
-
-    def do(self, *requests: Request[Any]) -> None:
-        """Add effects whose results do not matter. Raise the refusal of one that was tried."""
-        for request in requests:
-            if any(asked == request for asked, _ in self.snapshot.answers):
-                self.get(request)
-            elif request not in self.requests:
-                self.requests.append(request)
 
     # -- the journal -------------------------------------------------------------------------------------------
 

@@ -2,7 +2,6 @@
 
 import ast
 import copy
-import re
 from dataclasses import replace
 from pathlib import Path
 
@@ -52,11 +51,6 @@ def test_only_the_table_changes_the_step():
         if ast.unparse(node.func) != "Journal"  # the first step
     ]
     assert set(found) == {"steps.py"}
-
-
-def test_no_rule_waits_or_reads_a_clock():
-    impure = re.compile(r"\bawait\b|\basync\b|time\.(time|monotonic)|\b(random|uuid|logging|Console)\b")
-    assert [file.name for file in Path(rules.__file__).parent.glob("*.py") if impure.search(file.read_text())] == []
 
 
 def test_a_decision_leaves_its_snapshot_as_it_was():

@@ -16,10 +16,11 @@ from services.console.platform import edge, marathon, registries
 from services.console.platform.shared import Shared
 from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
-from services.console.releases import deployment, ends, plan, requests, stream, watching
+from services.console.releases import deployment, ends, plan, requests, stream
 from services.console.releases.request import Request
 from services.console.rollout import observe
 from services.console.rollout.decide.forward import PROBES
+from services.console.rollout.watch import decide, machine
 
 APP, PATH = "shop/cart", "/v2/apps/shop/cart"
 LIVE_AT = 1797595200.0
@@ -56,7 +57,7 @@ class Platform:
         self.store = self.console.store
         for record in (released(1), released(2, version=V2, image="example/cart:1.5.0", spec=None)):
             asyncio.run(history.create(self.store, APP, record))
-        self.announced = asyncio.run(watching.begin(self.console, self.job, marathon.parse(self.app), LIVE_AT))
+        self.announced = asyncio.run(machine.begin(self.console, self.job, marathon.parse(self.app), LIVE_AT))
 
     def ends(self, message="Container exited with status 1", state="TASK_FAILED", version=V2):
         self.app["lastTaskFailure"] = {
@@ -75,7 +76,7 @@ class Platform:
         """Return the record of release 2 after the checks of that moment."""
         for _ in range(3):
             if watch := asyncio.run(watches.read(self.store, APP, 2)):
-                asyncio.run(watching.check(self.console, watch, LIVE_AT + second))
+                asyncio.run(machine.check(self.console, watch, LIVE_AT + second))
         return asyncio.run(history.read(self.store, APP, 2))
 
     def deploying(self):
@@ -259,7 +260,7 @@ def test_a_rollback_does_not_wait_for_ever():
     platform.app["deployments"] = [{"id": "of another tool"}]
     platform.ends()
     assert platform.at(12).verdict is None
-    assert (platform.at(31 + watching.LATE).verdict["status"], platform.deploying()) == (22, None)
+    assert (platform.at(31 + decide.LATE).verdict["status"], platform.deploying()) == (22, None)
 
 
 def test_no_rollback_to_a_release_that_has_failed_since():

@@ -1,0 +1,1 @@
+"""Watch a release after its deployment. If it fails, correct its record and roll it back."""
