@@ -6,6 +6,7 @@ from pathlib import Path
 import parts
 import pytest
 import pytest_timeout
+import reads
 import times
 
 from bootstrap.base.errors import OperatorError
@@ -15,6 +16,10 @@ from bootstrap.base.errors import OperatorError
 MINUTES = {"services": 20, "e2e": 90, "virtual": 180}
 OTHER_MINUTES = 10
 TESTS = Path(__file__).parent
+# Read before the watch starts, for which it would count as a use of each file.
+SUITES = {file: parts.suites_in(file.read_bytes()) for file in TESTS.rglob("test_*.py")}
+if reads.VARIABLE in os.environ:
+    reads.watch(TESTS.resolve().parent, os.environ[reads.VARIABLE])
 
 
 class Timing:
@@ -70,7 +75,8 @@ def pytest_configure(config):
 def pytest_ignore_collect(collection_path, config):
     """Import neither the tests nor the fixtures of other parts."""
     if (chosen := _chosen(config)) and TESTS in collection_path.parents:
-        return not any(parts.collects(name, str(collection_path.relative_to(TESTS))) for name in chosen) or None
+        path, suites = str(collection_path.relative_to(TESTS)), SUITES.get(collection_path, parts.LONG)
+        return not any(parts.collects(name, path, suites) for name in chosen) or None
     return None
 
 
@@ -81,9 +87,12 @@ def pytest_collection_modifyitems(items, config):
         return
     kept, others = [], []
     for item in items:
-        part = parts.part_of(str(item.path.relative_to(TESTS)), {mark.name for mark in item.iter_markers()})
+        path = str(item.path.relative_to(TESTS))
+        part = parts.part_of(path, {mark.name for mark in item.iter_markers()})
         if not part:
             raise pytest.UsageError(f"no part runs {item.nodeid}: add one for its mark and folder to tests/parts.py")
+        if part not in chosen and not parts.collects(part, path, SUITES.get(item.path, parts.LONG)):
+            raise pytest.UsageError(f"{part} would not find {item.nodeid}: write its `pytest.mark` in its own file")
         (kept if part in chosen else others).append(item)
     config.hook.pytest_deselected(items=others)
     items[:] = kept

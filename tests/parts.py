@@ -125,9 +125,16 @@ def part_of(path: str, marks: Collection[str]) -> str | None:
     return found[max(found)] if found else None
 
 
-def collects(name: str, path: str) -> bool:
-    """Return whether a file or folder can have tests of this part."""
+def suites_in(source: bytes) -> set[str]:
+    """Return the long suites whose marks a file names. The others do not import it, so its edits keep their results."""
+    return {mark for mark in LONG if f"mark.{mark}".encode() in source}
+
+
+def collects(name: str, path: str, suites: Collection[str] = LONG) -> bool:
+    """Return whether a file or folder can have tests of this part. `suites`: see `suites_in`."""
     suite = _suite(name.split("-"))
+    if suite and suite not in suites:
+        return False
     leads_there = any(_contains(path, own) for own in PARTS[name].paths)
     return leads_there or name in (part_of(path, [suite]), part_of(path, [suite, "local"]))
 

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
-import os
 import re
-import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from inputs import Snapshot
 from parts import SUPPLIED
 
 OK, FAILED, SKIPPED, UNSUPPLIED = "ok", "FAILED", "SKIPPED tests", "needs supplied programs"
@@ -33,29 +32,19 @@ def verdict(part: str, status: int, output: str) -> str:
     return OK
 
 
-def fingerprint(checkout: Path) -> str:
-    """Return a hash of all files that git does not ignore, and of options that could deselect tests."""
-    listed = subprocess.check_output(
-        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], cwd=checkout
-    )
-    digest = hashlib.sha256(os.environb.get(b"PYTEST_ADDOPTS", b""))
-    for name in sorted(set(listed.split(b"\0"))):
-        if (file := checkout / os.fsdecode(name)).is_file():
-            digest.update(b"%s\0%d%s" % (name, os.access(file, os.X_OK), hashlib.sha256(file.read_bytes()).digest()))
-    return digest.hexdigest()
-
-
-def write(folder: Path, result: Result, code: str) -> None:
-    """Store a result for the code with this fingerprint."""
+def write(folder: Path, result: Result, code: Snapshot, reads: Sequence[str] = ()) -> None:
+    """Store a result for this code. `reads`: patterns of the tests and pages that the part has read."""
+    tested = {"code": code.fingerprint(result.part, reads), "reads": reads}
     draft = folder / f"{result.part}.new"
-    draft.write_text(json.dumps({"code": code, "seconds": result.seconds, "verdict": result.verdict}))
+    draft.write_text(json.dumps({"seconds": result.seconds, "verdict": result.verdict} | tested))
     draft.replace(draft.with_suffix(".json"))
 
 
-def read(folder: Path, part: str, code: str) -> Result:
-    """Return what is known about a part for the code with this fingerprint."""
+def read(folder: Path, part: str, code: Snapshot) -> Result:
+    """Return what is known about a part for this code."""
     file = folder / f"{part}.json"
     if not file.exists():
         return Result(part)
     stored = json.loads(file.read_text())
-    return Result(part, stored["seconds"], stored["verdict"] if stored["code"] == code else OUTDATED)
+    valid = stored["code"] == code.fingerprint(part, stored.get("reads", ()))
+    return Result(part, stored["seconds"], stored["verdict"] if valid else OUTDATED)

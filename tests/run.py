@@ -3,7 +3,7 @@
 A part is a target of the Makefile. Lanes run at the same time, the parts of a lane one after another.
 When a part ends, its last line is printed. The whole output of failed parts comes at the end, where CI systems that
 shorten a log keep it. Follow a running part in build/tests/<part>.log. Its standard error is shown at once.
-The long suites leave out the parts that have passed on the present code.
+The long suites leave out the parts that have passed on the present code: inputs.py defines it for each part.
 """
 
 from __future__ import annotations
@@ -19,7 +19,9 @@ from pathlib import Path
 from threading import Lock
 from typing import NamedTuple
 
+import inputs
 import parts
+import reads
 import results
 import times
 from results import FAILED, OK, OUTDATED, UNSUPPLIED, Result
@@ -72,6 +74,7 @@ WITH_LOCAL: tuple[Lane, ...] = (
 )
 # A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs all processors.
 GUESTS: tuple[Lane, ...] = (("guest",),)
+PREPARING = ("machines", "guest-disks", "programs")  # for WITH_LOCAL and GUESTS
 BASICS = Stage((("basic-programs",),), 1)
 STAGES = {
     "check": (BASICS, Stage(CHECK, 4)),
@@ -89,11 +92,12 @@ _printing = Lock()
 
 
 def make(part: str, before: Sequence[str], log: Path) -> int:
-    """Run the targets and record their times. Return the exit status."""
+    """Run the targets and record their times and what they read. Return the exit status."""
     file, began = log.with_suffix(".times"), times.counters()
     file.write_bytes(b"")
     command = ["make", "--no-print-directory", "--jobs=1", "--no-keep-going", *before, part]
-    env = os.environ | {times.VARIABLE: str(file)}
+    log.with_suffix(".reads").unlink(missing_ok=True)
+    env = os.environ | {times.VARIABLE: str(file), reads.VARIABLE: str(log.with_suffix(".reads"))}
     with (
         log.open("wb") as output,
         subprocess.Popen(command, cwd=CHECKOUT, env=env, stdin=subprocess.DEVNULL, stdout=output) as process,
@@ -107,14 +111,16 @@ def make(part: str, before: Sequence[str], log: Path) -> int:
 def run_part(part: str, before: Sequence[str] = ()) -> Result:
     """Run one target of the Makefile after those of `before`. Store the result, and print the output's last line."""
     log = LOGS / f"{part}.log"
-    began, code = time.monotonic(), results.fingerprint(CHECKOUT)
+    began, code = time.monotonic(), inputs.Snapshot(CHECKOUT)
     results.write(LOGS, Result(part), code)  # an interrupted part has not passed
     status = make(part, before, log)
     text = log.read_text(errors="replace")
     with _printing:
         print(f"--- {part}: {text.splitlines()[-1] if text else 'no output'}", flush=True)
     result = Result(part, time.monotonic() - began, results.verdict(part, status, text))
-    results.write(LOGS, result if code == results.fingerprint(CHECKOUT) else result._replace(verdict=OUTDATED), code)
+    read = inputs.read_by(part, log.with_suffix(".reads"))
+    unchanged = code.fingerprint(part, read) == inputs.Snapshot(CHECKOUT).fingerprint(part, read)
+    results.write(LOGS, result if unchanged else result._replace(verdict=OUTDATED), code, read)
     return result
 
 
@@ -164,15 +170,29 @@ def run_stages(stages: Sequence[Stage]) -> int:
 
 def known(names: Sequence[str]) -> list[Result]:
     """Return the results of these parts on the present code."""
-    code = results.fingerprint(CHECKOUT)
+    code = inputs.Snapshot(CHECKOUT)
     return [results.read(LOGS, name, code) for name in names]
 
 
+def stages_for(due: Sequence[str]) -> list[Stage]:
+    """Return the stages of `make test` with only these parts, and with those that prepare the machine for them."""
+    wanted = set(due) & set(QUICK)
+    if wanted:
+        wanted.update(*BASICS.lanes)
+    if wanted & {part for lane in (*WITH_LOCAL, *GUESTS) for part in lane}:
+        wanted.update(PREPARING)
+    stages = []
+    for stage in STAGES["test"]:
+        lanes = [tuple(part for part in lane if part in wanted) for lane in stage.lanes]
+        if any(lanes):
+            stages.append(Stage(tuple(filter(None, lanes)), stage.workers, stage.sets_up and bool(lanes[0])))
+    return stages
+
+
 def run_due(due: Sequence[str]) -> None:
-    """Run long parts one after another. Those of `make test` depend on each other, so they only run together."""
-    if set(due) & set(QUICK):
-        for stage in STAGES["test"]:
-            run_stage(stage)
+    """Run parts of `make test` in their lanes, and then long parts one after another."""
+    for stage in stages_for(due):
+        run_stage(stage)
     for part in due:
         if part not in QUICK:
             run_part(part, BEFORE_LONG)

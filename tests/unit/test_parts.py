@@ -99,6 +99,11 @@ def test_a_new_file_needs_no_entry(run, tmp_path, part, test):
     assert re.findall(r"::test_(\w+)", run("e2e", NEW, "--collect-only", f"--part={part}")) == [test]
 
 
+def test_a_mark_that_its_suite_would_not_find_is_an_error(run):
+    text = "from pytest import mark as m\n@m.nightly\ndef test_it(): pass"
+    assert "nightly-others-rest would not find tests/e2e/test_new.py" in run("e2e", text, "--part=e2e-others")
+
+
 def test_a_test_without_a_part_is_an_error(run):
     assert "no part runs tests/unit/test_new.py::test_alone" in run("unit", NEW, "--part=unit-bootstrap")
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import inputs
 import parts
 import pytest
 import results
@@ -112,6 +113,15 @@ def test_a_release_needs_all_three_suites(suite) -> None:
     assert suite("test") == (0, ["quick"])
 
 
+def test_only_the_due_parts_of_make_test_run_with_their_preparation() -> None:
+    assert run.stages_for(["release-local"]) == []
+    assert run.stages_for(run.QUICK) == list(run.STAGES["test"])
+    assert [stage.lanes for stage in run.stages_for(["site", "lint"])] == [run.BASICS.lanes, (("lint",), ("site",))]
+    _, before, last = run.stages_for(["services-router"])
+    assert {part for lane in before.lanes for part in lane} == set(run.PREPARING)
+    assert (last.lanes, last.sets_up) == ((("services-router",),), False)
+
+
 def test_no_part_runs_beside_a_cluster_that_stays(suite, checkout: Path, monkeypatch) -> None:
     monkeypatch.setenv("MAKEFLAGS", "k")  # as below `make -k`
     (checkout / "destroy-local.broken").touch()
@@ -138,9 +148,12 @@ def test_an_unknown_part_is_an_error(suite, capfd: pytest.CaptureFixture[str]) -
 
 
 def test_the_fingerprint_follows_the_files_and_not_git(checkout: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    file, seen = checkout / "Makefile", {results.fingerprint(checkout)}
+    def fingerprint() -> str:
+        return inputs.Snapshot(checkout).fingerprint("good", ())
+
+    file, seen = checkout / "Makefile", {fingerprint()}
     subprocess.run(["git", "add", "."], cwd=checkout, check=True)
-    assert results.fingerprint(checkout) in seen
+    assert fingerprint() in seen
     for change in (
         lambda: file.write_text(""),
         lambda: file.chmod(0o755),
@@ -148,5 +161,5 @@ def test_the_fingerprint_follows_the_files_and_not_git(checkout: Path, monkeypat
         lambda: monkeypatch.setenv("PYTEST_ADDOPTS", "-k few"),
     ):
         change()
-        seen.add(results.fingerprint(checkout))
+        seen.add(fingerprint())
     assert len(seen) == 5
