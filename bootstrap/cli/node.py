@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import brief
 from bootstrap.base.report import Report
 from bootstrap.cli.shared import guard, operation
-
-if TYPE_CHECKING:
-    from bootstrap.operations.node.order import Operation
 
 HELP = "Drain, resume, reboot, remove or replace nodes"
 _DONE = {"drain": "drained", "resume": "resumed", "reboot": "rebooted", "remove": "removed", "replace": "replaced"}
@@ -72,10 +67,3 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
                 report.warning(line)
     failed = f"{done}, but other nodes are dead" if finished else f"not {done}"
     return operation.show(outcome, report, done=done, failed=failed, action=args.action, nodes=list(nodes))
-
-
-def reach_old_machines(context: Operation, leaving: Sequence[str]) -> None:
-    """Call the function of this name in `operations.node.start`. In 0.3.0, it was here."""
-    from bootstrap.operations.node import start
-
-    start.reach_old_machines(context, leaving)

@@ -33,7 +33,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Print the state. Return status 14 if there is a problem."""
     from bootstrap.cli.shared import fresh
-    from bootstrap.health import overview, status, without_login
+    from bootstrap.health import overview, status
+    from bootstrap.health.older import without_login
     from bootstrap.health.reminders import SET_ASIDE
     from bootstrap.operations import address
     from bootstrap.topology import config

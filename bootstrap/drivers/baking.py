@@ -38,21 +38,6 @@ _STEP_SECONDS = 1800.0
 _APART = "utopia-services"  # the longest install step. It adds no user and no package, so it runs beside the others
 
 
-def bake(
-    reference: str,
-    *,
-    base: str,
-    components: Iterable[str],
-    artifacts: Mapping[str, Artifact],
-    wheels: Path,
-    progress: Progress,
-) -> None:
-    """Build `reference` from artifacts that exist. The caller holds the lock of this key."""
-    names = list(components)
-    with prepared(reference.partition(":")[2], base=base, components=names, wheels=wheels, progress=progress) as name:
-        finish(name, reference, components=names, artifacts=artifacts, progress=progress)
-
-
 @contextmanager
 def prepared(key: str, *, base: str, components: Iterable[str], wheels: Path, progress: Progress) -> Iterator[str]:
     """Yield a container with Salt and Debian's packages. This needs no artifact. The caller holds the lock of `key`."""

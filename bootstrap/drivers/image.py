@@ -26,8 +26,7 @@ from bootstrap.topology import catalogue, config, debian
 from bootstrap.topology.model import Cluster, Role
 
 REPOSITORY = "utopia-machine"
-BASE_REPOSITORY, IMAGE_LABEL, SCRIPTS = image_base.BASE_REPOSITORY, image_base.IMAGE_LABEL, image_base.SCRIPTS
-base_key, base_reference = image_base.base_key, image_base.base_reference  # released under these names
+IMAGE_LABEL, SCRIPTS = image_base.IMAGE_LABEL, image_base.SCRIPTS
 _FORMAT = "4"  # increase this number when baking.py changes the result
 _BASE_SECONDS = 1200.0
 _KEPT = 3  # images to keep, so that earlier commits need no new build

@@ -15,11 +15,12 @@ from typing import Any, NamedTuple
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
 from bootstrap.base.events import amount
-from bootstrap.health import STOPPED, Health, View, backup, notices, reminders, removed, unknown, without_login
+from bootstrap.health import STOPPED, Health, View, backup, notices, reminders, removed, unknown
 from bootstrap.health import metrics as health_metrics
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
 from bootstrap.health.notices import Notice
+from bootstrap.health.older import without_login
 from bootstrap.salt import whose_machines
 from bootstrap.state.secrets import Secrets
 from bootstrap.state.uninstalled import Removal

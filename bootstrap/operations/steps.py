@@ -33,9 +33,3 @@ def as_in_cluster(phases: Sequence[Phase], *, after: str) -> Iterator[Phase]:
         # One that followed a phase which is left out follows all earlier ones.
         needs = phase.needs if set(phase.needs) <= set(names) else tuple(names[:index])
         yield replace(phase, needs=needs or (after,), summary="as in bootstrap cluster")
-
-
-def by_name(*steps: Step[_C_contra, _P_contra]) -> Callable[[_C_contra, _P_contra], PhaseResult]:
-    """Return the `run` that a module had in 0.3.0, whose phases carry no function. New steps do not need it."""
-    functions = {step.name: step.function for step in steps}
-    return lambda context, phase: functions[phase.name](context, phase) or PhaseResult()

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bootstrap.phases import FEW_NODES, Context
+from bootstrap.phases import Context
 from bootstrap.salt.returns import holds
 from bootstrap.topology.model import BASE_ROLE
 from bootstrap.topology.plan import Phase
 
-NODES = FEW_NODES
 KINDS = ("role", "firewall", "smoke")  # of the phases that can be left out
 _SECONDS = 120.0
 

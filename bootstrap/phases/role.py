@@ -17,7 +17,6 @@ from bootstrap.phases import Context, PhaseResult, first_run, role_states, role_
 from bootstrap.phases.live import identity, marks
 from bootstrap.phases.role_restart import Restart
 from bootstrap.phases.role_states import _warnings
-from bootstrap.phases.roll import batch_size as batch_size  # noqa: PLC0414 - 0.2.0 has it here
 from bootstrap.salt.returns import NodeReturn
 from bootstrap.topology import ensemble_record
 from bootstrap.topology.plan import Phase

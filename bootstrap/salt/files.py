@@ -102,11 +102,6 @@ def peers(lists: Mapping[str, Any]) -> dict[str, tuple[bytes, int]]:
     return {PEERS: (json.dumps(lists, separators=(",", ":")).encode(), 0o644)}
 
 
-def state_sums(folder: Path) -> dict[str, str]:
-    """Return the checksums of these states by their path on the master."""
-    return sums(states(folder))
-
-
 def sums(files: Files) -> dict[str, str]:
     """Return the checksums of served files by their path under salt://."""
     return {

@@ -66,11 +66,6 @@ def read(env: str) -> Record:
     return record
 
 
-def under_way(env: str) -> Sequence[str]:
-    """Return the words with which `bootstrap rotate` continues a rotation, or none."""
-    return read(env).asked
-
-
 def both(env: str, name: str) -> tuple[str, str]:
     """Return the old and the new value of a password in the rotation. Raise MissingSecretError."""
     try:

@@ -19,7 +19,7 @@ from pathlib import Path
 from bootstrap.base import paths
 from bootstrap.base.errors import PreflightError, ReleaseError
 from utopia.base import atomic
-from utopia.model.names import some as some  # noqa: PLC0414 - released under this path
+from utopia.model.names import some
 
 CA = "ca/ca.crt"
 FORMAT = 1

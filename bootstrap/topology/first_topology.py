@@ -34,11 +34,6 @@ _LAB_SETTINGS = """\
   haproxy: {{max_connections: 4000}}
   elasticsearch: {{{heap}lab_pretend_open_files: true, config: {{node.store.allow_mmap: false}}}}"""
 _ALL_ROLES = "This host has all roles, and `compact` keeps them small. To grow, add a line for each new machine."
-# The waiver that release 0.4.0 wrote instead of `driver.rename`.
-RENAMING = """
-# Rules of preflight that do not stop a run. To keep a host's own name, give it to its node above, and remove this.
-waivers: {host-name: the first run gives each host the name of its node}
-"""
 _TEXT = """\
 {schema}
 ---

@@ -71,9 +71,9 @@ def wheel(folder: Path) -> tuple[str, bytes]:
 
 
 def _own_rows(table: str) -> str:
-    """Return the released paths that this wheel has."""
-    rows = "".join(row for row in table.splitlines(keepends=True) if row.startswith("utopia."))
-    return rows.replace("\tservices.database", f"\t{_DATABASE.replace('/', '.')}")
+    """Return the released paths and names that this wheel has."""
+    rows = re.sub(r"\bservices\.database\b", _DATABASE.replace("/", "."), table).splitlines(keepends=True)
+    return "".join(row for row in rows if row.startswith("utopia."))
 
 
 def _record(files: Mapping[str, bytes], own: str) -> bytes:

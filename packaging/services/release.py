@@ -39,7 +39,7 @@ DEFINITION = (
 )
 SCHEDULERS_STORE = tuple(
     f"services/scheduler/{part}"
-    for part in ("__init__.py", "clock.py", "definitions/", "instances/", "secrets/", "storage/")
+    for part in ("__init__.py", "clock.py", "definitions/", "instances/", "older/", "secrets/", "storage/")
 )
 # Used by one service, besides its own folder.
 MORE = {

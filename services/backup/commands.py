@@ -11,7 +11,8 @@ from typing import Any
 from services.backup import parts, status, store
 from services.backup.archive import places, restoring
 from services.backup.damage import checking, record
-from services.backup.parts import Contents, Part, Say, Stored
+from services.backup.older.gaps import compared
+from services.backup.parts import Part, Say, Stored
 from services.backup.repository.catalogue import Catalogue, Entry
 from services.backup.repository.errors import (
     BackupError,
@@ -71,24 +72,8 @@ def verify(settings: Settings, name: str, only: Sequence[str], say: Say) -> dict
         if not only:
             restoring.verify(catalogue, backup, say)
         if not (only or backup.compared) and backup.of("zookeeper"):
-            backup = _compared(settings, catalogue, backup)
+            backup = compared(settings, catalogue, backup, stored(catalogue, backup, "images"))
     return backup.as_json()
-
-
-def _compared(settings: Settings, catalogue: Catalogue, backup: Manifest) -> Manifest:
-    """Return a backup of release 0.3.0 with the gaps that it did not notice."""
-    from services.backup import completeness  # `bootstrap` uses this module without the libraries of the parts
-    from services.backup.parts import images
-    from services.backup.parts.zookeeper import nodes
-
-    saved = Contents(
-        state=catalogue.read(backup.of("state")[0]),
-        nodes=dict(map(nodes.decode, catalogue.read(backup.of("zookeeper")[0]).splitlines())),
-        images=images.names(stored(catalogue, backup, "images")),
-        folders={stream.key for stream in backup.of("data")},
-    )
-    found = completeness.gaps(saved, settings.registry.name if settings.registry else "", backup.missing)
-    return replace(backup, missing=(*backup.missing, *found), compared=True)
 
 
 def state(settings: Settings, name: str) -> dict[str, Any]:

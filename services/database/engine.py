@@ -159,10 +159,3 @@ def ends(file: BinaryIO) -> tuple[bytes, bytes]:
     """Return the first and the last bytes of a file."""
     size = os.fstat(file.fileno()).st_size
     return os.pread(file.fileno(), _EDGE, 0), os.pread(file.fileno(), _EDGE, max(0, size - _EDGE))
-
-
-def check_whole(dump: BinaryIO, first: Sequence[bytes], last: bytes) -> None:
-    """Raise FailedError if SQL has a first comment of a dump, but not the last. Kept for release 0.4.0."""
-    head, tail = ends(dump)
-    if any(each in head for each in first) and last not in tail:
-        raise FailedError(f"the dump is cut off: its end lacks `{last.decode()}`")

@@ -51,7 +51,6 @@ def test_a_name_that_left_its_module_gives_the_value_of_today():
     for old, new in NAMES.items():
         module, _, name = old.rpartition(".")
         assert exists(module), f"{old} needs today's path of its module"
-        assert name not in vars(import_module(module)), f"{old} needs no row"
         assert getattr(import_module(module), name) is pkgutil.resolve_name(new)
         assert not hasattr(import_module(module), "never_released")
 

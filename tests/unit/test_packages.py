@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import re
 import runpy
+from fnmatch import fnmatch
 from functools import cache
 from graphlib import CycleError, TopologicalSorter
 from importlib.util import resolve_name
@@ -72,10 +73,36 @@ CONSOLE_LAYERS = (
     *("audit", "defects", "errors", "phrases", "settings", "webhook_addresses"),
 )
 SCHEDULER_LAYERS = (
-    *("__init__", "__main__", "api", "core", "measuring", "drains", "launching", "recovery", "deployments", "runs"),
+    *("__init__", "__main__", "older"),
+    *("api", "core", "measuring", "drains", "launching", "recovery", "deployments", "runs"),
     *("links", "secrets", "storage", "mesos", "placement", "prober", "instances", "settings", "policy", "root"),
     *("definitions", "events", "garbage", "metrics", "pace", "clock", "wall_clock"),
 )
+# Code for older releases -> the files of today that may import it. Each is a place where input enters or output leaves.
+DOORS = {
+    # Calls of Python programs.
+    "utopia.base.older.module_paths": ["bootstrap/__init__.py", "services/__init__.py", "utopia/__init__.py"],
+    "utopia.base.older.renamed": ["bootstrap/cli/status.py", "utopia/cli/restart.py"],
+    "bootstrap.contracts.older": ["bootstrap/contracts/test_*.py"],
+    # Command lines, topologies and the keys of `--json`.
+    "utopia.base.older.abbreviations": ["*/cli/shared/parser.py"],
+    "bootstrap.health.older.without_login": ["bootstrap/cli/backup/*", "bootstrap/*/status.py"],
+    "bootstrap.topology.older.names": [
+        *("bootstrap/cli/cluster.py", "bootstrap/phases/execute.py", "bootstrap/health/status.py"),
+        *("bootstrap/topology/config.py", "bootstrap/topology/plan.py"),
+    ],
+    "bootstrap.topology.older.defaults": [
+        *("bootstrap/topology/config.py", "bootstrap/health/status.py", "bootstrap/health/diagnosis/collect.py"),
+    ],
+    # What an older release has stored or created.
+    "bootstrap.topology.older": [
+        *("bootstrap/topology/release_record.py", "bootstrap/state/state_folder.py", "bootstrap/phases/upgrade.py"),
+    ],
+    "bootstrap.topology.older.machines": ["bootstrap/drivers/docker_machine.py"],
+    "services.backup.older.gaps": ["services/backup/commands.py"],
+    "services.console.older.same_file": ["services/console/releases/from_file.py"],
+    "services.scheduler.older.instances": ["services/scheduler/storage/zookeeper.py"],
+}
 
 
 @cache
@@ -116,6 +143,7 @@ def test_a_package_imports_downwards(package: str, order: tuple[str, ...]) -> No
         for file, layer in layers.items()
         for name in _imports(file)
         if name.startswith(prefix) and name not in BELOW_ALL
+        if not name.startswith(f"{prefix}older.")  # DOORS limits these
         if order.index(name.removeprefix(prefix).partition(".")[0]) < order.index(layer)
     ]
     assert not wrong
@@ -146,6 +174,17 @@ def test_a_program_imports_only_what_is_installed_with_it(package: str, installe
 def test_the_product_imports_by_the_paths_of_today() -> None:
     found = _all_imports(*PACKAGES, "packaging", "reference")
     assert [(file, name) for file, name in found if name in MOVED or name.rpartition(".")[0] in MOVED] == []
+
+
+def test_the_code_of_today_imports_older_code_only_through_its_doors() -> None:
+    doors = [(pattern, older) for older, patterns in DOORS.items() for pattern in patterns]
+    taken = {
+        (file, name): [door for door in doors if fnmatch(file, door[0]) and f"{name}.".startswith(f"{door[1]}.")]
+        for file, name in _all_imports(*PACKAGES)
+        if "older" in name.split(".") and "/older/" not in file
+    }
+    assert [each for each, its in taken.items() if not its] == []
+    assert set(doors).difference(*taken.values()) == set(), "remove these from DOORS"
 
 
 def test_modules_and_packages_have_plain_names() -> None:

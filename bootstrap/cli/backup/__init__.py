@@ -100,7 +100,8 @@ def chosen(args: argparse.Namespace) -> tuple[View, dict[str, Keeper]]:
     from bootstrap import backups
     from bootstrap.cli.shared import fresh
     from bootstrap.cli.verify import known
-    from bootstrap.health import View, status, without_login
+    from bootstrap.health import View, status
+    from bootstrap.health.older import without_login
     from bootstrap.operations import address
     from bootstrap.salt import whose_machines
     from bootstrap.topology import config

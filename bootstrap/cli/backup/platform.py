@@ -15,7 +15,7 @@ from bootstrap.base.errors import ExitStatus, UsageError
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli.shared import fresh, guard
-from bootstrap.health import without_login
+from bootstrap.health.older import without_login
 from bootstrap.operations import LATEST, address
 from bootstrap.phases import Context
 from bootstrap.phases.execute import Outcome

@@ -7,7 +7,7 @@ import socket
 
 from bootstrap.operations.node import leaving, reboot_roll, traces
 from bootstrap.operations.node.order import Operation
-from bootstrap.operations.steps import Step, by_name
+from bootstrap.operations.steps import Step
 from bootstrap.phases import PhaseResult
 from bootstrap.phases.live import drain, resume
 from bootstrap.state import node_records
@@ -56,4 +56,3 @@ TOPOLOGY = Step("topology", _topology, "cluster.yaml loses the nodes")
 FORGET = Step("forget", traces.forget, "the state folder forgets their keys, certificates and host keys")
 EXPECT = Step("expect", _expect, "the old machines have left; from here on, the names mean the new ones")
 FINISH = Step("finish", _finish, "record that the replacement is complete")
-run = by_name(DRAIN, RESUME, CHECK, REBOOT, VACATE, RETIRE, RELEASE, TOPOLOGY, FORGET, EXPECT, FINISH)

@@ -13,7 +13,7 @@ from bootstrap.health.mesos import AGENT
 from bootstrap.phases.live import services
 from bootstrap.phases.wireguard.nodes import REMOVE
 from bootstrap.topology import role_table, wireguard
-from bootstrap.topology.located import located as located  # noqa: PLC0414 - 0.4.0 has it here
+from bootstrap.topology.located import located
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Plan
 

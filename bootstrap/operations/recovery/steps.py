@@ -12,7 +12,7 @@ from bootstrap import health
 from bootstrap.backups import service
 from bootstrap.base.errors import BackupError, NotReadyError, RefusedError, UsageError, all_or_raise
 from bootstrap.health import elasticsearch, recovery, status, zookeeper
-from bootstrap.operations.steps import Step, by_name
+from bootstrap.operations.steps import Step
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import marks, members, scheduler, waiting
 from bootstrap.phases.live.scheduler import ADOPT_SECONDS
@@ -205,4 +205,3 @@ OLD_KEY = Step("old-key", _old_key, "the state folder gets the key with which th
 REJOIN = Step("rejoin", _rejoin, "wait until edges, consoles and the registry use the new data")
 RELEASE = Step("release", _release, "backups begin again")
 END = Step("end", _end, "the edges let go of the tasks, then they stop")
-run = by_name(HOLD, STOP, ENSEMBLE, LOAD, START, ANEW, ADOPT, INDEX, OLD_KEY, REJOIN, RELEASE, END)

@@ -14,7 +14,7 @@ from bootstrap.health import mesos
 from bootstrap.operations.rehearsal.topology import ADMIN, AGENT
 from bootstrap.operations.restore import plans
 from bootstrap.operations.restore.steps import Restoration
-from bootstrap.operations.steps import Step, by_name
+from bootstrap.operations.steps import Step
 from bootstrap.topology import backup
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.plan import Phase, Plan
@@ -47,12 +47,12 @@ def phases(plan: Plan, name: str, parts: Collection[str]) -> tuple[Phase, ...]:
     found: list[Phase] = []
     for phase in plans.whole(plan, name, parts):
         if phase.name == "state":  # before a machine gets a password
-            found.append(_APART.on((node.name for node in plan.cluster.nodes), *phase.needs, kind=_KIND))
+            found.append(APART.on((node.name for node in plan.cluster.nodes), *phase.needs, kind=_KIND))
         elif phase.name == "load-data":
-            found.append(_HOSTS.on([ADMIN], *phase.needs, kind=_KIND))
+            found.append(HOSTS.on([ADMIN], *phase.needs, kind=_KIND))
         if phase.name not in _LEFT_OUT:
             found.append(replace(phase, needs=(found[-1].name,)) if phase.name in ("state", "load-data") else phase)
-    return (*found, _COMPARE.on([ADMIN], *(phase.name for phase in found), kind=_KIND))
+    return (*found, COMPARE.on([ADMIN], *(phase.name for phase in found), kind=_KIND))
 
 
 def closed(real: Cluster) -> list[str]:
@@ -90,5 +90,4 @@ def _on(context: Rehearsal, phase: Phase, command: str, stdin: str) -> None:
         result.require(MachinesError, f"`{command}` failed", where=node)
 
 
-_APART, _HOSTS, _COMPARE = Step("apart", _apart), Step("hosts", _hosts), Step("compare", _compare)
-run = by_name(_APART, _HOSTS, _COMPARE)
+APART, HOSTS, COMPARE = Step("apart", _apart), Step("hosts", _hosts), Step("compare", _compare)

@@ -15,7 +15,6 @@ from bootstrap.phases.state_copy import admin_of
 from bootstrap.topology.backup import ROLE as _BACKUP
 from bootstrap.topology.plan import Phase, Plan
 
-Step = RestorePhase  # its name in 0.3.0
 _KIND = "restore.steps"
 # part -> the role that receives it, and the roles that must not start without it. Parts are loaded in this order.
 PARTS: Mapping[str, tuple[str, tuple[str, ...]]] = {

@@ -12,7 +12,7 @@ from bootstrap.backups.source import Contents
 from bootstrap.base.errors import BusyError
 from bootstrap.operations.restore import applications, bare
 from bootstrap.operations.restore.bare import RestorePhase
-from bootstrap.operations.steps import Step, by_name
+from bootstrap.operations.steps import Step
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.state import restored_folder, shared_files, state_folder, unfinished_restore
 from bootstrap.topology import release_record
@@ -97,4 +97,3 @@ LOAD = {
     "data": Step("load-data", _load, "the agents get the data folders"),
     "logs": Step("load-logs", _load, "the index gets the log lines"),
 }
-run = by_name(BARE, STATE, HOLD, APPLICATIONS, END_HOLD, *LOAD.values())

@@ -18,7 +18,6 @@ from bootstrap.topology import logins, scraping, trees
 from bootstrap.topology.model import BASE_ROLE
 from bootstrap.topology.plan import Phase, Plan, in_turn
 
-Step = RotationPhase  # its name in 0.3.0
 _CHECK = steps.Step("check", check.run, "all nodes must answer")
 _ENTER = {
     OFFER: steps.Step(OFFER, enter, "create the new values; servers will accept old and new ones"),

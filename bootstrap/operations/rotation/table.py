@@ -12,7 +12,6 @@ from bootstrap.state.rotation import CA, CERTIFICATES, SALT_KEYS, SSH_KEY, WIREG
 from bootstrap.state.secrets import GIVEN, is_password
 from bootstrap.topology import backup, logins, role_table, trees, wireguard
 from bootstrap.topology.model import Cluster, Password, Role
-from bootstrap.topology.model import Door as Door  # noqa: PLC0414 - released under this path
 from bootstrap.topology.plan import Plan
 from utopia.base.suggestions import nearest
 

@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterator, Mapping
 
 from bootstrap.topology.finding import FileFinding, Keys, unknown
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CALLERS, Role
-from bootstrap.topology.role_table import read as read  # noqa: PLC0414 - released under this path
 
 
 def check(file: str, roles: Mapping[str, Role], has_component: Callable[[str], bool]) -> Iterator[FileFinding]:

@@ -15,11 +15,6 @@ from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.settings import Settings
 
 
-async def lost(settings: Settings, method: str, host: str, app: str, seconds: float = 8.0) -> bool:
-    """Return whether the folder of TEAM/NAME replaces a lost one. DELETE also accepts it. Raise ConsoleError."""
-    return bool((await about_loss(settings, method, host, app, seconds, record={}))["lost"])
-
-
 async def about_loss(
     settings: Settings, method: str, host: str, app: str, seconds: float, *, record: Mapping[str, object]
 ) -> dict[str, Any]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Sequence
+from typing import NamedTuple
 
 import aiohttp
 
@@ -27,17 +27,6 @@ class Probe(NamedTuple):
 
     serving: list[str]
     failing: dict[str, str]
-
-
-async def routed(edges: Sequence[str], host: str, definition: Mapping[str, Any]) -> bool:
-    """Wait until every edge that answers leads the host name to a healthy instance. Return False after 10 s.
-
-    Without an HTTP health check, only a missing server counts: the application itself may answer with any status.
-    Only for callers of 0.2.0.
-    """
-    checks = definition.get("healthChecks") or ()
-    path = next((str(check["path"]) for check in checks if check.get("path")), "")
-    return not (await probe(edges, host, path)).failing
 
 
 async def probe_application(edges: Sequence[str], host: str, app: Application, internal_port: int = 0) -> Probe:

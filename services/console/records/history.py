@@ -56,24 +56,11 @@ async def latest(store: Store, app: str, most: int = KEPT) -> list[Release]:
     return [release for release in found if release]
 
 
-async def create(store: Store, app: str, release: Release) -> Release:
-    """Store a new release under the next free number, at least its own, and return it with this number."""
-    number = release.release
-    while not await store.create(path(app, number), made := replace(release, release=number)):
-        number += 1
-    return made
-
-
 async def change(store: Store, app: str, release: int, **fields: Any) -> None:
     """Change fields of a release, if it exists."""
     while found := await store.get(path(app, release)):
         if await store.replace(path(app, release), {**found.document, **fields}, found.revision):
             return
-
-
-async def forget(store: Store, app: str, release: int) -> None:
-    """Delete the record of a release that was never started."""
-    await store.delete(path(app, release))
 
 
 async def prune(store: Store, app: str) -> None:

@@ -12,7 +12,7 @@ from typing import Any
 from services.console.records import compare
 from services.console.records.documents import Json, Release
 from services.console.records.spec import Spec, load
-from utopia.model.definition import Application, Health, Place, Update, upgrade_strategy
+from utopia.model.definition import Application, Health, Place, Update
 from utopia.model.definition.labels import BACKUP, ROUTES, SETUP
 from utopia.model.definition.values import MAIN_PORT
 from utopia.model.names import data_folder
@@ -42,25 +42,6 @@ def amended(spec: Spec, before: Json, after: Json) -> Spec:
     old, new = (_read(spec.application.id, each, host_is_named=named).document() for each in (before, after))
     merged = load(_merged(spec.document(), old, new))
     return replace(merged, application=replace(merged.application, lines=spec.application.lines), verbatim=after)
-
-
-def says_the_same(migrated: Spec, release: Release, new: Spec) -> bool:
-    """Return whether 0.2.0 would have made this release from the file that `new` comes from."""
-    old, app = migrated.application, new.application
-    strategy = upgrade_strategy(0 if app.data else app.update.extra, release.instances)
-    update = replace(
-        app.update,
-        extra=old.update.extra,  # several numbers give one strategy
-        grow=False,
-        watch=app.update.watch if "update.watch" in app.lines else 0,
-        patience=app.update.patience if "update.patience" in app.lines else Update().patience,
-    )
-    then = replace(app, cpu_capped=True, update=update, routes=new.routes, config=_config(app.config, app.port))
-    return (
-        replace(then, uses=old.uses) == old
-        and (new.uses, new.host, new.edges) == (migrated.uses, migrated.host, migrated.edges)
-        and strategy == (migrated.verbatim or {}).get("upgradeStrategy")
-    )
 
 
 def edge_ports(definition: Mapping[str, Any]) -> set[str]:
@@ -143,7 +124,7 @@ def _read(app: str, definition: Mapping[str, Any], *, host_is_named: bool) -> Sp
         data=data,
         tcp=int(tcp) if tcp.isdecimal() and len(tcp) <= 5 else None,
         uses=tuple(dict.fromkeys(other.removeprefix(f"{team}/") for other, _ in used)),
-        config=_config({key: value for key, value in env.items() if secrets.get(key) != ""}, port),
+        config=own_config({key: value for key, value in env.items() if secrets.get(key) != ""}, port),
         secrets=secrets,
         labels={key: value for key, value in labels.items() if not key.startswith(compare.OWN)},
     )
@@ -158,7 +139,7 @@ def _read(app: str, definition: Mapping[str, Any], *, host_is_named: bool) -> Sp
     )
 
 
-def _config(env: Mapping[str, Any], port: int | None) -> dict[str, str]:
+def own_config(env: Mapping[str, Any], port: int | None) -> dict[str, str]:
     """Return the variables that do not follow from other settings."""
     own = {key: value for key, value in env.items() if key not in (_TCP, BACKUP, SETUP)}
     return {key: str(value) for key, value in own.items() if (key, value) != ("PORT", str(port))}

@@ -95,23 +95,6 @@ async def deployments(store: Store) -> Deployments:
     return Deployments(len(names), [each for each in found if each])
 
 
-async def start(store: Store, job: Job) -> bool:
-    """Lock the application for this deployment. The leader does the rest. Return False if another one is first."""
-    return await _start(store, job, beside=False)
-
-
-async def start_beside(store: Store, job: Job) -> bool:
-    """Add a job that scales to the lock of a canary. Return False if that admits none now."""
-    return await _start(store, job, beside=True)
-
-
-async def _start(store: Store, job: Job, *, beside: bool) -> bool:
-    while writes := await locking(store, job, beside=beside):
-        if await store.commit(writes, proof=receipts.path(job.app, job.id)):
-            return True
-    return await job_of(store, job.app) == job
-
-
 async def locking(store: Store, job: Job, *, beside: bool) -> list[Write]:
     """Return the writes that give a job the lock. Return none if another one has it, or if this one has had it."""
     lock, writes = await receipts.opening(store, job)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import time
 
 from services.console.platform import marathon
 from services.console.platform.context import Console
@@ -45,14 +44,3 @@ async def resize(console: Console, canary: App, instances: int) -> None:
         await marathon.scale(console.marathon, canary.id, instances)
     except RejectedError as error:  # the next check tries again
         log.warning("%s: not scaled to %d yet: %s", canary.id, instances, error)
-
-
-async def retire(console: Console, job: Job, *, until: float = 0.0) -> bool:
-    """Remove the canary, and return whether it is gone. Its instances may finish their requests `until` this time."""
-    if (canary := await read(console, job)) is None:
-        return True
-    if (canary.wanted or canary.instances or canary.stopping) and time.time() < until:
-        await resize(console, canary, 0)
-        return False
-    await marathon.discard(console.marathon, canary.id)
-    return True

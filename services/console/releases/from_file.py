@@ -7,11 +7,12 @@ from dataclasses import replace
 from functools import partial
 
 from services.console.errors import unchanged
+from services.console.older import same_file
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import pull_name
 from services.console.records import changes, compare, data_paths, migration, specs
 from services.console.records.changes import Change
-from services.console.records.documents import LIVE, Json
+from services.console.records.documents import Json
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.releases import as_preview, from_autoscale, from_processes
@@ -25,11 +26,6 @@ from utopia.model.definition.processes import MAIN
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
 _NEW_DEFAULTS = "0.2.0 deployed this release. Today's defaults apply with the next change, or with `--overwrite`"
-
-
-def deploy(request: Request, facts: Facts, settings: Settings, host: str = "") -> Draft:
-    """Draft a release from utopia.yaml. `host`: where an application with `data` starts. Raise ConsoleError."""
-    return drafted(request, facts, wanted(request, facts, settings), host)
 
 
 def wanted(request: Request, facts: Facts, settings: Settings) -> Spec:
@@ -59,7 +55,7 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
         kept = [] if request.overwrite else _changed_outside(facts, live, spec)
         whole = [*kept, *_COMMAND] if _COMMAND.intersection(kept) else kept
         spec = facts.placed(migration.amended(spec, new, compare.keep(live, new, whole)), host)
-        if not request.overwrite and _only_defaults_differ(facts, before, spec):
+        if not request.overwrite and same_file.only_defaults_differ(facts, before, spec):
             spec, found = before, [Change("note", _NEW_DEFAULTS)]
         found += changes.differences(before, spec) + changes.staying(live, kept)
         if before.skips_entrypoint and not spec.skips_entrypoint and isinstance(spec.application.command, str):
@@ -92,14 +88,6 @@ def _since_upgrade(live: Json, spec: Spec, *, at_once: bool) -> list[Change]:
     if at_once:
         return [Change(key, text, key, False, True) for key, text in texts.items()]
     return [Change("note", f"with any change, or with `--overwrite`, {text}") for text in texts.values()]
-
-
-def _only_defaults_differ(facts: Facts, before: Spec, spec: Spec) -> bool:
-    """Return whether 0.2.0 deployed the same file. Then the platform's upgrade alone replaces no instance."""
-    record = facts.record
-    if not before.migrated or record is None or record.result != LIVE:
-        return False
-    return migration.says_the_same(before, record, spec)
 
 
 def _changed_outside(facts: Facts, live: Json, new: Spec) -> list[compare.Path]:

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from services.console.errors import unchanged
 from services.console.phrases import duration
-from services.console.records import autoscaled, changes, specs, workers
-from services.console.records.documents import LIVE, Json, Release
+from services.console.records import autoscaled, changes, workers
+from services.console.records.documents import LIVE, Release
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
 from services.console.releases import switches
@@ -45,11 +45,6 @@ def target(request: Request, facts: Facts) -> Release:
 def next_after(facts: Facts) -> int:
     """Return a number that is greater than all releases."""
     return max((each.release for each in facts.releases), default=0) + 1
-
-
-def rollback(request: Request, facts: Facts, release: Release, former: Json | None) -> Draft:
-    """Draft the rollback. `former`: Marathon's definition, for a release of 0.2.0. Raise ConsoleError."""
-    return drafted(request, facts, release, wanted(request, facts, release, specs.released(facts.app, release, former)))
 
 
 def wanted(request: Request, facts: Facts, release: Release, former: Spec | None) -> Spec:

@@ -9,15 +9,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from services.console.phrases import exact_duration
-from services.console.platform.context import Console
-from services.console.records import journals, steps
 from services.console.records.actions import kind_of
 from services.console.records.changes import Change
 from services.console.records.documents import Job, Json
 from services.console.records.spec import Spec
-from services.console.releases.first_journal import first_journal
 
-STEP = steps.COMMAND
 QUIET_SECONDS = 5.0  # of waiting, before people see the reason
 MOST_NOTES = 20  # about its state; the reason for waiting may change with each offer
 
@@ -56,9 +52,3 @@ def command_text(given: str | tuple[str, ...]) -> str:
 def run_id(job: Job) -> str:
     """Return the id of a deployment's run."""
     return f"release-{job.release}-{job.id[:8]}"
-
-
-async def prepare(console: Console, job: Job, new: Spec | None) -> None:
-    """Make the command the first step, if it is due. Call this before the job is stored: no leader can skip it then."""
-    if first := first_journal(job, new):
-        await journals.begin(console.store, job, first)

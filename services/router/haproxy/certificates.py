@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import ssl
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.common import certificates
 from services.router.tls.choice import Offer
-from utopia.base import atomic
 
 NAMES = (".pem", ".crt", ".cert")
 OWN = "edge.pem"  # of the environment's CA; Salt writes it into the first folder
@@ -52,19 +51,6 @@ def look_into(known: Certificates, *folders: str | None) -> Certificates:
     offers = tuple(Offer("operator", path.name, found) for path, found in usable.items() if path != own)
     fingerprint = digest((str(default), usable[default].pem))
     return Certificates(fingerprint, tuple(map(str, usable)), problems, seen, str(default), offers)
-
-
-def look(folder: str | None, known: Certificates) -> Certificates:
-    """Return the certificates of one folder for `write_list`: the fingerprint is that of all files. Raises OSError."""
-    found = look_into(known, folder)
-    return found if found is known or not found.files else replace(found, fingerprint=found.seen)
-
-
-def write_list(maps_dir: str, certificates: Certificates) -> None:
-    """Write a list of all files for HAProxy, which then chooses among them itself. The router uses `Served`."""
-    if certificates.fingerprint:
-        path = Path(maps_dir) / list_name(certificates.fingerprint)
-        atomic.write(path, "".join(f"{file}\n" for file in certificates.files), mode=0o640)
 
 
 def remove_lists(maps_dir: str, used: str) -> None:

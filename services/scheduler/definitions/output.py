@@ -18,9 +18,8 @@ from services.scheduler.definitions.app import (
 from services.scheduler.definitions.group import Group
 from services.scheduler.definitions.paths import chain
 from services.scheduler.definitions.stored import encode as stored
-from services.scheduler.definitions.stored import encode_groups as stored_groups
 
-__all__ = ["app", "group", "stored", "stored_groups"]
+__all__ = ["app", "group", "stored"]
 
 Document = dict[str, Any]
 _EXACT = 2**53  # floats are exact up to here

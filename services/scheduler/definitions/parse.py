@@ -11,9 +11,8 @@ from services.scheduler.definitions.group_update import apply as group
 from services.scheduler.definitions.paths import canonical
 from services.scheduler.definitions.rules import Policy
 from services.scheduler.definitions.stored import decode as stored
-from services.scheduler.definitions.stored import decode_tree as stored_tree
 
-__all__ = ["Policy", "app", "group", "stored", "stored_tree"]
+__all__ = ["Policy", "app", "group", "stored"]
 
 
 def app(

@@ -47,8 +47,3 @@ class Decoder:
         if length > self._max_record:
             raise RecordError(f"a record of {length} bytes; the limit is {self._max_record}")
         return length
-
-
-def encode(record: bytes) -> bytes:
-    """Return a record as part of a stream."""
-    return b"%d\n%b" % (len(record), record)

@@ -37,8 +37,9 @@ from services.scheduler.definitions import output, parse
 from services.scheduler.definitions.app import App
 from services.scheduler.definitions.run import History, Run
 from services.scheduler.instances.instance import Instance
+from services.scheduler.older.instances import add_checks
 from services.scheduler.pace import Pace
-from services.scheduler.storage import documents, older
+from services.scheduler.storage import documents
 from services.scheduler.storage import runs as stored_runs
 from services.scheduler.storage.adoption import Adoption
 from services.scheduler.storage.drain import Drain
@@ -378,7 +379,7 @@ class Store:
         versions.update(zip(missing, await asyncio.gather(*(self.load_version(*key) for key in missing)), strict=True))
         for instance, record in zip(instances, records, strict=True):
             if not instance.checks:
-                older.add_checks(instance, record, versions[instance.app_id, instance.version])
+                add_checks(instance, record, versions[instance.app_id, instance.version])
             self._note_run(instance.id, (instance.app_id, instance.version))
         return instances
 

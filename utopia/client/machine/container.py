@@ -16,7 +16,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from utopia.client.machine import container_files, data_owner, docker, image_settings, probes
+from utopia.client.machine import container_files, data_owner, docker, image_settings
 from utopia.model.definition.application import Access
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
@@ -178,11 +178,6 @@ def exposed(image: str) -> list[int]:
     """Return the ports that the image names with EXPOSE."""
     config = _config(image)
     return sorted(int(port.partition("/")[0]) for port in config.get("ExposedPorts") or {} if port.endswith("/tcp"))
-
-
-def get(port: int, path: str, seconds: float = 5.0) -> int | None:
-    """Return the status of a GET request to this machine, or None without an HTTP answer."""
-    return probes.request(port, path, f"127.0.0.1:{port}", seconds).status or None
 
 
 def is_free(port: int, address: str = "127.0.0.1") -> bool:

@@ -13,7 +13,6 @@ from utopia.client.machine.container import Container, Options
 from utopia.model.definition import Application, Health, health_request
 from utopia.model.definition.marathon import health_host
 
-LIMITS = as_on_platform.LIMITS
 _PAUSE = 0.2  # s between health checks
 _NOT_FOUND = (126, 127)  # exit statuses for a program that cannot be started
 

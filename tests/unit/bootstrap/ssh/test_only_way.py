@@ -28,7 +28,7 @@ ALLOWED = {
     "contracts/outsider.py": "checks that ports are closed from outside",
     "contracts/mesos_message.py": "only with `source`, which no check passes",
     "operations/restore/survivors.py": "reads the certificate of a former host at which it cannot log in",
-    "health/without_login.py": "admitted computers without an SSH login keep working",
+    "health/older/without_login.py": "admitted computers without an SSH login keep working",
     "preflight/probe.py": "runs on the nodes",
     "preflight/host_facts.py": "looks at this computer's ports",
     "drivers/docker_boot.py": "local machines",

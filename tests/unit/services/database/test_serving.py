@@ -3,7 +3,7 @@
 import pytest
 
 from services.database import serving
-from services.database.engine import FailedError, check_whole
+from services.database.engine import FailedError
 from services.database.folders import Folders
 from services.database.redis import Redis
 
@@ -46,12 +46,6 @@ def test_no_empty_database_hides_other_data(tmp_path, name, text):
     (tmp_path / name).write_text(text)
     with pytest.raises(FailedError):
         start(tmp_path, "7")
-
-
-def test_a_dump_that_ends_between_statements_is_cut_off(tmp_path):
-    (file := tmp_path / "dump").write_text("-- first\n" + "SELECT 1;\n" * 1000)
-    with file.open("rb") as dump, pytest.raises(FailedError, match="cut off"):
-        check_whole(dump, [b"-- first"], b"-- last")
 
 
 def test_a_base_that_recovers_is_no_former_folder(tmp_path):

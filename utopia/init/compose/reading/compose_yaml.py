@@ -36,11 +36,6 @@ class _Node(NamedTuple):
     height: int
 
 
-def documents(text: str, name: str) -> list[Any]:
-    """Return the documents of the file that are not empty. Raise ComposeError."""
-    return measured(text, name)[0]
-
-
 def measured(text: str, name: str) -> tuple[list[Any], int]:
     """Return the documents, and their size with all aliases expanded. Raise ComposeError."""
     loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)

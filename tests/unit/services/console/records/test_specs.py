@@ -9,9 +9,8 @@ from stand_ins.planning_console import APP, Planning, file, lines
 from stand_ins.small_console import serving, token_of
 
 from services.console.errors import ConsoleError
-from services.console.records import data_hosts, history, migration, spec
+from services.console.records import data_hosts, history, spec
 from services.console.records.documents import FAILED, LIVE, Release
-from utopia.model import definition
 
 run = asyncio.run
 RECORD = files.read("0.2.0", "developers")
@@ -32,17 +31,6 @@ def test_fields_of_other_versions():
     assert spec.load(document) == value
     del document["application"]["update"]["watch"]
     assert spec.load(document).application.update.watch == 0
-
-
-@pytest.mark.parametrize("name", RECORD["stored"]["files"])
-def test_each_recorded_file_is_recognised_in_its_old_definition(name):
-    app = definition.read(RECORD["stored"]["files"][name], "utopia.yaml", "prod")
-    host, routes = "agent-1" if app.data else "", definition.host_names(app, ["example.com"])
-    release = Release(release=1, id="", by="", routes=list(routes), instances=app.instances, host=host)
-    found = migration.read(app.id, RECORD["answers"][f"utopia.yaml: {name}"], release)
-    new = spec.Spec(application=app, host=host, routes=routes, edges=("10.0.0.1",) if app.uses else ())
-    assert migration.says_the_same(found, release, new.with_image("image:1"))
-    assert not migration.says_the_same(found, release, new.with_image("image:2"))
 
 
 def test_new_defaults_come_with_the_next_change():

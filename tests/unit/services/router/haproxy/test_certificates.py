@@ -30,14 +30,3 @@ def test_ours_is_the_default_and_no_offer(tmp_path):
     found = certificates.look_into(alone, str(tmp_path))
     assert (found.default, found.fingerprint) == (str(tmp_path / "edge.pem"), alone.fingerprint)
     assert [offer.certificate.names for offer in found.offers] == [("bare.example",)]  # its common name, as in HAProxy
-
-
-def test_a_list_of_all_files_as_in_0_2_0(tmp_path):
-    found = Certificates()
-    for name in ("a", "b"):
-        (tmp_path / f"{name}.pem").write_text(issue(CA, f"{name}.example").pem)
-        before, found = found, certificates.look(str(tmp_path), found)
-        assert found.fingerprint != before.fingerprint
-        certificates.write_list(str(tmp_path), found)
-    certificates.remove_lists(str(tmp_path), found.fingerprint)
-    assert [path.read_text() for path in tmp_path.glob("*.list")] == [f"{tmp_path}/a.pem\n{tmp_path}/b.pem\n"]

@@ -22,7 +22,6 @@ from services.scheduler.definitions.app import (
     UpgradeStrategy,
     Volume,
 )
-from services.scheduler.definitions.group import Group
 
 V = "2026-01-01T00:00:00.000Z"
 LEAST: dict[str, Any] = {"id": "/web", "version": V, "last_scaling_at": V, "last_config_change_at": V}
@@ -134,23 +133,3 @@ def test_a_thousand_in_milliseconds() -> None:
     apps = [parse.stored(document) for document in documents]
     assert time.process_time() - started < 0.5  # measured: 0.03 s; the bound is for a machine that is busy
     assert apps[999].id == "/team/web-999"
-
-
-def test_a_tree_is_read_as_it_was_written() -> None:
-    tree = (
-        Group()
-        .with_app(WHOLE)
-        .with_app(dataclasses.replace(WHOLE, id="/web", version=V))
-        .with_group(Group("/strict/empty", dependencies=("/team",), version=V))
-        .with_group(Group("/team/inner", version=V))
-    )
-    tree = tree.with_group(dataclasses.replace(tree.groups["/strict"], enforce_role=True))
-    documents = orjson.loads(orjson.dumps(output.stored_groups(tree)))
-    assert [document["id"] for document in documents] == ["/", "/team", "/team/inner", "/strict", "/strict/empty"]
-    assert parse.stored_tree(documents, tree.all_apps().values()) == tree
-
-
-def test_groups_that_are_missing_are_made() -> None:
-    tree = parse.stored_tree([], [WHOLE])
-    assert tree == Group().with_app(WHOLE)
-    assert parse.stored_tree([], []) == Group()

@@ -6,7 +6,7 @@ import pytest
 
 from services.scheduler.definitions import parse
 from services.scheduler.instances.instance import Instance
-from services.scheduler.storage import older
+from services.scheduler.older.instances import add_checks
 
 VERSION = "2026-01-01T00:00:00.000Z"
 
@@ -26,6 +26,6 @@ def test_checks(protocols: list[str] | None, healthy: bool | None, checks: list[
     instance = Instance(
         "a.instance-1", "/a", VERSION, "*", "S", "h", {}, None, None, (31000,), VERSION, healthy=healthy
     )
-    older.add_checks(instance, {}, None if protocols is None else parse.app(document, version=VERSION))
+    add_checks(instance, {}, None if protocols is None else parse.app(document, version=VERSION))
     assert [(check.kind, check.port) for check in instance.checks] == checks
     assert [result.alive for result in instance.health] == [healthy] * len(checks)

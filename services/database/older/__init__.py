@@ -1,0 +1,1 @@
+"""What only older releases need of `services.database`."""
