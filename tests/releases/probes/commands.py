@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import dataclasses
+import inspect
 import types
 import typing
 from collections.abc import Mapping, Sequence
@@ -11,7 +12,7 @@ from typing import Any
 
 from releases.comparing import Names, keys
 from releases.probes import laptop
-from releases.probes.declared import ROOT, module
+from releases.probes.declared import module
 
 from bootstrap import cli
 
@@ -48,7 +49,7 @@ def names(topologies: Mapping[str, Any]) -> Names:
         result = _example(next(known[name] for name in kind.split("|") if name in known))
         found[f"result of bootstrap {command} --json"] = keys(result.as_json(), {"x"})
     for command in PRINTING:
-        source = ast.parse((ROOT / "bootstrap" / "cli" / f"{command}.py").read_text())
+        source = ast.parse(inspect.getsource(module(f"bootstrap.cli.{command}")))
         calls = [
             node for node in ast.walk(source) if isinstance(node, ast.Call) and ast.unparse(node.func) == "report.json"
         ]

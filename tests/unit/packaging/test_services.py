@@ -29,7 +29,7 @@ FILES = {
     "router/__init__.py": "",
     "console/__main__.py": "",
 }
-CLI = {"__init__.py": '__version__ = "0.3.0"\n', "definition/__init__.py": "", "README.md": "prose"}
+CLI = {"__init__.py": '__version__ = "0.3.0"\n', "model/definition/__init__.py": "", "README.md": "prose"}
 
 
 @pytest.fixture
@@ -117,7 +117,7 @@ def test_a_program_runs_from_its_own_release_though_another_is_current(
         ("services/router/__init__.py", set()),
         ("services/router/new.py", set()),
         ("services/console/new.py", {"console"}),
-        ("utopia/definition/new.py", {"console", "scheduler"}),
+        ("utopia/model/definition/new.py", {"console", "scheduler"}),
     ],
 )
 def test_what_makes_one_service_another(release: ModuleType, tree: Path, name: str, changed: set[str]) -> None:

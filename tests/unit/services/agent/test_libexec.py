@@ -1,6 +1,7 @@
 """The helpers that the agent's unit runs before the agent."""
 
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,8 @@ LIBEXEC = Path(__file__).parents[4] / "services/agent/libexec"
 
 def run(name: str, *arguments: object) -> subprocess.CompletedProcess[str]:
     words = [str(LIBEXEC / name), *map(str, arguments)]
+    if (LIBEXEC / name).read_text().startswith("#!/usr/bin/python3"):
+        words.insert(0, sys.executable)  # outside the package, only this one finds our modules
     return subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)
 
 
