@@ -9,6 +9,7 @@ from labs.backup_site import SECTIONS, Site
 from samples import live_platform
 
 from services.backup import commands, parts, status, take
+from services.backup.older.gaps import compared
 from services.backup.parts import Contents, Source
 from services.backup.parts.zookeeper import nodes
 
@@ -25,4 +26,5 @@ def test_parts_that_are_turned_off_leave_gaps_also_in_a_backup_of_0_3_0(tmp_path
 
     assert [(gap.part, gap.key) for gap in taken.missing] == [("images", live_platform.IMAGE), ("data", "shop/db")]
     assert status.current(site.settings, time.time())["newest"]["without_copy"] == list(map(str, taken.missing))
-    assert commands._compared(site.settings, site.catalogue(), replace(taken, missing=(), compared=False)) == taken
+    old, catalogue = replace(taken, missing=(), compared=False), site.catalogue()
+    assert compared(site.settings, catalogue, old, commands.stored(catalogue, old, "images")) == taken
