@@ -65,14 +65,15 @@ class SideBySide:
         return True
 
     def _finish(self, item: pytest.Function) -> None:
-        """Wait for a started check. If it timed out, run it again in its turn.
+        """Wait for a started check. If it timed out or was cut off, run it again in its turn.
 
         The log index yields the CPU to other work, so on a small host our own first checks can starve it.
+        It then answers late, or closes the connection without an answer.
         """
         try:
             self._started.pop(item).result()
         except net.UnansweredError as error:
-            if not self._may_repeat or str(error) != net.words(TimeoutError()):
+            if not self._may_repeat or str(error) not in map(net.words, (TimeoutError(), ConnectionResetError())):
                 raise
             self._may_repeat = False  # stays so after a second failure, or each hung node would add a timeout
             _call(item.obj, item.funcargs)

@@ -175,9 +175,9 @@ def words(error: Exception) -> str:
         return "does not speak TLS"
     if isinstance(error, TimeoutError):
         return "does not answer in time"
-    if isinstance(error, http.client.HTTPException):
+    if isinstance(error, http.client.HTTPException) and not isinstance(error, http.client.RemoteDisconnected):
         return "does not speak HTTP"
-    number = getattr(error, "errno", None)
+    number = errno.ECONNRESET if isinstance(error, ConnectionResetError) else getattr(error, "errno", None)
     return _WORDS.get(number or 0, f"cannot be reached ({error})")
 
 

@@ -97,7 +97,7 @@ def failing(*errors):
 
 test_starved = failing(TimeoutError())
 test_crashed = failing(ConnectionRefusedError(net.errno.ECONNREFUSED, ""))
-test_also_starved = failing(TimeoutError())
+test_also_starved = failing(net.http.client.RemoteDisconnected())
 test_hung = failing(TimeoutError(), TimeoutError())
 test_after_the_verdict_is_lost = failing(TimeoutError())
 """

@@ -58,3 +58,17 @@ def test_the_remedy_for_an_expired_certificate_is_a_run():
         Health("marathon", "a", "failed", net.EXPIRED, "journal"), set(), View(config.load("small"))
     )
     assert found.next_step == "bootstrap cluster --env small"
+
+
+@pytest.mark.parametrize(("answer", "words"), [(b"", "cut the connection"), (b"SSH-2.0\r\n", "does not speak HTTP")])
+def test_no_answer_is_not_another_protocol(answer, words):
+    with socket.create_server(("127.0.0.1", 0)) as server:
+
+        def serve() -> None:
+            with server.accept()[0] as connection:
+                connection.recv(4096)
+                connection.sendall(answer)
+
+        threading.Thread(target=serve, daemon=True).start()
+        with pytest.raises(net.UnansweredError, match=words):
+            net.get(*server.getsockname(), "/", seconds=60)
