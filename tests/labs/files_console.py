@@ -54,7 +54,7 @@ class Platform(Planning):
 
 @pytest.fixture
 def platform(keys, tmp_path, monkeypatch):
-    for limit in ((asking, "_SECONDS"), (limits, "SECONDS"), (data_agent.data_server._written_files, "SECONDS")):
+    for limit in ((asking, "_SECONDS"), (limits, "SECONDS"), (data_agent.data_server.written_files, "SECONDS")):
         monkeypatch.setattr(*limit, 60.0)
     monkeypatch.setattr(report, "_PLAN_SECONDS", 60.0)
     for name in ("STATUS", "PLAN"):

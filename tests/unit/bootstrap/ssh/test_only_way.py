@@ -51,7 +51,7 @@ def other_ways(source: str) -> list[str]:
         elif isinstance(node, ast.Call):
             options = {ast.unparse(each) for each in node.keywords if each.arg in ("connect", "direct")}
             found += options & {"direct=True"}
-            used += [] if "connect=_tunnel.connect" in options else [node.func, *node.args[:1]]
+            used += [] if "connect=tunnel.connect" in options else [node.func, *node.args[:1]]
     for each in used:
         if isinstance(each, ast.Name | ast.Attribute):
             first, dot, rest = ast.unparse(each).partition(".")
