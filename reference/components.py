@@ -18,10 +18,10 @@ from bootstrap.topology.older import names as older
 from bootstrap.topology.rules import settings as rules
 from reference import markup, schemas
 from reference.descriptions import Descriptions
-from reference.schemas import Schema, nullable, record, typed
 from services.console.settings import CompanyLogin
 from services.router import settings as router
 from services.scheduler import settings as scheduler
+from utopia.model.definition.forms import Schema, nullable, record, typed
 
 _OVERRIDING = re.compile(r"(A key here may be overridden by )?`settings: \{[^`]*` of an environment[^.]*\.")
 

@@ -12,10 +12,10 @@ from unittest import mock
 import utopia
 from reference import markup, schemas
 from reference.descriptions import Descriptions
-from reference.schemas import Schema, record, typed
 from services.console import login, server
 from services.console.pages import company_login
 from services.console.releases.request import ACTIONS, Request
+from utopia.model.definition.forms import Schema, record, typed
 
 _Handler = Callable[..., Any]
 _JSON, _STREAM = "application/json", "application/x-ndjson"

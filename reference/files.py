@@ -15,7 +15,7 @@ def generated() -> dict[str, str]:
     """Return path in the checkout -> text. Raise IncompleteError with every missing or needless description."""
     texts = {path.stem: Descriptions(path) for path in sorted(TEXTS.glob("*.yaml"))}
     cluster = cluster_yaml.schema(texts["cluster-yaml"])
-    application = utopia_yaml.schema(texts["utopia-yaml"])
+    application = utopia_yaml.schema()
     api = console_api.document(texts["console-api"])
     pages = {
         "bootstrap": commands.of_bootstrap(texts["commands"]),

@@ -7,44 +7,17 @@ import json
 import sys
 import types
 import typing
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 import yaml
 
 from reference import markup
 from services.common.settings import field_types
+from utopia.model.definition.forms import Schema, nullable, record, typed
 
-Schema = dict[str, Any]
 DRAFT = "http://json-schema.org/draft-07/schema#"  # the newest that all YAML editors know
-TYPES = {bool: "boolean", int: "integer", float: "number", str: "string", list: "array", dict: "object"}
 _DEFAULT = " Default: "  # ends a description, if the default is not a plain value
-
-
-def typed(*kinds: type, **more: Any) -> Schema:
-    """Return the schema for values of these Python types."""
-    names = [TYPES[kind] for kind in kinds]
-    return {"type": names if len(names) > 1 else names[0], **more}
-
-
-def record(properties: Mapping[str, Schema], required: Iterable[str] = ()) -> Schema:
-    """Return the schema of a mapping with fixed keys."""
-    needed = {"required": names} if (names := list(required)) else {}
-    return typed(dict, properties=dict(properties), additionalProperties=False, **needed)
-
-
-def type_names(schema: Schema) -> list[str]:
-    """Return the types that a schema names."""
-    found = schema.get("type", [])
-    return [found] if isinstance(found, str) else list(found)
-
-
-def nullable(schema: Schema) -> Schema:
-    """Return a schema that also accepts an empty value."""
-    if "type" not in schema or "null" in type_names(schema):
-        return schema
-    choices = {"enum": [*schema["enum"], None]} if "enum" in schema else {}
-    return {**schema, "type": [*type_names(schema), "null"], **choices}
 
 
 def of_hint(hint: Any) -> Schema:

@@ -1,79 +1,54 @@
-"""Describe utopia.yaml. The real reader runs on a Section that records each setting that it takes."""
+"""Describe utopia.yaml from the declarations of its settings."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
-from unittest import mock
+import json
 
-from reference import markup, schemas, utopia_values
-from reference.descriptions import Descriptions
-from reference.schemas import Schema, nullable, record, typed
-from utopia.model.definition import environments, reading
-from utopia.model.definition.items import Item
-from utopia.model.definition.section import Section
+from reference import markup, schemas
+from reference.descriptions import IncompleteError
+from utopia.model import names
+from utopia.model.definition import Application, environments, values
+from utopia.model.definition.declaring import Group, Setting, kind_of
+from utopia.model.definition.forms import Schema, described, nullable, record, type_names, typed
 
 
-class _Recorder(Section):
-    """A mapping that claims to have every setting, so that the reader visits optional sections, too."""
-
-    def __init__(self, texts: Descriptions, short: str = "") -> None:
-        super().__init__(Item(0, {}), [], {})
-        self._texts, self._short = texts, short
-        self._taken: dict[str, Callable[[], Schema]] = {}
-        self._required: list[str] = []
-
-    def has(self, key: str) -> bool:  # noqa: ARG002
-        return True
-
-    def take(self, key: str, read: Callable[[Item], Any], default: Any) -> Any:
-        self._taken.setdefault(key, lambda: utopia_values.schema(read, self._texts, default))
-        return default
-
-    def take_required(self, key: str, read: Callable[[Item], Any], example: str) -> Any:  # noqa: ARG002
-        self._required.append(key)
-        return self.take(key, read, "")
-
-    def take_map(self, key: str, read: Callable[[str, Item], Any], **_: Any) -> dict[str, Any]:
-        self._taken.setdefault(key, lambda: utopia_values.schema(read, self._texts))
-        return {}
-
-    def section(self, key: str, *, short: str = "") -> Section:
-        inner = _Recorder(self._texts, short)
-        self._taken.setdefault(key, inner.schema)
-        return inner
-
-    def sections(
-        self, key: str, most: int, *, short: str = "", of_variables: bool = False
-    ) -> list[tuple[str, Section]]:
-        inner = _Recorder(self._texts, short)
-        name = utopia_values.VARIABLE if of_variables else utopia_values.NAME
-        named = typed(dict, propertyNames={"pattern": name["pattern"]}, maxProperties=most)
-        self._taken.setdefault(key, lambda: {**named, "additionalProperties": inner.schema()})
-        return [("name", inner)]
-
-    def schema(self) -> Schema:
-        """Return the schema of what was taken. Required settings come first."""
-        needed = {key: self._taken[key]() for key in self._required}
-        others = {key: nullable(make()) for key, make in self._taken.items() if key not in needed}
-        found = record(needed | others, needed)
-        if self._short:
-            short = {key: value for key, value in self._taken[self._short]().items() if key != "default"}
-            return {**short, **found, "type": ["object", *schemas.type_names(short)]}
-        return found
-
-
-def schema(texts: Descriptions) -> Schema:
-    """Return the JSON Schema of the file."""
-    top = _Recorder(texts)
-    with mock.patch.object(reading, "Section", return_value=top):
-        reading.read("{}", "utopia.yaml", "")
-    found = top.schema()
+def schema() -> Schema:
+    """Return the JSON Schema of the file. Raise IncompleteError."""
+    found = json.loads(json.dumps(_of_group(Group(Application))))  # a copy, because settings share their forms
     for path, setting, _ in schemas.settings(found):
-        schemas.describe(setting, texts.required(path, path.removeprefix("processes.NAME.")))
+        if "type" not in setting or not setting.get("description"):
+            raise IncompleteError(f"utopia/model/definition/: `{path}` needs a description, and a reader with `@kind`")
+        schemas.describe(setting, setting["description"])
     changing = {key: _difference(each) for key, each in found["properties"].items() if key not in environments.FIXED}
     found["properties"]["environments"]["additionalProperties"] = {"$ref": "#/definitions/environment"}
     return {"$schema": schemas.DRAFT, "title": "utopia.yaml", **found, "definitions": {"environment": record(changing)}}
+
+
+def _of_group(group: Group) -> Schema:
+    """Return the schema of a section. Required settings come first."""
+    settings = group.settings
+    every = {key: described(_of_setting(each), group.texts.get(key, each.text)) for key, each in settings.items()}
+    needed = {key: each for key, each in every.items() if settings[key].required}
+    found = record(needed | {key: nullable(each) for key, each in every.items() if key not in needed}, needed)
+    if group.short:
+        short = kind_of(settings[group.short].read).form
+        found = {**short, **found, "type": ["object", *type_names(short)]}
+    if not group.most:
+        return found
+    name = values.OWN_VARIABLE if group.of_variables else names.PATTERN
+    return typed(dict, propertyNames={"pattern": f"^({name})$"}, maxProperties=group.most, additionalProperties=found)
+
+
+def _of_setting(setting: Setting) -> Schema:
+    if isinstance(setting.read, Group):
+        return _of_group(setting.read)
+    kind, default = kind_of(setting.read), setting.default
+    if setting.required or default in (None, "", (), {}):
+        return kind.form
+    if kind.unit == " s":
+        unit, size = next(pair for pair in (("h", 3600), ("m", 60), ("s", 1)) if default % pair[1] == 0)
+        return kind.form | {"default": f"{default // size}{unit}"}
+    return kind.form | {"default": kind.written.format(default) if kind.written else default}
 
 
 def _difference(setting: Schema) -> Schema:

@@ -7,6 +7,7 @@ import logging
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, is_dataclass
 from functools import cache
+from itertools import dropwhile
 from pathlib import Path
 from types import UnionType
 from typing import Any, get_args, get_origin, get_type_hints
@@ -24,14 +25,8 @@ from utopia.base import atomic
 log = logging.getLogger(__name__)
 
 VERSION = 4
-# Shapes of older releases lack these.
-_LATER = {
-    name: getattr(PLAIN, name)
-    for name in (
-        *("timeout", "http2", "internal", "redirect", "names_prefix"),
-        *("cookie", "compress", "strict_headers", "maintenance"),
-    )
-}
+# Shapes of older releases lack `timeout` and the fields after it.
+_LATER = dict(dropwhile(lambda item: item[0] != "timeout", asdict(PLAIN).items()))
 
 
 @dataclass

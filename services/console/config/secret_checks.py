@@ -20,7 +20,7 @@ from utopia.base.suggestions import nearest
 from utopia.model import variables
 from utopia.model.databases import server
 from utopia.model.definition import previews
-from utopia.model.definition.reading_secrets import MOST_SECRETS
+from utopia.model.definition.settings.secrets import MOST_SECRETS
 
 
 async def findings(console: Console, spec: Spec, do: str, expected: Collection[str] = ()) -> list[Finding]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass, replace
 from itertools import takewhile
@@ -18,28 +17,13 @@ from services.console.records.masking import masked
 from services.console.records.spec import Spec
 from utopia.model.definition import Application, route_options
 from utopia.model.definition.application import Access
+from utopia.model.definition.declaring import Group, Setting, along, declared, kind_of
 
 _ORDER = list(dict.fromkeys(["image", *(item.name for item in fields(Application) if item.name != "routes")]))
-_UNITS = {"cpu": " cores", "memory": " MiB", "disk": " MiB", "update.canary": "%"} | dict.fromkeys(
-    (
-        "health.every",
-        "health.start",
-        "update.patience",
-        "update.stop",
-        "update.watch",
-        "update.compare",
-        "timeout",
-        "edge.timeout",
-    ),
-    " s",
-)
-_UNITS |= {"autoscale.cpu": "%", "autoscale.requests": "/s", "autoscale.down_after": " s"}
 _SWITCHES = {  # that follow from the absence of a setting: its name, the words for off, and for on
     "cpu_capped": ("cpu", "a share, plus idle processors", "a limit"),
     "update.grow": ("update", "`extra` at a time", "several at once after the first"),
 }
-# Only the team sees these values.
-_PRIVATE = re.compile(r"(build|files|(release\.|(jobs|processes)\.[^.]+\.)?config)\.")
 _NAMES: Mapping[Path, str] = {  # parts of Marathon's definition -> the setting that they come from
     ("container", "docker", "image"): "image",
     ("cmd",): "command",
@@ -58,7 +42,11 @@ _NAMES: Mapping[Path, str] = {  # parts of Marathon's definition -> the setting 
 }
 _MAPS = {"env": "config", "labels": "labels"}
 # Settings that have a command, and the length of their path.
-_PARTS = {"release": 1, "backup": 1, "jobs": 2, "processes": 2}
+_PARTS = {
+    key: 2 if each.read.most else 1
+    for key, each in declared(Application).items()
+    if isinstance(each.read, Group) and (command := each.read.settings.get("command")) and command.required
+}
 _LONGEST = 60
 REVISION = "secret_revisions."  # starts the key of a line about the value of a secret
 
@@ -125,7 +113,7 @@ def staying(live: Mapping[str, Any], kept: Collection[Path]) -> list[Change]:
         value, _ = masked(own[-1], values.get(path), None)
         text = "changed outside `utopia`, stays; `--overwrite` restores it"
         if isinstance(value, str | int | float):
-            text += f" ({_text(value)}{_UNITS.get(own[0], '')})"
+            text += f" ({_text(value)}{_unit(declared(Application).get(own[0]))})"
         found.append(_line(own, text, value, value))
     return found
 
@@ -133,19 +121,18 @@ def staying(live: Mapping[str, Any], kept: Collection[Path]) -> list[Change]:
 def change(path: Path, old: Any, new: Any) -> Change:
     """Return the line for one setting."""
     key = ".".join(path)
-    if _PRIVATE.match(key) and path[0] != "files":
+    if _is_private(path) and path[0] != "files":
         old, new = masked(path[-1], old, new)
-    unit = _UNITS.get(".".join(path[_PARTS.get(path[0], 0) :]), "")
+    *_, setting = along(Application, path)
+    unit = _unit(setting)
     if key in _SWITCHES:
         name, *words = _SWITCHES[key]
         return Change(name, f"{words[old]} -> {words[new]}", key, old, new)
     if key == "image":
         text = images(old, new)
-    elif key in ("hostname", "user", "update.promote"):
-        text = " -> ".join(_text(each) if each else "the default" for each in (old, new))
-    elif key in ("routes", "uses", "callers", "edge.allow"):
-        nothing = "all networks" if key == "edge.allow" else "none"
-        text = " -> ".join(", ".join(each or [nothing]) for each in (old, new))
+    elif setting and setting.unset:
+        shown = ", ".join if setting.default == () else _text
+        text = " -> ".join(shown(each) if each else setting.unset for each in (old, new))
     elif path[0] == "secrets" and len(path) == 2:
         was, now = (f"file {each}" if each else "variable" for each in (old, new))
         text = (
@@ -172,7 +159,7 @@ def without_values(documents: Iterable[Mapping[str, Any]]) -> list[Mapping[str, 
     for each in documents:
         key = each.get("key") or each["name"]
         hidden = _line(tuple(key.split(".")), "changed", None, None)
-        found.append(hidden.document() if _PRIVATE.match(f"{key}.") else each)
+        found.append(hidden.document() if _is_private(key.split(".")) else each)
     return found
 
 
@@ -193,6 +180,14 @@ def split(image: str) -> tuple[str, str]:
     """Return the repository and the tag or digest of an image. A digest is shortened, as people read it."""
     name = ImageName.of(image)
     return name.repository, name.tag or name.short_digest
+
+
+def _unit(setting: Setting | None) -> str:
+    return "" if setting is None else kind_of(setting.read).unit if setting.unit is None else setting.unit
+
+
+def _is_private(path: Iterable[str]) -> bool:
+    return any(each and each.private for each in along(Application, path))
 
 
 def _settings(spec: Spec) -> Flat:

@@ -12,8 +12,8 @@ from utopia.model.databases import server
 from utopia.model.databases.server import Server
 from utopia.model.definition import Application
 from utopia.model.definition.application import Database
-from utopia.model.definition.database_options import EXTENSIONS
 from utopia.model.definition.previews import member
+from utopia.model.definition.settings.databases import EXTENSIONS
 
 
 async def parent(console: Console, user: Application, wanted: Database) -> Server | None:

@@ -13,19 +13,23 @@ from dataclasses import dataclass, field, replace
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from itertools import chain, islice
 from reprlib import repr as shown  # a label can be megabytes long
+from typing import Any
 
 from services.common.numbers import whole
 from services.router.haproxy.model import BALANCE, HOST, PATH, PLAIN, Shape
 from services.router.marathon.view import App
 from services.router.rules import ways
-from utopia.model.definition import maintenance, routes
+from utopia.model.definition import Edge, maintenance, routes
+from utopia.model.definition.declaring import declared
 
 LABEL = re.compile(r"HAPROXY_(?:([0-9]{1,3})_)?([A-Z][A-Z0-9_]*)")
 ROUTES = "UTOPIA_ROUTES"  # see utopia.model.definition.labels
 _OPTIONS = "UTOPIA_ROUTE_OPTIONS"
 _MAINTENANCE = "UTOPIA_MAINTENANCE"
-_SWITCHES = ("UTOPIA_STICKY", "UTOPIA_COMPRESS", "UTOPIA_STRICT_HEADERS")
-_OURS = (ROUTES, _OPTIONS, _MAINTENANCE, "UTOPIA_TIMEOUT", "UTOPIA_HTTP2", *_SWITCHES)
+_OF_EDGE = {key: each.label.removeprefix("HAPROXY_0_") for key, each in declared(Edge).items() if each.label}
+# Each sets the field of Shape that has its name.
+_SWITCHES = [key for key in _OF_EDGE if getattr(Edge(), key) is False and key != "maintenance"]
+_OURS = (ROUTES, _OPTIONS, *(name for name in _OF_EDGE.values() if name.startswith("UTOPIA_")))
 KNOWN = frozenset(
     {
         *_OURS,
@@ -315,16 +319,15 @@ def _shape(prefix: str, found: Mapping[str, str], mode: str, wrong: list[str]) -
     timeout = whole(found.get("UTOPIA_TIMEOUT", ""), 1, MOST_SECONDS)
     if "UTOPIA_TIMEOUT" in found and timeout is None:
         wrong.append(f"{prefix}UTOPIA_TIMEOUT: {shown(found['UTOPIA_TIMEOUT'])} is not 1 to {MOST_SECONDS} seconds")
-    sticky, https_only, hsts, http2 = (
-        found.get(name, "false").lower() in TRUE for name in ("STICKY", "REDIRECT_TO_HTTPS", "USE_HSTS", "UTOPIA_HTTP2")
-    )
-    shape = Shape("http", balance or "leastconn", sticky, https_only, hsts, networks, strip.rstrip("/"), root, location)
-    by_visitor, compress, strict = (found.get(name, "false").lower() in TRUE for name in _SWITCHES)
-    shape = replace(shape, sticky=True, cookie="UTOPIA_SERVER") if by_visitor else shape
+    sticky, hsts = (found.get(name, "false").lower() in TRUE for name in ("STICKY", "USE_HSTS"))
+    switches: dict[str, Any] = {key: found.get(_OF_EDGE[key], "false").lower() in TRUE for key in _SWITCHES}
+    switches |= {"cookie": "UTOPIA_SERVER"} if switches["sticky"] else {"sticky": sticky}
     if _MAINTENANCE in found and not _is_page(found[_MAINTENANCE]):
         wrong.append(f"{prefix}{_MAINTENANCE} is not a text of at most {maintenance.MOST_BYTES} bytes in base64")
-    shape = replace(shape, compress=compress, strict_headers=strict, maintenance=found.get(_MAINTENANCE, ""))
-    return replace(shape, timeout=timeout or 0, http2=http2)
+    shape = Shape("http", balance or "leastconn", hsts=hsts, networks=networks, root=root, location=location)
+    return replace(
+        shape, strip=strip.rstrip("/"), timeout=timeout or 0, maintenance=found.get(_MAINTENANCE, ""), **switches
+    )
 
 
 def _is_page(text: str) -> bool:

@@ -11,7 +11,7 @@ from services.scheduler.definitions.app import App
 from services.scheduler.definitions.errors import Problems
 from services.scheduler.definitions.rules_secrets import can_open_envelopes
 from utopia.model.definition import files, labels
-from utopia.model.definition.reading_container import LONGEST_FOLDER, MOST_FILES, MOST_FOLDERS, USER
+from utopia.model.definition.settings.container import LONGEST_FOLDER, MOST_FILES, MOST_FOLDERS, USER
 from utopia.model.names import data_folder
 
 _PLACE = f"/env/{labels.SETUP}"

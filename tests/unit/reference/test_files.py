@@ -11,11 +11,12 @@ from aiohttp import web
 from bootstrap.base import paths
 from bootstrap.cli import nodes
 from bootstrap.topology import component_settings
-from reference import files
+from reference import files, utopia_yaml
 from reference.descriptions import IncompleteError
 from services.console.api import about
 from utopia.base import editor_schema
-from utopia.model.definition import Application, reading_edge, values
+from utopia.model.definition import Application, values
+from utopia.model.definition.declaring import setting
 
 
 def test_the_generated_files_are_current_in_any_folder_and_terminal(monkeypatch, tmp_path):
@@ -36,31 +37,31 @@ def test_everything_without_a_description_is_reported_at_once(monkeypatch, tmp_p
     async def weather(request):
         return request.query.get("city")
 
-    def edge(top, read=reading_edge.edge):
-        top.take("colour", values.text, "")
-        top.take("shape", lambda item: item, "")
-        return read(top)
-
     shutil.copytree(paths.SALT, tmp_path / "salt")
     (tmp_path / "salt/java/defaults.yaml").write_text("# Java.\npackage: 'a # b'\n")
     monkeypatch.setattr(paths, "SALT", tmp_path / "salt")
     monkeypatch.setattr(component_settings, "defaults", component_settings.defaults.__wrapped__)
     monkeypatch.setattr(about, "ROUTES", (web.get("/v1/weather", weather),))
     monkeypatch.setattr(nodes, "add_arguments", lambda parser: parser.add_argument("--wide"))
-    monkeypatch.setattr(reading_edge, "edge", edge)
     with pytest.raises(IncompleteError) as raised:
         files.generated()
     expected = (
         "salt/java/defaults.yaml: describe `package`",
         "description of `bootstrap nodes --wide`",
-        "description of `colour`",
-        "utopia_values.py: add the schema",
         "GET /v1/weather: add a docstring",
         "description of `GET /v1/weather`",
         "description of `GET /v1/weather?city`",
         "remove `GET /v1/about`",
     )
     assert [text for text in expected if text not in str(raised.value)] == []
+
+
+@pytest.mark.parametrize(("read", "text"), [(values.text, ""), (str, "Paint."), (values.listed(str), "Paint.")])
+def test_a_setting_needs_a_description_and_a_kind(monkeypatch, read, text):
+    file = dataclasses.make_dataclass("File", [("colour", str, setting(read, "", text))])
+    monkeypatch.setattr(utopia_yaml, "Application", file)
+    with pytest.raises(IncompleteError, match="`colour` needs a description, and a reader with `@kind`"):
+        utopia_yaml.schema()
 
 
 def test_each_default_of_a_component_has_a_row():

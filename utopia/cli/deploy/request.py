@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -15,14 +16,13 @@ from utopia.client.console.client import Console, app_path
 from utopia.client.console.environments import Environment
 from utopia.client.screen.output import Screen
 from utopia.model import variables
-from utopia.model.definition import Application, Edge, files, previews, projects, storing
+from utopia.model.definition import Application, files, previews, projects, storing
+from utopia.model.definition.declaring import walk
 from utopia.model.definition.generated_names import with_team
 from utopia.model.names import PREVIEW_IMAGES
 
 if TYPE_CHECKING:
     from utopia.client.machine.images import Registry
-
-_SINCE_0_5 = ("sticky", "compress", "strict_headers", "maintenance", "maintenance_page")
 
 
 def deploy(
@@ -67,8 +67,9 @@ def completed(
 
 def _check_console(app: Application, about: dict[str, Any]) -> None:
     """Refuse what an older console would report as a misspelled setting, and only after the build."""
-    used = [f"`edge.{name}`" for name in _SINCE_0_5 if getattr(app.edge, name) != getattr(Edge(), name)]
-    if used and str(about.get("version")).startswith(("0.2.", "0.3.", "0.4.")):
+    version = tuple(map(int, re.findall(r"[0-9]+", str(about.get("version")))))
+    used = [f"`{'.'.join(path)}`" for path, each, value in walk(app) if each.since > version and value != each.default]
+    if used and version:
         what = f"{about['environment']} runs release {about['version']}, which lacks {', '.join(used)}"
         steps = ["ask an operator to upgrade the environment, or remove that from the file"]
         raise UtopiaError(f"{what}; nothing was changed", Exit.INVALID, next_steps=steps)

@@ -11,9 +11,8 @@ from typing import Any, NamedTuple
 from utopia.init.frameworks import servers
 from utopia.init.frameworks.result import Needs
 from utopia.init.trial import Want
-from utopia.model.definition.database_options import SCHEME
 from utopia.model.definition.databases import ENGINES
-from utopia.model.definition.reading_databases import _OTHER_NAMES
+from utopia.model.definition.settings.databases import OTHER_NAMES, SCHEME
 
 Settings = Mapping[str, Any]
 
@@ -65,7 +64,7 @@ def lacking(settings: Settings, options: Iterable[str]) -> list[str]:
 
 def _named(option: str) -> tuple[str, str]:
     variable, _, engine = option.rpartition("=")
-    return variable, _OTHER_NAMES.get(engine.lower(), engine.lower().replace("postgresql", "postgres"))
+    return variable, OTHER_NAMES.get(engine.lower(), engine.lower().replace("postgresql", "postgres"))
 
 
 def _variable(engine: str) -> str:

@@ -8,9 +8,10 @@ from dataclasses import dataclass, field, replace
 
 from utopia.model.definition import Application, file_text
 from utopia.model.definition.application import Database
-from utopia.model.definition.database_options import EXTENSIONS, lacking
+from utopia.model.definition.database_options import lacking
 from utopia.model.definition.databases import ENGINES, PASSWORD
 from utopia.model.definition.labels import DATABASE as _LABEL
+from utopia.model.definition.settings.databases import EXTENSIONS
 
 SHARED = "base"  # the team whose images all teams may use
 _SPARED = "test -e /dev/shm/database-spared"  # the image's mark of a full disk or of used-up connections

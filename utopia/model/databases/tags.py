@@ -8,8 +8,8 @@ from __future__ import annotations
 from itertools import combinations, combinations_with_replacement
 
 from utopia.model.databases import server
-from utopia.model.definition.database_options import EXTENSIONS
 from utopia.model.definition.databases import ENGINES
+from utopia.model.definition.settings.databases import EXTENSIONS
 from utopia.model.image_name import ImageName
 
 _WITH, _SETTINGS = "-with-", "settings"

@@ -1,219 +1,39 @@
-"""Define what utopia.yaml describes, with all defaults.
+"""Declare the top of utopia.yaml. settings/ has its sections.
 
 A stored release lacks the fields that came after it. So `cpu_capped`, `grow` and `watch` default to what such a release
-did, and `reading` has the defaults of a file.
+did, which is not what a file without them means.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import ClassVar
 
+from utopia.model.definition import values
+from utopia.model.definition.declaring import NO_DEFAULT, Group, Setting, setting
+from utopia.model.definition.settings import calls, container
+from utopia.model.definition.settings.container import Access, Build, File
+from utopia.model.definition.settings.databases import Database
+from utopia.model.definition.settings.edge import Edge, Page
+from utopia.model.definition.settings.instances import Autoscale, Health, Place
+from utopia.model.definition.settings.parts import (
+    INSTANCES,
+    MOST_JOBS,
+    MOST_PROCESSES,
+    BackupCommand,
+    Process,
+    ReleaseCommand,
+    ScheduledJob,
+)
+from utopia.model.definition.settings.routes import RouteOptions, route_list
+from utopia.model.definition.settings.secrets import secrets
+from utopia.model.definition.settings.update import OwnUpdate, Update
+from utopia.model.definition.values import BuildSecret
 
-@dataclass(frozen=True, slots=True)
-class Health:
-    """How the platform checks an instance. `kind`: http, tcp or command. Times are in seconds."""
-
-    kind: str = "tcp"
-    path: str = ""
-    command: str = ""
-    every: int = 5
-    failures: int = 3
-    start: int = 60
-
-
-@dataclass(frozen=True, slots=True)
-class Place:
-    """`apart`: at most one instance for each value of this attribute. `only`: attributes that a host must have."""
-
-    apart: str = ""
-    only: Mapping[str, str] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
-class Update:
-    """`extra`: new instances that start before old ones stop. Times are in seconds.
-
-    `grow`: several are replaced at once after the first has proved itself. `watch`: for how long after a deployment
-    crashes and failed requests roll it back; 0 turns this off.
-    `canary`: the percentage of requests with which a release is tried first, for at least `compare`.
-    """
-
-    extra: int = 1
-    patience: int = 120
-    stop: int = 20
-    grow: bool = False
-    watch: int = 0
-    canary: int | None = None
-    promote: str = ""
-    compare: int = 120
-
-
-@dataclass(frozen=True, slots=True)
-class OwnUpdate:
-    """`update` of a process or job. None means the application's value. What runs once has only `stop`."""
-
-    extra: int | None = None
-    patience: int | None = None
-    stop: int | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class Access:
-    """Who may use a file. `owner`: USER or USER:GROUP, or empty for the container's user. `mode`: four octal digits."""
-
-    owner: str = ""
-    mode: str = "0444"
-
-
-@dataclass(frozen=True, slots=True)
-class File:
-    """A file from the folder of utopia.yaml. `content` is in base64, and None until `files.attached` adds it."""
-
-    source: str
-    access: Access = field(default_factory=Access)
-    content: str | None = field(default=None, repr=False)
-
-
-@dataclass(frozen=True, slots=True)
-class Page:
-    """A `text` for the edges' plain page, or an HTML `file`. `html` is its content, once `files.attached` adds it."""
-
-    text: str = ""
-    file: str = ""
-    html: str = field(default="", repr=False)
-
-
-@dataclass(frozen=True, slots=True)
-class Edge:
-    """How the edges treat requests, on all routes. `timeout`: seconds of silence. `allow`: networks; none means all."""
-
-    https_only: bool = False
-    timeout: int | None = None
-    allow: tuple[str, ...] = ()
-    http2: bool = False
-    sticky: bool = False
-    compress: bool = False
-    strict_headers: bool = False
-    maintenance: bool = False
-    maintenance_page: Page = Page()
-
-
-@dataclass(frozen=True, slots=True)
-class RouteOptions:
-    """`port`: a name in `ports`, which `http2` is about. `strip` removes the route's path. `redirect`: a host name."""
-
-    port: str = ""
-    http2: bool = False
-    strip: bool = False
-    redirect: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class BuildSecret:
-    """Where the building machine has the value of a secret: in the variable `env`, or in `file`."""
-
-    env: str = ""
-    file: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class Build:
-    """How the image is built. Paths start at the folder of utopia.yaml. `dockerfile` is empty if none is named."""
-
-    context: str = "."
-    dockerfile: str = ""
-    target: str = ""
-    args: Mapping[str, str] = field(default_factory=dict)
-    secrets: Mapping[str, BuildSecret] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
-class ReleaseCommand:
-    """Runs once before the instances of a release start. Without `memory`, it has that of the application."""
-
-    command: str | tuple[str, ...] = ()
-    timeout: int = 600
-    memory: int | None = None
-    entrypoint: tuple[str, ...] | None = None
-    config: Mapping[str, str] = field(default_factory=dict)
-    update: OwnUpdate = field(default_factory=OwnUpdate)
-
-
-@dataclass(frozen=True, slots=True)
-class BackupCommand:
-    """Runs in the instance before `data` is saved. With `folder`, only its content is saved, as that of `data`."""
-
-    command: str | tuple[str, ...] = ()
-    timeout: int = 600
-    folder: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class ScheduledJob:
-    """Runs at the times of a cron `schedule`. `timeout`: seconds for one attempt. `overlap`: runs need not wait."""
-
-    command: str | tuple[str, ...] = ()
-    schedule: str = ""
-    timezone: str = "UTC"
-    timeout: int = 3600
-    retries: int = 0
-    overlap: bool = False
-    cpu: float | None = None
-    memory: int | None = None
-    entrypoint: tuple[str, ...] | None = None
-    config: Mapping[str, str] = field(default_factory=dict)
-    update: OwnUpdate = field(default_factory=OwnUpdate)
-
-
-@dataclass(frozen=True, slots=True)
-class Autoscale:
-    """The range of a number of instances, and the load that each should have.
-
-    `cpu`: percent of the setting `cpu`. `requests`: per second. `down_after`: seconds of lower load before some stop.
-    """
-
-    min: int = 1
-    max: int = 1
-    cpu: int | None = None
-    requests: float | None = None
-    down_after: int = 300
-
-    def within(self, instances: int) -> int:
-        """Return the nearest number in the range."""
-        return max(self.min, min(self.max, instances))
-
-
-@dataclass(frozen=True, slots=True)
-class Process:
-    """A worker beside the main process. Without `cpu` or `memory`, it has those of the application."""
-
-    command: str | tuple[str, ...] = ()
-    instances: int = 1
-    cpu: float | None = None
-    memory: int | None = None
-    health: Health | None = None
-    entrypoint: tuple[str, ...] | None = None
-    config: Mapping[str, str] = field(default_factory=dict)
-    update: OwnUpdate = field(default_factory=OwnUpdate)
-    autoscale: Autoscale | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class Database:
-    """`name`: that of its own application, in the same team. What the file leaves out stays as the database has it."""
-
-    engine: str
-    name: str
-    version: str = ""
-    memory: int | None = None
-    cpu: float | None = None
-    scheme: str = ""
-    variables: Mapping[str, str] = field(default_factory=dict, hash=False)  # each gets a part of the URL
-    further: Mapping[str, str] = field(default_factory=dict, hash=False)  # variable -> another database of this server
-    extensions: tuple[str, ...] = ()
-    sort: str = ""
-    evict: bool | None = None
+__all__ = ["Access", "Application", "Autoscale", "BackupCommand", "Build", "BuildSecret", "Database", "Edge", "File"]
+__all__ += ["Health", "OwnUpdate", "Page", "Part", "Place", "Preview", "Process", "ReleaseCommand", "RouteOptions"]
+__all__ += ["ScheduledJob", "Update"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -229,60 +49,207 @@ class Preview:
 class Application:
     """An application in one environment.
 
-    Without `port` it is a worker, which has no route. `image` is empty if the file names none. `command`: a text runs
-    in a shell; a list does not. `data` is the folder in the container that stays on one host.
-    `tcp` is the edges' port of an application that does not speak HTTP. The container
-    finds the applications that it `uses` by name. `lines` has the line of each setting: health.every -> 12.
-    Without `cpu_capped`, `cpu` is only a share, and the application may use idle processors.
     `secrets`: for each name, the path of its file in the container, or an empty text for a variable.
-    `secret_access`: by name, for the files that have `owner` or `mode`. `files`: by their path in the container.
-    `entrypoint`: None keeps that of the image, and no words remove it. `more_data`: the folders after the first.
-    `private`: no edge serves it. `udp`: names in `ports`. `aliases`: for more host names, the entry of `uses`.
-    `databases`: by the variable with the URL. Their names are in `uses`, too.
+    `entrypoint`: None keeps that of the image, and no words remove it. `uses` also has the names of `databases`.
     """
 
-    name: str
-    team: str
-    owner: str = ""
-    image: str = ""
-    command: str | tuple[str, ...] = ()
-    port: int | None = None
-    ports: Mapping[str, int] = field(default_factory=dict)
-    health: Health | None = None
-    cpu: float = 0.1
-    memory: int = 256
-    disk: int = 0
-    instances: int = 1
-    place: Place = field(default_factory=Place)
-    update: Update = field(default_factory=Update)
-    data: str = ""
-    routes: tuple[str, ...] = ()
-    tcp: int | None = None
-    uses: tuple[str, ...] = ()
-    config: Mapping[str, str] = field(default_factory=dict)
-    labels: Mapping[str, str] = field(default_factory=dict)
-    lines: Mapping[str, int] = field(default_factory=dict, compare=False)
-    cpu_capped: bool = True
-    build: Build | None = None
-    secrets: Mapping[str, str] = field(default_factory=dict)
-    release: ReleaseCommand | None = None
-    jobs: Mapping[str, ScheduledJob] = field(default_factory=dict)
-    processes: Mapping[str, Process] = field(default_factory=dict)
-    backup: BackupCommand | None = None
-    edge: Edge = field(default_factory=Edge)
-    entrypoint: tuple[str, ...] | None = None
-    user: str = ""
-    hostname: str = ""
-    more_data: tuple[str, ...] = ()
-    secret_access: Mapping[str, Access] = field(default_factory=dict)
-    files: Mapping[str, File] = field(default_factory=dict)
-    private: bool = False
-    udp: tuple[str, ...] = ()
-    callers: tuple[str, ...] = ()
-    aliases: Mapping[str, str] = field(default_factory=dict)
+    # Of messages and the reference, because the fields keep their released order. A new setting needs no entry.
+    _ORDER: ClassVar[str] = """project port ports name team owner image build command entrypoint user hostname health
+        cpu memory disk instances place update data files routes edge tcp private uses aliases callers config labels
+        secrets release jobs processes backup databases autoscale environments"""
+
+    _project: ClassVar[Setting] = Setting(
+        values.name,
+        "",
+        "Makes `name`, and the names in `uses`, `aliases` and `databases`, local to this project: `db` of `blog` is "
+        "TEAM/blog-db. Adding or changing it describes a new application. See docs/develop/deploy.md.",
+    )
+    _environments: ClassVar[Setting] = Setting(
+        values.environments,
+        {},
+        "The differences of each environment, such as `{prod: {instances: 3}}`. Mappings are merged, and an empty "
+        "value removes a setting. `name` and `team` cannot differ. Previews use only the entry `preview`.",
+    )
+    name: str = setting(
+        values.app_name,
+        NO_DEFAULT,
+        "The name of the application: a-z, 0-9 and `-`, at most 63 characters. Its full name is TEAM/NAME.",
+        required="cart",
+    )
+    team: str = setting(values.name, NO_DEFAULT, "The team that owns the application.", required="shop")
+    owner: str = setting(values.text, "", "A contact for problems with the application.")
+    image: str = setting(
+        values.image,
+        "",
+        "The image, such as `registry.example.com/shop/cart:1.5.0`. Not with `build`. Default: built from the "
+        "Dockerfile",
+    )
+    command: str | tuple[str, ...] = setting(
+        values.command,
+        (),
+        "A text or a list of words. It replaces the image's `CMD`. See docs/develop/containers.md. Default: that of "
+        "the image",
+    )
+    port: int | None = setting(
+        values.whole(1, 65535),
+        None,
+        "The port that the application listens on. Without one, it is a worker and has no host name.",
+    )
+    ports: Mapping[str, int] = setting(
+        calls.port,
+        {},
+        "More ports by name, such as `{metrics: 9000, dns: 53/udp}`. Applications that use this one reach them, too.",
+    )
+    health: Health | None = setting(
+        Group(Health, short="path"),
+        None,
+        "How an instance is checked: by one of `path`, `tcp` and `command`. `health: /health` is short for `path`.",
+    )
+    cpu: float = setting(
+        values.cores,
+        0.1,
+        "Cores for each instance, and never more. Without this line, the default is reserved, and idle cores are used"
+        " too.",
+    )
+    memory: int = setting(values.memory, 256, "MiB for each instance. One that uses more is killed.")
+    disk: int = setting(
+        values.whole(0, 100_000_000, "MiB"),
+        0,
+        "MiB for files. An instance that uses more is stopped. 0 reserves nothing and allows 10 GB.",
+    )
+    instances: int = setting(values.whole(0, values.MOST_INSTANCES), 1, INSTANCES)
+    place: Place = setting(Group(Place), Place(), "Which hosts run the instances.")
+    update: Update = setting(
+        Group(Update), Update(), "How a release replaces the previous one. See docs/develop/deploy.md."
+    )
+    data: str = setting(
+        container.folders,
+        "",
+        "A folder of the container that stays on one host, or a list of them. It allows one instance, and no "
+        "`processes`. See docs/develop/data.md.",
+    )
+    routes: tuple[str, ...] = setting(
+        route_list,
+        (),
+        "A list of host names, also with a path or `*.`. See docs/develop/routes.md. Default: `NAME.DOMAIN`",
+        unset="none",
+    )
+    tcp: int | None = setting(
+        values.whole(*values.TCP_PORTS),
+        None,
+        "A port of the edges that leads to `port`, for other protocols than HTTP. With it, `routes` has no default.",
+    )
+    uses: tuple[str, ...] = setting(
+        values.listed(values.application),
+        (),
+        "The applications that this one calls, such as `[db, pay/invoices]`. Their host names are `db` and "
+        "`invoices.pay`.",
+        unset="none",
+    )
+    config: Mapping[str, str] = setting(
+        values.variable,
+        {},
+        "Environment variables, such as `{CURRENCY: EUR}`. Your team and operators can read them, so passwords belong"
+        " in `secrets`. Set `PATH`, `LD_...` and `OPENSSL_...` with `ENV` in the Dockerfile: here, programs outside "
+        "the container would read them, too.",
+        private=True,
+    )
+    labels: Mapping[str, str] = setting(
+        values.label,
+        {},
+        'Your own labels, such as `{cost-centre: "4711"}`. `utopia-generate` names the secrets to which `deploy` '
+        "gives a random value if the environment lacks them.",
+    )
+    lines: Mapping[str, int] = field(default_factory=dict, compare=False)  # of each setting: health.every -> 12
+    cpu_capped: bool = True  # otherwise `cpu` is only a share, and the application may use idle processors
+    build: Build | None = setting(
+        Group(Build, short="context"),
+        None,
+        "How the image is built. Paths start at the folder of `utopia.yaml`. `build: FOLDER` is short for `context`.",
+        private=True,
+    )
+    secrets: Mapping[str, str] = setting(
+        secrets,
+        {},
+        "The names of secrets, never their values: `[PASSWORD, {TLS_KEY: {file: /run/secrets/key.pem}}]`. See "
+        "docs/develop/config.md.",
+    )
+    release: ReleaseCommand | None = setting(
+        Group(ReleaseCommand, short="command"),
+        None,
+        "A command that runs once before new instances start. `release: ./migrate` is short for `command`. See "
+        "docs/develop/jobs.md.",
+    )
+    jobs: Mapping[str, ScheduledJob] = setting(
+        Group(ScheduledJob, most=MOST_JOBS), {}, "Commands that run on a schedule, by name. See docs/develop/jobs.md."
+    )
+    processes: Mapping[str, Process] = setting(
+        Group(Process, short="command", most=MOST_PROCESSES),
+        {},
+        "Workers with the same image, by name. `mail: ./send-mail` is short for `command`. Not with `data`. See "
+        "docs/develop/jobs.md.",
+    )
+    backup: BackupCommand | None = setting(
+        Group(BackupCommand, short="command", merges_short=False),
+        None,
+        "A command that runs in the instance before each backup of `data`. `backup: ./write-dump` is short for "
+        "`command`. See docs/develop/data.md.",
+    )
+    edge: Edge = setting(
+        Group(Edge),
+        Edge(),
+        "How the edges treat requests, on all routes. Only `allow` also holds for `tcp`. See docs/develop/routes.md.",
+    )
+    entrypoint: tuple[str, ...] | None = setting(
+        container.entrypoint,
+        None,
+        "The program that gets `command` as arguments. It replaces the image's `ENTRYPOINT` and `CMD`; `[]` runs "
+        "`command` itself. Default: that of the image",
+    )
+    user: str = setting(
+        container.user,
+        "",
+        "`USER` or `USER:GROUP`, as names in the image or as numbers. Default: that of the image",
+        unset="the default",
+    )
+    hostname: str = setting(
+        container.hostname,
+        "",
+        "The container's name for itself; it is no route. Default: `name` with `data`, otherwise a random one",
+        unset="the default",
+    )
+    more_data: tuple[str, ...] = ()  # the folders after the first
+    secret_access: Mapping[str, Access] = field(default_factory=dict)  # by name, for files with `owner` or `mode`
+    files: Mapping[str, File] = setting(
+        container.file,
+        {},
+        "Read-only files by their path in the container, 128 KiB in all. `/etc/app.conf: app.conf` is short for "
+        "`source`. See docs/develop/containers.md.",
+        private=True,
+    )
+    private: bool = setting(values.yes, False, "Only other applications reach it. Not with `routes`, `tcp` or `edge`.")
+    udp: tuple[str, ...] = ()  # names in `ports`
+    callers: tuple[str, ...] = setting(
+        values.listed(calls.caller),
+        (),
+        "The other teams and their applications that may use this one, such as `[pay, ads/banner]`.",
+        unset="none",
+    )
+    aliases: Mapping[str, str] = setting(
+        calls.alias, {}, "More host names for entries of `uses`, such as `{my_db: db}`."
+    )
     route_options: Mapping[str, RouteOptions] = field(default_factory=dict)  # of the routes that have any
-    databases: Mapping[str, Database] = field(default_factory=dict)
-    autoscale: Autoscale | None = None
+    databases: Mapping[str, Database] = setting(
+        Group(Database, short="engine", most=10, of_variables=True),
+        {},
+        "By the variable that gets the URL. `DATABASE_URL: postgres` is short for `engine`. See "
+        "docs/develop/databases.md.",
+    )
+    autoscale: Autoscale | None = setting(
+        Group(Autoscale),
+        None,
+        "Let the number of instances follow the load. It needs `cpu` or `requests`. See docs/develop/containers.md.",
+    )
     preview: Preview | None = None
 
     @property

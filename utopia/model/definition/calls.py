@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 
 from utopia.model.definition import labels, previews
 from utopia.model.definition.application import Application
+from utopia.model.definition.settings import calls
 
-HOST_NAME = r"(?![0-9.]+$)[A-Za-z0-9_][A-Za-z0-9_-]{0,62}(\.[A-Za-z0-9_-]{1,63}){0,9}"
-
-
-def is_host_name(text: str) -> bool:
-    """Return whether a container's hosts file may lead this name to another application."""
-    return re.fullmatch(HOST_NAME, text) is not None and len(text) <= 253 and text.lower() != "localhost"
+is_host_name = calls.is_host_name
 
 
 def full_name(app: Application, used: str) -> str:

@@ -7,11 +7,11 @@ from typing import Any
 
 from utopia.model.definition import labels
 from utopia.model.definition.application import Application, Update
+from utopia.model.definition.settings import update as of_update
 
 PROCESS = "canary"
 SUFFIX = f"--{PROCESS}"  # of the name in the host name for testers
-MOST_SHARE = 50  # percent. The old release needs requests, too: it is the measure
-AUTO, MANUAL = "auto", "manual"
+MOST_SHARE, AUTO, MANUAL = of_update.MOST_SHARE, of_update.AUTO, of_update.MANUAL
 _OF_PARENT = (labels.JOBS, labels.CALLERS, labels.AUTOSCALE)
 
 

@@ -1,69 +1,16 @@
-"""List the kinds of databases, and derive what an application gets for its `databases`. Pure.
+"""Derive what an application gets for its `databases`. Pure.
 
 The only secret is PASSWORD of the database's own application. Its users name that secret, so no one copies the value.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
-
 from utopia.model.definition.application import Application, Database
+from utopia.model.definition.settings import databases
 
 PASSWORD = "PASSWORD"  # noqa: S105 - the name of the secret
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Engine:
-    """`versions`: the Debian release that has each major version, the oldest first. `memory`: the default in MiB."""
-
-    title: str
-    versions: Mapping[str, str]
-    packages: tuple[str, ...]
-    port: int
-    url: str
-    health: str  # it must end by itself: Docker cannot stop a check that waits for a hung server
-    memory: int
-    least_memory: int
-
-    def version_in(self, release: str) -> str:
-        """Return the version of a Debian release, or the oldest one for another system."""
-        return next((each for each, own in self.versions.items() if own == release), next(iter(self.versions)))
-
-
-ENGINES = {
-    "postgres": Engine(
-        title="PostgreSQL",
-        versions={"15": "bookworm", "17": "trixie"},
-        packages=("postgresql-{version}", "postgresql-client-{version}"),
-        port=5432,
-        url="postgresql://app:{password}@{address}/app",
-        health="/usr/lib/postgresql/$VERSION/bin/pg_isready -h 127.0.0.1 -U app",
-        memory=256,
-        least_memory=128,
-    ),
-    "mariadb": Engine(
-        title="MariaDB",
-        versions={"10.11": "bookworm", "11.8": "trixie"},
-        packages=("mariadb-server-core", "mariadb-server", "mariadb-client-core", "mariadb-client", "mariadb-backup"),
-        port=3306,
-        url="mysql://app:{password}@{address}/app",
-        health="timeout -s KILL 9 mariadb-admin --defaults-file=/run/database/app.cnf -h 127.0.0.1 --skip-ssl ping",
-        memory=512,
-        least_memory=384,
-    ),
-    "redis": Engine(
-        title="Redis",
-        versions={"7": "bookworm", "8": "trixie"},
-        packages=("redis-server", "redis-tools"),
-        port=6379,
-        url="redis://default:{password}@{address}/0",
-        # PING fails on a full disk. Used-up connections have no code of their own.
-        health="REDISCLI_AUTH=$PASSWORD timeout 9 redis-cli dbsize 2>&1 | grep -E '^[0-9]|max number of clients'",
-        memory=128,
-        least_memory=64,
-    ),
-}
+ENGINES = databases.ENGINES
+Engine = databases.Engine
 
 
 def password_name(variable: str) -> str:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from utopia.model.definition.application import Application
+from utopia.model.definition.declaring import Group, along, kind_of
 from utopia.model.definition.finding import Finding
 from utopia.model.definition.items import Item, long_form
 
 FIXED = ("environments", "name", "team", "project")  # the same in all environments
-# health: /health means health: {path: /health}
-_SHORT_FORMS = {"health": "path", "build": "context", "release": "command"}
 
 
 def merged(document: Item, environment: str) -> Item:
@@ -39,12 +39,13 @@ def _idle(base: Item | None, difference: Item | None, path: str) -> Iterator[Fin
 
 
 def _short(path: str, key: str) -> str:
-    if path == "files.":
-        return "source"
-    if path == "databases.":
-        return "engine"
-    is_process = path == "processes." or (path.startswith("processes.") and key == "health")
-    return "command" if is_process else _SHORT_FORMS.get(path + key, "")
+    """Return the key that a text stands for: `health: /health` means `health: {path: /health}`."""
+    *_, above, own = None, *along(Application, (*path.split(".")[:-1], key))
+    if own and isinstance(own.read, Group):
+        return own.read.short if own.read.merges_short and not own.read.most else ""
+    if above and isinstance(above.read, Group):
+        return above.read.short if above.read.most else ""
+    return kind_of(above.read).short if above else ""
 
 
 def _entries(item: Item | None) -> dict[str, Item]:

@@ -18,6 +18,7 @@ from utopia.model.definition import (
     routes,
 )
 from utopia.model.definition.application import Application, Health, ReleaseCommand, ScheduledJob
+from utopia.model.definition.declaring import walk
 from utopia.model.definition.values import MAIN_PORT
 from utopia.model.names import data_folder
 
@@ -111,17 +112,15 @@ def edge_labels(app: Application) -> dict[str, str]:
     found = {
         labels.ROUTES: " ".join(route_options.labelled(app)),
         labels.ROUTE_OPTIONS: route_options.label(app),
-        labels.HTTPS_ONLY: labels.ON if edge.https_only else "",
-        labels.TIMEOUT: str(edge.timeout or ""),
-        labels.ALLOW: " ".join(edge.allow),
-        labels.HTTP2: labels.ON if edge.http2 else "",
-        labels.STICKY: labels.ON if edge.sticky else "",
-        labels.COMPRESS: labels.ON if edge.compress else "",
-        labels.STRICT_HEADERS: labels.ON if edge.strict_headers else "",
+        **{each.label: _label(value) for _, each, value in walk(edge) if each.label and value},
         labels.MAINTENANCE: maintenance.label(edge.maintenance_page) if edge.maintenance else "",
     }
     given = {name: value for name, value in found.items() if value}
     return {labels.ROUTES: "", **given} if given else {}
+
+
+def _label(value: object) -> str:
+    return labels.ON if value is True else " ".join(value) if isinstance(value, tuple) else str(value)
 
 
 def internal_name(app_id: str) -> str:

@@ -5,9 +5,11 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 
 from utopia.model import names
-from utopia.model.definition.application import BuildSecret
+from utopia.model.definition import forms
+from utopia.model.definition.declaring import kind, kind_of
 from utopia.model.definition.items import Item
 from utopia.model.names import some
 
@@ -22,6 +24,9 @@ _IMAGE = re.compile(r"[a-zA-Z0-9][\w.:/-]*(@sha256:[0-9a-f]{64})?", re.ASCII)
 _VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*", re.ASCII)
 # Mesos starts its own program for each task with the task's variables, as root on the host. These let it load any file.
 _LOADING = re.compile(r"LD_.*|OPENSSL_.*|GLIBC_TUNABLES|GCONV_PATH|LOCPATH|PATH")
+OWN_VARIABLE = f"(?!MARATHON_|MESOS_|UTOPIA_|(BAMBOO_TCP_PORT|{_LOADING.pattern})$){_VARIABLE.pattern}"
+_NAME = forms.text(names.PATTERN, int, bool)
+_CORES = r"[0-9]{1,4}(\.[0-9]{1,3})?"
 
 
 class WrongError(Exception):
@@ -32,6 +37,7 @@ class WrongError(Exception):
         self.needs, self.why, self.fix, self.private = needs, why, fix, private
 
 
+@kind(forms.TEXT)
 def text(item: Item) -> str:
     """Return a text on one line."""
     if not isinstance(item.content, str) or not item.content.strip() or not item.content.isprintable():
@@ -39,6 +45,7 @@ def text(item: Item) -> str:
     return item.content
 
 
+@kind(_NAME | {"not": {"enum": list(_IN_API)}})
 def app_name(item: Item) -> str:
     """Return the name of an application."""
     if item.content in _IN_API:
@@ -48,6 +55,7 @@ def app_name(item: Item) -> str:
     return name(item)
 
 
+@kind(_NAME)
 def name(item: Item) -> str:
     """Return a name that can be part of a host name."""
     given = item.content
@@ -71,6 +79,7 @@ def is_host_name(text: str) -> bool:
     return _HOST.fullmatch(text) is not None
 
 
+@kind(forms.text(f"({names.PATTERN}/)?{names.PATTERN}", int, bool))
 def application(item: Item) -> str:
     """Return NAME for an application of the same team, or TEAM/NAME."""
     if isinstance(item.content, str) and re.fullmatch(rf"({names.PATTERN}/)?{names.PATTERN}", item.content):
@@ -78,6 +87,7 @@ def application(item: Item) -> str:
     raise WrongError("the name of an application of your team, or TEAM/NAME")
 
 
+@kind(forms.text(_IMAGE.pattern, float, bool))
 def image(item: Item) -> str:
     """Return the name of an image, with or without a tag or digest."""
     if isinstance(item.content, str) and is_image(item.content):
@@ -90,6 +100,7 @@ def is_image(text: str) -> bool:
     return _IMAGE.fullmatch(text) is not None
 
 
+@kind(forms.text(r"(/[\w.-]+)+/?"))
 def folder(item: Item) -> str:
     """Return the absolute path of a folder in the container."""
     given = item.content
@@ -98,6 +109,7 @@ def folder(item: Item) -> str:
     raise WrongError("the path of a folder in the container, for example /var/lib/cart")
 
 
+@kind(forms.text("/[!-~]{0,1000}"))
 def path(item: Item) -> str:
     """Return the path of a URL."""
     if isinstance(item.content, str) and re.fullmatch(r"/[!-~]{0,1000}", item.content):
@@ -109,6 +121,7 @@ def path(item: Item) -> str:
 def whole(least: int, most: int, unit: str = "") -> Callable[[Item], int]:
     """Return a reader of whole numbers."""
 
+    @kind(forms.typed(int, str, minimum=least, maximum=most, pattern="^[0-9]{1,9}$"), unit=unit and f" {unit}")
     def read(item: Item) -> int:
         given = item.content
         if isinstance(given, str) and re.fullmatch(r"[0-9]{1,9}", given) and least <= int(given) <= most:
@@ -119,21 +132,21 @@ def whole(least: int, most: int, unit: str = "") -> Callable[[Item], int]:
     return read
 
 
-def memory(item: Item) -> int:
-    """Return a limit of memory in MiB."""
-    return whole(8, 10_000_000, "MiB")(item)
+memory = whole(8, 10_000_000, "MiB")
 
 
+@kind(forms.typed(float, str, minimum=0.01, exclusiveMaximum=10_000, pattern=f"^{_CORES}$"), unit=" cores")
 def cores(item: Item) -> float:
     """Return a number of processor cores."""
     given = item.content
-    if isinstance(given, str) and re.fullmatch(r"[0-9]{1,4}(\.[0-9]{1,3})?", given) and float(given) >= 0.01:
+    if isinstance(given, str) and re.fullmatch(_CORES, given) and float(given) >= 0.01:
         return float(given)
     thousandths = re.fullmatch(r"([0-9]{2,6})m", given) if isinstance(given, str) else None
     meant = f"{int(thousandths[1]) / 1000:g}" if thousandths else ""
     raise WrongError("a number of cores from 0.01", fix=meant)
 
 
+@kind(forms.text("(?!0+[smh])[0-9]{1,5}[smh]"), unit=" s", written="{}s")
 def seconds(item: Item) -> int:
     """Return a duration in seconds: 5s, 2m or 1h."""
     given = item.content
@@ -144,6 +157,7 @@ def seconds(item: Item) -> int:
     raise WrongError("a time with its unit, up to 24h: 30s, 2m or 1h", fix=f"{given}s" if bare else "")
 
 
+@kind(forms.text("0|[0-9]{1,5}[smh]", int, exclusiveMaximum=1), unit=" s", written="{}s")
 def seconds_or_off(item: Item) -> int:
     """Return a duration in seconds, which may be 0."""
     if item.content in ("0", "0s", "0m", "0h"):
@@ -154,6 +168,7 @@ def seconds_or_off(item: Item) -> int:
         raise WrongError(f"0, or {wrong.needs}", fix=wrong.fix) from None
 
 
+@kind(forms.typed(str, list, float, bool, pattern=r"\S", minItems=1, items=forms.SCALAR))
 def command(item: Item) -> str | tuple[str, ...]:
     """Return a text, which runs in a shell, or a list of words, which does not."""
     if isinstance(item.content, str) and item.content.strip() and "\0" not in item.content:
@@ -163,12 +178,14 @@ def command(item: Item) -> str | tuple[str, ...]:
     raise WrongError('a text or a list of words, for example [serve, --workers, "4"]')
 
 
+@kind(kind_of(command).form)
 def shell_command(item: Item) -> str:
     """Return a command for a shell."""
     found = command(item)
     return found if isinstance(found, str) else shlex.join(found)
 
 
+@kind(forms.typed(bool, str, pattern="^([Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee])$"))
 def yes(item: Item) -> bool:
     """Return true or false."""
     given = item.content.lower() if isinstance(item.content, str) else ""
@@ -181,6 +198,7 @@ def yes(item: Item) -> bool:
 def listed(read: Callable[[Item], str]) -> Callable[[Item], tuple[str, ...]]:
     """Return a reader of lists. A single value is a list, too."""
 
+    @kind(kind_of(read).form and forms.listed(kind_of(read).form))
     def read_all(item: Item) -> tuple[str, ...]:
         items = item.content if isinstance(item.content, list) else [item]
         if len(items) == 1:
@@ -203,6 +221,7 @@ def listed(read: Callable[[Item], str]) -> Callable[[Item], tuple[str, ...]]:
     return read_all
 
 
+@kind(forms.named(OWN_VARIABLE, forms.SCALAR), by_name=True)
 def variable(key: str, item: Item) -> str:
     """Return the value of an environment variable."""
     if not _VARIABLE.fullmatch(key):
@@ -214,6 +233,7 @@ def variable(key: str, item: Item) -> str:
     return _plain(item, "a text or a number")
 
 
+@kind(forms.named(_VARIABLE.pattern, forms.SCALAR), by_name=True)
 def build_argument(key: str, item: Item) -> str:
     """Return the value for an ARG of the Dockerfile."""
     if not _VARIABLE.fullmatch(key):
@@ -221,6 +241,24 @@ def build_argument(key: str, item: Item) -> str:
     return _plain(item, "a text or a number")
 
 
+@dataclass(frozen=True, slots=True)
+class BuildSecret:
+    """Where the building machine has the value of a secret: in the variable `env`, or in `file`."""
+
+    env: str = ""
+    file: str = ""
+
+
+_SOURCES = {
+    "env": forms.described(
+        forms.text(_VARIABLE.pattern, bool), "The variable of the building machine that has the value."
+    ),
+    "file": forms.described(forms.TEXT, "The file of the building machine that has the value."),
+}
+_ONE_SOURCE = forms.record(_SOURCES) | {"minProperties": 1, "maxProperties": 1}
+
+
+@kind(forms.named(r"\w[\w.-]{0,199}", _ONE_SOURCE), by_name=True, secret=True)
 def build_secret(key: str, item: Item) -> BuildSecret:
     """Return where the value of a secret is. Messages hide what was written, which may be the value itself."""
     if not re.fullmatch(r"\w[\w.-]{0,199}", key, re.ASCII):
@@ -235,6 +273,7 @@ def build_secret(key: str, item: Item) -> BuildSecret:
     raise WrongError("{env: VARIABLE} or {file: PATH}", why="the value itself must stay out of this file", private=True)
 
 
+@kind(forms.named("(?!HAPROXY_|UTOPIA_).*", forms.SCALAR), by_name=True)
 def label(key: str, item: Item) -> str:
     """Return the value of a label."""
     if key.startswith(("HAPROXY_", "UTOPIA_")):
@@ -242,6 +281,7 @@ def label(key: str, item: Item) -> str:
     return _plain(item, "a text or a number")
 
 
+@kind(forms.text(r"[\w.-]{1,200}", float, bool, signed=True))
 def word(item: Item) -> str:
     """Return the name or value of a host's attribute."""
     if isinstance(item.content, str) and re.fullmatch(r"[\w.-]{1,200}", item.content, re.ASCII):
@@ -249,6 +289,7 @@ def word(item: Item) -> str:
     raise WrongError("a word of letters, digits, '_', '.' and '-'")
 
 
+@kind(forms.typed(dict, additionalProperties=kind_of(word).form), by_name=True)
 def attribute(_key: str, item: Item) -> str:
     """Return the value of a host's attribute."""
     return word(item)
@@ -261,6 +302,7 @@ def port(key: str, item: Item) -> int:
     return whole(1, 65535)(item)
 
 
+@kind(forms.typed(dict))
 def environments(item: Item) -> Mapping[str, Item]:
     """Return environment -> its differences."""
     if isinstance(item.content, dict) and all(isinstance(each.content, dict) for each in item.content.values()):

@@ -8,30 +8,21 @@ from typing import Any
 
 import yaml
 
-from utopia.model.definition import databases, reading_secrets
-from utopia.model.definition.application import (
-    Access,
-    Application,
-    Autoscale,
-    BackupCommand,
-    Build,
-    Database,
-    Edge,
-    File,
-    Health,
-    Process,
-    ReleaseCommand,
-    ScheduledJob,
-    Update,
-)
+from utopia.model.definition import databases, storing
+from utopia.model.definition.application import Access, Application, Build, Database, File, Health, Process, Update
+from utopia.model.definition.declaring import Group, Setting, declared, kind_of
 from utopia.model.definition.labels import BACKUP, SETUP
-from utopia.model.definition.reading import WATCH
+from utopia.model.definition.settings import secrets
 from utopia.model.definition.values import MAIN_PORT
 
 Json = Mapping[str, Any]
 
 _DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
 _OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT", BACKUP, SETUP)  # variables that follow from other settings
+# A new setting needs no entry, and comes last.
+_ORDER = """name team owner image build command entrypoint user hostname port ports health cpu memory disk instances
+    autoscale place update data files backup routes edge tcp private uses databases aliases callers config secrets
+    release processes jobs labels"""
 
 
 def text(settings: Json) -> str:
@@ -59,91 +50,57 @@ def _given(settings: Json) -> dict[str, Any]:
 
 def settings_of(app: Application) -> dict[str, Any]:
     """Return the settings of a file that describes the application. Those with their default are left out."""
-    update = {
-        "extra": None if app.update.grow else app.update.extra,
-        "patience": _seconds(_UPDATE.patience, app.update.patience),
-        "stop": _seconds(_UPDATE.stop, app.update.stop),
-        "watch": _seconds(WATCH, app.update.watch),
-        "canary": None if app.update.canary is None else f"{app.update.canary}%",
-        "promote": app.update.promote,
-        "compare": _seconds(_UPDATE.compare, app.update.compare),
-    }
     access = {name: _given(asdict(each)) for name, each in app.secret_access.items()}
-    settings = {
-        "name": app.name,
-        "team": app.team,
-        "owner": app.owner,
-        "image": app.image,
-        "build": _of_build(app.build) if app.build and not app.image else None,
-        "command": app.command if isinstance(app.command, str) else list(app.command),
-        "entrypoint": None if app.entrypoint is None else list(app.entrypoint),
-        "user": app.user,
-        "hostname": app.hostname,
-        "port": app.port,
-        "ports": app.written_ports,
-        "health": _of_health(app.health) if app.health else None,
-        "cpu": app.cpu if app.cpu_capped else None,
-        "memory": _unless(_DEFAULTS.memory, app.memory),
-        "disk": _unless(_DEFAULTS.disk, app.disk),
-        **_of_instances(app),
-        "place": _given(asdict(app.place)),
-        "update": _given(update),
-        "data": list(app.folders) if app.more_data else app.data,
-        "files": {path: _of_file(each) for path, each in app.files.items()},
-        "backup": _of_part(app.backup) if app.backup else None,
-        "routes": [_of_route(app, route) for route in app.routes],
-        "edge": _of_edge(app.edge),
-        "tcp": app.tcp,
-        "private": app.private or None,
-        "uses": list(databases.other_uses(app)),
-        "databases": {name: _of_database(app, each) for name, each in app.databases.items()},
-        "aliases": dict(app.aliases),
-        "callers": list(app.callers),
-        "config": dict(app.config),
-        "secrets": reading_secrets.written(app.secrets, access),
-        "release": _of_part(app.release) if app.release else None,
-        "processes": {name: _of_part(each) for name, each in app.processes.items()},
-        "jobs": {name: _of_part(each) for name, each in app.jobs.items()},
-        "labels": dict(app.labels),
-    }
-    return _given(settings)
+    page = app.edge.maintenance_page
+    found = _of_process(
+        app,
+        build=_of_build(app.build) if app.build and not app.image else None,
+        ports=app.written_ports,
+        cpu=app.cpu if app.cpu_capped else None,
+        update=_settings(app.update, extra=None if app.update.grow else app.update.extra),
+        data=list(app.folders) if app.more_data else app.data,
+        files={path: _of_file(each) for path, each in app.files.items()},
+        routes=[_of_route(app, route) for route in app.routes],
+        edge=_settings(app.edge, maintenance_page={"file": page.file} if page.file else page.text),
+        uses=list(databases.other_uses(app)),
+        databases={name: _of_database(app, each) for name, each in app.databases.items()},
+        secrets=secrets.written(app.secrets, access),
+        processes={name: _short(_of_process(each), "command") for name, each in app.processes.items()},
+    )
+    return {key: found[key] for key in _ORDER.split() if key in found} | found
 
 
-def _of_part(part: BackupCommand | ReleaseCommand | ScheduledJob | Process) -> Any:
-    """Return the settings without defaults, or only the command if that says everything."""
-    defaults = asdict(type(part)())
-    settings = {name: value for name, value in asdict(part).items() if value != defaults[name]}
-    settings["command"] = part.command if isinstance(part.command, str) else list(part.command)
-    if "entrypoint" in settings:
-        settings["entrypoint"] = list(settings["entrypoint"])
-    if "update" in settings:
-        own = _given(settings["update"])
-        settings["update"] = {name: value if name == "extra" else f"{value}s" for name, value in own.items()}
-    if "timeout" in settings:
-        settings["timeout"] = f"{settings['timeout']}s"
-    if isinstance(part, Process) and part.health:
-        settings["health"] = _of_health(part.health)
-    if isinstance(part, Process):
-        settings = _given(settings | _of_instances(part))
-    return settings["command"] if list(settings) == ["command"] else settings
+def _settings(record: Any, /, **own: Any) -> dict[str, Any]:
+    """Return the declared settings without defaults. `own`: those that are not simply the value of their field."""
+    every = declared(record.__class__).items()
+    return _given({key: own[key] if key in own else _value(each, getattr(record, key, None)) for key, each in every})
 
 
-def _of_instances(part: Application | Process) -> dict[str, Any]:
-    if (rule := part.autoscale) is None:
-        return {"instances": _unless(_DEFAULTS.instances, part.instances)}
-    written = {
-        "cpu": rule.cpu and f"{rule.cpu}%",
-        "requests": rule.requests and f"{rule.requests:.8g}/s",
-        "down_after": _seconds(Autoscale().down_after, rule.down_after),
-    }
-    return {"instances": None if part.instances else 0, "autoscale": _given(asdict(rule) | written)}
+def _value(setting: Setting, value: Any) -> Any:
+    if value is None or (value == setting.default and not setting.required):
+        return None
+    if not isinstance(group := setting.read, Group):
+        return written.format(value) if (written := kind_of(setting.read).written) else storing.plain(value)
+    if group.most:
+        return {name: _short(_settings(each), group.short) for name, each in value.items()}
+    return _short(_settings(value), group.short)
+
+
+def _short(settings: Json, key: str) -> Any:
+    """Return the short form if it says everything."""
+    return settings[key] if list(settings) == [key] else settings
+
+
+def _of_process(part: Application | Process, /, **own: Any) -> dict[str, Any]:
+    if rule := part.autoscale:
+        own |= {"instances": None if part.instances else 0, "autoscale": _settings(rule, min=rule.min)}
+    return _settings(part, health=part.health and _short(_settings(part.health), "path"), **own)
 
 
 def _of_database(app: Application, database: Database) -> Any:
     is_default = database == Database(database.engine, f"{app.name}-{database.engine}")
     is_alone = [each.name for each in app.databases.values()].count(database.name) == 1
-    settings = asdict(database) | {"extensions": list(database.extensions)}
-    return database.engine if is_default and is_alone else _given(settings)
+    return database.engine if is_default and is_alone else _settings(database)
 
 
 def _of_file(file: File) -> Any:
@@ -151,31 +108,12 @@ def _of_file(file: File) -> Any:
 
 
 def _of_route(app: Application, route: str) -> Any:
-    if route not in app.route_options:
-        return route
-    return {"route": route} | {name: value for name, value in asdict(app.route_options[route]).items() if value}
-
-
-def _of_edge(edge: Edge) -> dict[str, Any]:
-    settings = asdict(edge) | {"allow": list(edge.allow), "timeout": edge.timeout and f"{edge.timeout}s"}
-    page = edge.maintenance_page
-    settings["maintenance_page"] = {"file": page.file} if page.file else page.text
-    return {name: value for name, value in settings.items() if value}
+    return _settings(app.route_options[route], route=route) if route in app.route_options else route
 
 
 def _of_build(build: Build) -> dict[str, Any]:
-    return _given(asdict(build) | {"secrets": {name: _given(asdict(each)) for name, each in build.secrets.items()}})
-
-
-def _of_health(health: Health) -> Any:
-    """Return the short form if it says everything."""
-    timing = {
-        "every": _seconds(_HEALTH.every, health.every),
-        "failures": _unless(_HEALTH.failures, health.failures),
-        "start": _seconds(_HEALTH.start, health.start),
-    }
-    settings = _given({"path": health.path, "command": health.command, **timing})
-    return health.path if list(settings) == ["path"] else settings
+    sources = {name: _given(asdict(each)) for name, each in build.secrets.items()}
+    return _settings(build, context=build.context, secrets=sources)
 
 
 def from_marathon(document: Json, routes: Sequence[str] = ()) -> dict[str, Any]:

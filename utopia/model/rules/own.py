@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterator
-from functools import cached_property
+from functools import cached_property, reduce
+from operator import getitem
 from typing import Any
 
 from utopia.model.definition import Application, storing
+from utopia.model.definition.declaring import walk
 from utopia.model.definition.finding import shown
 from utopia.model.image_name import ImageName
 from utopia.model.rules import of_images
@@ -66,9 +68,9 @@ def settings(app: Application) -> dict[str, Any]:
     # Rules from before these settings may forbid unknown ones, so they appear only where they are used.
     found |= {key: found[key] or None for key in ("files", "private", "aliases", "databases")}
     del found["edge"]["maintenance_page"]["html"]
-    found["edge"]["maintenance_page"] = _given(found["edge"]["maintenance_page"])
-    later = ("sticky", "compress", "strict_headers", "maintenance", "maintenance_page")
-    found["edge"] |= {key: found["edge"][key] or None for key in later}
+    for (*above, key), each, value in walk(app):
+        if each.since and value == each.default:
+            reduce(getitem, above, found)[key] = None
     del found["udp"]
     for part in filter(None, (found["release"], *found["processes"].values(), *found["jobs"].values())):
         part.update(config=part["config"] or None, update=_given(part["update"]) or None)

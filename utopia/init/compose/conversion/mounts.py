@@ -16,7 +16,7 @@ from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.init.compose.project import Mount
 from utopia.model.container_files import hidden
 from utopia.model.definition.files import MOST_BYTES
-from utopia.model.definition.reading_container import MOST_FILES
+from utopia.model.definition.settings.container import MOST_FILES
 
 _CLOCK = re.compile(r"/etc/(localtime|timezone|TZ)|/usr/share/zoneinfo.*")
 _OF_THE_HOST = re.compile(

@@ -1,19 +1,39 @@
-"""Read `secrets` of utopia.yaml. Messages hide what was written, which may be a value by mistake."""
+"""Declare `secrets` of utopia.yaml. Messages hide what was written, which may be a value by mistake."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from utopia.model.definition import reading_container, values
-from utopia.model.definition.application import Access
+from utopia.model.definition import forms, values
+from utopia.model.definition.declaring import kind, kind_of
 from utopia.model.definition.items import Item
+from utopia.model.definition.settings import container
+from utopia.model.definition.settings.container import Access
 from utopia.model.definition.values import WrongError
 
 MOST_SECRETS = 200
 _NEEDS = "a list of names, for example [DATABASE_PASSWORD, {TLS_KEY: {file: /run/secrets/key.pem}}]"
 _WHY = "values must stay out of this file: `utopia secret set NAME`"
+_OF_FILE = {
+    "file": forms.described(
+        kind_of(values.folder).form, "The path in the container, for a secret that is a file instead of a variable."
+    ),
+    "owner": forms.described(
+        kind_of(container.user).form,
+        "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user with `mode`, otherwise"
+        " root",
+    ),
+    "mode": forms.described(container.MODE, "Octal permissions. Default: `0400` with `owner`, otherwise `0444`"),
+}
+_IN_LIST = {key: forms.described(each, "The same in a list of secrets.") for key, each in _OF_FILE.items()}
 
 
+def _form(of_file: Mapping[str, forms.Schema]) -> forms.Schema:
+    file = forms.nullable(forms.record(of_file, ["file"]))
+    return forms.named(values.OWN_VARIABLE, file) | forms.text(values.OWN_VARIABLE, dict, bool)
+
+
+@kind(forms.listed(_form(_OF_FILE), items=_form(_IN_LIST)))
 def secrets(item: Item) -> dict[str, str]:
     """Return the path of the file for each name, or an empty text for a variable."""
     found: dict[str, str] = {}
@@ -37,7 +57,7 @@ def access(item: Item) -> dict[str, Access]:
     for name, place in _entries(item):
         if place and isinstance(place.content, dict) and place.content.keys() & {"owner", "mode"}:
             try:
-                found[name] = reading_container.access(place.content, "0400")
+                found[name] = container.access(place.content, "0400")
             except WrongError as wrong:
                 raise WrongError(wrong.needs, why=f"this is about the file of {name}", private=True) from None
     return found
@@ -63,7 +83,7 @@ def _path(place: Item | None) -> str:
         return ""
     if not isinstance(place.content, dict) or "value" in place.content:
         raise WrongError(_NEEDS, why=_WHY, private=True)
-    if "file" not in place.content or place.content.keys() - {"file", "owner", "mode"}:
+    if "file" not in place.content or place.content.keys() - _OF_FILE.keys():
         needs = "`file` below a name, and besides it only `owner` (USER or USER:GROUP) and `mode`"
         raise WrongError(needs, private=True)
     try:

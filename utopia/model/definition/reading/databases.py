@@ -1,45 +1,56 @@
-"""Read `databases` of utopia.yaml."""
+"""Read and check `databases`."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
-from utopia.base.suggestions import nearest
 from utopia.model import names
-from utopia.model.definition import database_options, values
 from utopia.model.definition.application import Application, Database
-from utopia.model.definition.databases import ENGINES, password_name
-from utopia.model.definition.items import Item
+from utopia.model.definition.database_options import lacking
+from utopia.model.definition.databases import password_name
+from utopia.model.definition.declaring import Group
+from utopia.model.definition.reading.given import Given
 from utopia.model.definition.section import Section
+from utopia.model.definition.settings.databases import ENGINES, memory_of
 from utopia.model.definition.values import WrongError
 
-_MOST = 10
-_OTHER_NAMES = {"pg": "postgres", "psql": "postgres", "mysql": "mariadb", "valkey": "redis"}
+_MOST_FURTHER = 10
+_ONLY_FOR = {
+    "further": ("postgres", "mariadb"),
+    "extensions": ("postgres",),
+    "sort": ("postgres",),
+    "evict": ("redis",),
+}
 
 
 def added(app: Application, top: Section) -> Application:
     """Return the application with its databases, which it also `uses`."""
     found: dict[str, Database] = {}
-    for variable, section in top.sections("databases", _MOST, short="engine", of_variables=True):
-        if (database := _database(app, section)) is None:
+    for variable, given in Given(top, Group(Application)).each("databases", memory=_memory):
+        if (database := _database(app, given)) is None:
             continue
-        if wrong := _conflict(app, variable, database, found, is_named=section.has("name")):
+        if wrong := _conflict(app, variable, database, found, is_named=given.section.has("name")):
             top.section("databases").reject(variable, wrong)
         found[variable] = database
     return replace(app, databases=found, uses=(*app.uses, *(each.name for each in found.values())))
 
 
-def _database(app: Application, section: Section) -> Database | None:
-    engine = section.take_required("engine", _engine, "postgres")
-    least = min(each.least_memory for name, each in ENGINES.items() if engine in ("", name))
-    found = Database(
-        engine=engine,
-        name=section.take("name", values.app_name, "") or f"{app.name}-{engine}",
-        version=section.take("version", values.word, ""),
-        memory=section.take("memory", values.whole(least, 10_000_000, "MiB"), None),
-        cpu=section.take("cpu", values.cores, None),
-    )
-    found = database_options.added(found, section)
+def _memory(given: Given) -> int | None:
+    return given.section.take("memory", memory_of(given["engine"]), None)
+
+
+def _database(app: Application, given: Given) -> Database | None:
+    section, engine = given.section, given["engine"]
+    found: Database = given.record(name=given["name"] or f"{app.name}-{engine}")
+    for key, engines in _ONLY_FOR.items():
+        if section.has(key) and found.engine not in ("", *engines):
+            section.reject(key, WrongError(f"the engine {' or '.join(engines)}"))
+    if found.engine == "redis" and "jdbc" in found.variables.values():
+        section.reject("variables", WrongError("no `jdbc`", why="Redis has no such URL"))
+    if len(found.further) > _MOST_FURTHER:
+        section.reject("further", WrongError(f"at most {_MOST_FURTHER} of them"))
+    if found.engine == "postgres" and found.version and (needed := lacking(found, found.version)):
+        section.reject("extensions", WrongError(f"`version: {needed[1]}`", why=f"only there, Debian has {needed[0]}"))
     section.close()
     if not engine:
         return None
@@ -47,18 +58,6 @@ def _database(app: Application, section: Section) -> Database | None:
     if found.version not in ("", *known.versions):
         section.reject("version", WrongError(" or ".join(known.versions), why="Debian has these major versions"))
     return found
-
-
-def _engine(item: Item) -> str:
-    given = item.content if isinstance(item.content, str) else ""
-    if given in ENGINES:
-        return given
-    needs = f"one of: {', '.join(ENGINES)}"
-    if "://" in given:
-        raise WrongError(needs, why="the URL of a database elsewhere belongs in `secrets`", private=True)
-    if ":" in given:
-        raise WrongError(needs, why="a version is written as {engine: postgres, version: 17}")
-    raise WrongError(needs, fix=_OTHER_NAMES.get(given.lower()) or nearest(given.lower(), ENGINES))
 
 
 def _conflict(

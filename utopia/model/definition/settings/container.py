@@ -1,17 +1,17 @@
-"""Read the settings of utopia.yaml that shape a container: entry point, user, host name, folders and files."""
+"""Declare what shapes a container: `build`, entry point, user, host name, folders and files."""
 
 from __future__ import annotations
 
 import re
 import shlex
 from collections.abc import Mapping
+from dataclasses import dataclass, field
 from itertools import permutations
 from pathlib import PurePosixPath
 
-from utopia.model.definition import values
-from utopia.model.definition.application import Access, Application, File, OwnUpdate
+from utopia.model.definition import forms, values
+from utopia.model.definition.declaring import kind, kind_of, setting
 from utopia.model.definition.items import Item, long_form
-from utopia.model.definition.section import Section
 from utopia.model.definition.values import WrongError
 
 MOST_FOLDERS, MOST_FILES = 16, 50
@@ -19,8 +19,44 @@ LONGEST_FOLDER = 200  # of several: the path becomes the name of a folder on the
 _ACCOUNT = r"(?:[A-Za-z_][A-Za-z0-9_.-]{0,31}|1?[0-9]{1,9})"
 USER = rf"{_ACCOUNT}(?::{_ACCOUNT})?"
 _FILE = "a file, or `source` with `owner` and `mode`, for example {source: start.sh, mode: 0555}"
+MODE = forms.text("(0o?)?[0-7]{3}", int, exclusiveMaximum=778)
 
 
+@dataclass(frozen=True, slots=True)
+class Build:
+    """How the image is built. Paths start at the folder of utopia.yaml. `dockerfile` is empty if none is named."""
+
+    context: str = setting(
+        values.text, ".", "The folder whose files the build can use, or the URL of a Git repository."
+    )
+    dockerfile: str = setting(
+        values.text, "", "The path of the Dockerfile. Default: `Dockerfile` in the context, or next to this file"
+    )
+    target: str = setting(values.word, "", "The stage to build. Default: the last one")
+    args: Mapping[str, str] = setting(values.build_argument, {}, "Values for the Dockerfile's `ARG` lines, by name.")
+    secrets: Mapping[str, values.BuildSecret] = setting(
+        values.build_secret, {}, "Secrets of the build by name, each with either `env` or `file`."
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """Who may use a file. `owner`: USER or USER:GROUP, or empty for the container's user. `mode`: four octal digits."""
+
+    owner: str = ""
+    mode: str = "0444"
+
+
+@dataclass(frozen=True, slots=True)
+class File:
+    """A file from the folder of utopia.yaml. `content` is in base64, and None until `files.attached` adds it."""
+
+    source: str
+    access: Access = field(default_factory=Access)
+    content: str | None = field(default=None, repr=False)
+
+
+@kind(forms.typed(str, list, float, bool, items=forms.SCALAR))
 def entrypoint(item: Item) -> tuple[str, ...]:
     """Return the words. As in Compose, no shell reads a text, and [] or '' removes the image's ENTRYPOINT."""
     if item.content in ("", []):
@@ -35,6 +71,7 @@ def entrypoint(item: Item) -> tuple[str, ...]:
     return words if any(words) else ()
 
 
+@kind(forms.text(USER, int, bool))
 def user(item: Item) -> str:
     """Return USER or USER:GROUP, as names or numbers."""
     if isinstance(item.content, str) and re.fullmatch(USER, item.content):
@@ -42,6 +79,7 @@ def user(item: Item) -> str:
     raise WrongError("USER or USER:GROUP, as names in the image or as numbers")
 
 
+@kind(forms.text("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?", float, bool))
 def hostname(item: Item) -> str:
     """Return the name that the container has for itself."""
     given = item.content
@@ -52,6 +90,7 @@ def hostname(item: Item) -> str:
     )
 
 
+@kind(forms.listed(kind_of(values.folder).form, minItems=1, maxItems=MOST_FOLDERS))
 def folders(item: Item) -> tuple[str, ...]:
     """Return the folders of `data`."""
     if not isinstance(item.content, list):
@@ -67,17 +106,34 @@ def folders(item: Item) -> tuple[str, ...]:
     return found
 
 
+@kind(forms.text("[^/].*", float, bool, signed=True))
+def own_file(item: Item) -> str:
+    """Return a path inside the folder of utopia.yaml."""
+    source = PurePosixPath(values.text(item))
+    if source.is_absolute() or ".." in source.parts:
+        raise WrongError("a path inside the folder of this file", why="a release takes nothing else from your machine")
+    return str(source)
+
+
+_OF_FILE = {
+    "source": forms.described(kind_of(own_file).form, "A file in the folder of `utopia.yaml`, or below it."),
+    "owner": forms.described(
+        kind_of(user).form, "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user"
+    ),
+    "mode": forms.described(MODE, "Octal permissions. Default: `0444`"),
+}
+_LONG_OR_SHORT = forms.record(_OF_FILE, ["source"]) | forms.text("[^/].*", dict, float, bool, signed=True)
+
+
+@kind(forms.named(r"(/[\w.-]+)+", _LONG_OR_SHORT), by_name=True, short="source")
 def file(key: str, item: Item) -> File:
     """Return an entry of `files`. The key is the path in the container."""
     if not re.fullmatch(r"(/(?!\.\.?(/|$))[\w.-]{1,255}){1,30}", key, re.ASCII):
         raise WrongError("the file's path in the container before the colon, for example /etc/app.conf: app.conf")
     given = long_form(item, "source").content
-    if not isinstance(given, dict) or "source" not in given or given.keys() - {"source", "owner", "mode"}:
+    if not isinstance(given, dict) or "source" not in given or given.keys() - _OF_FILE.keys():
         raise WrongError(_FILE)
-    source = PurePosixPath(values.text(given["source"]))
-    if source.is_absolute() or ".." in source.parts:
-        raise WrongError("a path inside the folder of this file", why="a release takes nothing else from your machine")
-    return File(str(source), access(given, Access().mode))
+    return File(own_file(given["source"]), access(given, Access().mode))
 
 
 def access(given: Mapping[str, Item], usual_mode: str) -> Access:
@@ -86,39 +142,3 @@ def access(given: Mapping[str, Item], usual_mode: str) -> Access:
     if not isinstance(mode, str) or not re.fullmatch(r"(0o?)?[0-7]{3}", mode):
         raise WrongError("a `mode` of three octal digits, for example 0600")
     return Access(user(given["owner"]) if "owner" in given else "", f"0{mode[-3:]}")
-
-
-def own_update(part: Section, *, rolls: bool) -> OwnUpdate:
-    """Return `update` of a process, which `rolls`, or of a command that runs once."""
-    section = part.section("update")
-    update = OwnUpdate(
-        extra=section.take("extra", values.whole(0, 10_000), None) if rolls else None,
-        patience=section.take("patience", values.seconds, None) if rolls else None,
-        stop=section.take("stop", values.seconds, None),
-    )
-    section.close()
-    return update
-
-
-def check(app: Application, top: Section) -> None:
-    """Check these settings against the others."""
-
-    def reject(key: str, value: str, needs: str, why: str) -> None:
-        top.reject_item(key, Item(app.lines.get(key, 0), value), WrongError(needs, why=why))
-
-    if app.entrypoint == () and not top.has("command"):
-        reject("entrypoint", "[]", "`command`, too", "with `entrypoint`, the image's CMD does not apply")
-    if app.more_data and app.backup and app.backup.folder:
-        reject("backup.folder", app.backup.folder, "one folder in `data`", "a backup would lack the other folders")
-    for prefix, part in app.parts.items():
-        for name in (name for name in part.config if prefix and app.secrets.get(name) == ""):
-            reject(f"{prefix}config.{name}", "...", "a name that is not in `secrets`", "it would have two values")
-    if len(app.files) > MOST_FILES:
-        top.reject("files", WrongError(f"at most {MOST_FILES} files"))
-        return
-    for path, each in app.files.items():
-        others = [*filter(None, app.secrets.values()), *(other for other in app.files if other != path)]
-        clashes = [other for other in (*others, *app.folders) if f"{other}/".startswith(f"{path}/")]
-        clashes += [other for other in others if path.startswith(f"{other}/")]
-        if clashes:
-            reject(f"files.{path}", each.source, "a path of its own", f"another setting has {clashes[0]}")

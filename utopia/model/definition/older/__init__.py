@@ -1,0 +1,1 @@
+"""Keep what only programs for older releases need."""
