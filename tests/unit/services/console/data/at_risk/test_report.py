@@ -29,7 +29,7 @@ def written(monkeypatch):
         files = {TASK.format(name): [{"path": path, **flags} for path in each] for name, each in paths.items()}
         return {task: {"files": files.get(task, []), "complete": True, "image": image} for task in tasks}
 
-    monkeypatch.setattr(data_agent.data_server._written_files, "read", read)
+    monkeypatch.setattr(data_agent.data_server.written_files, "read", read)
     return paths
 
 
@@ -186,7 +186,7 @@ def test_why_names_the_files_as_a_risk_for_the_team(platform, written):
 
 
 def test_an_older_agent_is_unknown(platform, monkeypatch):
-    monkeypatch.setattr(data_agent.data_server._written_files, "PATH", "/v1/other")
+    monkeypatch.setattr(data_agent.data_server.written_files, "PATH", "/v1/other")
     platform.run("5d3e")
     status = platform.status()
     assert status["files_at_risk"] == {"folders": [], "rescue": "", "unknown": ["agent-1 runs an older release"]}
