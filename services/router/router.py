@@ -17,8 +17,8 @@ from services.router.haproxy.reload import ReloadError
 from services.router.haproxy.render import Renderer
 from services.router.marathon.client import MarathonClient
 from services.router.marathon.watcher import Watcher
+from services.router.older import inherited
 from services.router.reporter import Reporter
-from services.router.rules import inherited
 from services.router.rules.acl import RuleError
 from services.router.rules.claims import Problem
 from services.router.rules.codec import Rule

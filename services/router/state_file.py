@@ -2,31 +2,25 @@
 
 from __future__ import annotations
 
-import contextlib
 import logging
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field, is_dataclass
-from functools import cache
-from itertools import dropwhile
+from dataclasses import dataclass, field
 from pathlib import Path
-from types import UnionType
-from typing import Any, get_args, get_origin, get_type_hints
+from typing import Any
 
 import orjson
 
 from services.router.haproxy import layout as consistency
-from services.router.haproxy.model import PLAIN, Layout, Shape, Split
-from services.router.marathon import view
-from services.router.rules import inherited
+from services.router.haproxy.model import Layout
+from services.router.older.state_file import from_version_1
 from services.router.rules.codec import Rule
 from services.router.rules.kept import Memory
+from services.router.state_types import typed
 from utopia.base import atomic
 
 log = logging.getLogger(__name__)
 
 VERSION = 4
-# Shapes of older releases lack `timeout` and the fields after it.
-_LATER = dict(dropwhile(lambda item: item[0] != "timeout", asdict(PLAIN).items()))
 
 
 @dataclass
@@ -89,7 +83,7 @@ def decode(data: bytes) -> State:
     """Return the state that `encode` wrote. Raises ValueError for anything else."""
     found = orjson.loads(data)
     if isinstance(found, dict) and typed(found.get("version"), int, "version") == 1:
-        found = _from_version_1(found)
+        found = from_version_1(found) | {"version": VERSION}
     if not isinstance(found, dict) or typed(found.get("version"), int, "version") != VERSION:
         raise ValueError(f"not a state of version {VERSION}")
     layout = typed(found.get("layout"), Layout | None, "layout")
@@ -106,54 +100,3 @@ def decode(data: bytes) -> State:
         layout=layout,
         kept=typed(found["kept"], Memory, "kept") if "kept" in found else Memory(),
     )
-
-
-def _from_version_1(found: dict[str, Any]) -> dict[str, Any]:
-    """Return the document of release 0.1.0 in today's format. It has no owners, but its layout shows them."""
-    configs = typed(found.get("rules"), dict[str, dict[str, str]], "rules")
-    rules = {app: Rule(app, config) for app, config in configs.items()}
-    apps = {}
-    for name, document in typed(found.get("apps"), dict[str, dict[str, Any]], "apps").items():
-        with contextlib.suppress(view.AppError):  # the watcher reports it
-            apps[name] = view.app(document)
-    written, owners = typed(found.get("layout"), dict[str, Any] | None, "layout"), {}
-    if written:
-        written["sections"] = {
-            name: one | {"shape": asdict(PLAIN) | {"networks": []} | typed(one.get("shape"), dict, "shape")}
-            for name, one in typed(written.get("sections"), dict[str, dict[str, Any]], "sections").items()
-        }
-        written["acls"] = [one | {"of_host": True} for one in typed(written.get("acls"), list[dict[str, Any]], "acls")]
-        layout = typed(written, Layout, "layout")
-        owners = inherited.owners(layout, apps, rules)
-        if consistency.faults(layout):  # 0.1.0 wrote such a layout while a reload was due
-            written = None
-    converted = {app: asdict(rule) for app, rule in rules.items()}
-    return found | {"version": VERSION, "rules": converted, "owners": owners, "layout": written}
-
-
-@cache
-def _hints(kind: Any) -> dict[str, Any]:
-    return get_type_hints(kind)
-
-
-def typed(found: Any, hint: Any, where: str) -> Any:
-    """Return the value as its type: dataclasses of objects, tuples of lists. Raises ValueError with its place."""
-    kind: Any = hint
-    origin, inner = get_origin(kind), get_args(kind)
-    if origin is UnionType:
-        return None if found is None else typed(found, inner[0], where)
-    if hint is Shape and isinstance(found, dict):
-        found = _LATER | found
-    if hint is Split and isinstance(found, dict):
-        found = {"visitors": 0} | found
-    if hint is Layout and isinstance(found, dict):
-        found = {"splits": []} | found
-    if is_dataclass(hint) and isinstance(found, dict) and found.keys() == _hints(kind).keys():
-        return kind(**{name: typed(found[name], one, f"{where}.{name}") for name, one in _hints(kind).items()})
-    if origin in (tuple, list) and isinstance(found, list):
-        return origin(typed(one, inner[0], f"{where}[{number}]") for number, one in enumerate(found))
-    if origin in (dict, Mapping) and isinstance(found, dict):
-        return {key: typed(value, inner[1], f"{where}.{key}") for key, value in found.items()}
-    if hint is Any or type(found) is hint or (hint is float and type(found) is int) or found in inner:
-        return found
-    raise ValueError(f"{where} is not {hint}")

@@ -9,7 +9,8 @@ import pytest
 from services.router.haproxy import layout
 from services.router.haproxy.model import PLAIN, Acl, Backend, Listener, Maps, Wanted
 from services.router.marathon.view import App
-from services.router.rules import inherited, routes
+from services.router.older import inherited
+from services.router.rules import routes
 from services.router.rules.codec import Rule
 from services.router.settings import Settings
 
