@@ -11,7 +11,6 @@ from itertools import takewhile
 from typing import Any, NamedTuple
 
 from services.console.platform.image_name import ImageName
-from services.console.records import migration
 from services.console.records.compare import INSTANCES, STRATEGY, Flat, Path, flat
 from services.console.records.masking import masked
 from services.console.records.spec import Spec
@@ -96,13 +95,6 @@ def of_secrets(before: Mapping[str, int], after: Mapping[str, int]) -> list[Chan
         for name, old in sorted(before.items())
         if (new := after.get(name, old)) != old
     ]
-
-
-def changes(live: Mapping[str, Any], new: Mapping[str, Any], kept: Collection[Path] = ()) -> list[Change]:
-    """Return the differences between two definitions of Marathon. `kept`: what was changed outside `utopia`."""
-    app = str(new.get("id", "")).strip("/")
-    before, after = (migration.read(app, {**each, "instances": new.get("instances", 1)}) for each in (live, new))
-    return differences(before, after) + staying(live, kept)
 
 
 def staying(live: Mapping[str, Any], kept: Collection[Path]) -> list[Change]:

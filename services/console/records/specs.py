@@ -1,9 +1,6 @@
-"""Find the value of a release, and that of the live application. Migrate the releases of 0.2.0."""
+"""Find the value of a release, and that of the live application."""
 
 from __future__ import annotations
-
-import asyncio
-from collections.abc import Iterable
 
 import orjson
 
@@ -76,20 +73,6 @@ async def of_release(console: Console, app: str, release: Release) -> Spec | Non
     """Return the value of a release, or None if it is of 0.2.0 and Marathon has dropped it. Raise AwayError."""
     is_old = release.spec is None and release.version
     return released(app, release, await _version(console, f"/{app}", release.version) if is_old else None)
-
-
-async def migrate(console: Console, app: str, releases: Iterable[Release]) -> None:
-    """Store the values of releases of 0.2.0. Each change makes Marathon drop old definitions. Raise AwayError."""
-
-    async def one(release: Release) -> None:
-        spec = await of_release(console, app, release)
-        if spec is None:
-            await history.change(console.store, app, release.release, spec={})
-        elif size(spec) <= MOST_BYTES:  # a larger one is still read from Marathon
-            host = release.host or spec.host
-            await history.change(console.store, app, release.release, spec=spec.document(), host=host)
-
-    await asyncio.gather(*(one(each) for each in releases if each.spec is None and each.version))
 
 
 async def _version(console: Console, app_id: str, version: str) -> Json | None:

@@ -11,8 +11,9 @@ from typing import NamedTuple
 
 from services.console.config import revisions
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
+from services.console.older import stored_values
 from services.console.platform.context import Console
-from services.console.records import autoscaled, database_users, history, newer_secrets, receipts, running, specs
+from services.console.records import autoscaled, database_users, history, newer_secrets, receipts, running
 from services.console.records.addresses import address
 from services.console.records.changes import REVISION, Change
 from services.console.records.documents import LIVE, Job, Journal, Json
@@ -287,6 +288,6 @@ async def _undoable(console: Console, plan: Plan, request: Request) -> bool:
 
 async def _preserve(console: Console, facts: Facts) -> None:
     """Store what only Marathon knows: the settings of releases of 0.2.0, and where another tool has moved the data."""
-    await specs.migrate(console, facts.app, facts.releases)
+    await stored_values.migrate(console, facts.app, facts.releases)
     if facts.record and facts.record.host != facts.data_host:
         await history.change(console.store, facts.app, facts.record.release, host=facts.data_host)
