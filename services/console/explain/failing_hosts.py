@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from services.common import no_contact
 from services.console.explain import drained, waiting
 from services.console.explain.problem import Problem
 from services.console.platform import drains
@@ -44,7 +43,7 @@ def _of_host(app: App, host: str, failing: Failing) -> Problem:
 
 def cuts_off(failing: Failing, instance: Instance) -> bool:
     """Return whether the instance cannot be reached on a failing host. An error that it returns is its own."""
-    is_silent = instance.healthy is not True and no_contact.is_cause(instance.cause)
+    is_silent = instance.healthy is not True and instance.check.is_silent
     return instance.host in failing and (bool(instance.unreached) or is_silent)
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from functools import partial
 
-from services.common import no_contact
 from services.console.errors import AwayError
 from services.console.explain import drained, risks
 from services.console.explain.problem import Problem
@@ -42,7 +41,7 @@ async def _is_silent(console: Console, app: App, host: str) -> bool:
         return True
     try:
         # Until the master notices, which takes 10 minutes after an election, instance and agent must be silent.
-        if any(no_contact.is_cause(each.cause) or each.unreached for each in app.instances):
+        if any(each.check.is_silent or each.unreached for each in app.instances):
             ask = partial(mesos.silent, console, [host])
             return bool(await console.shared.within(_SECONDS, ("silent", host), ask, _KEPT_SECONDS))
         agents = await console.shared.within(_SECONDS, "agents in time", partial(mesos.slaves, console))

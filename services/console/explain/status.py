@@ -56,11 +56,9 @@ def one(
 ) -> Json:
     """Return the row of an application whose instances are known. `start`: the seconds of `health.start`."""
     serving = sum(serves(app, instance) for instance in app.instances)
-    row = _row(app, serving, deploying or (_is_changing(app) and not failed), now, failing)
     young = sum(is_starting(each, now, start) for each in app.instances)
-    if serving + young >= app.wanted and restarts.recent(app, now) is None:  # in a crash loop, all are young
-        row["problem"] = row["problem"].replace("not healthy", "still starting")
-    return row
+    starts = serving + young >= app.wanted and restarts.recent(app, now) is None  # in a crash loop, all are young
+    return _row(app, serving, deploying or (_is_changing(app) and not failed), now, failing, starts=starts)
 
 
 def _is_changing(app: App) -> bool:
@@ -73,7 +71,9 @@ def is_starting(instance: Instance, now: float, start: float) -> bool:
     return instance.running and not (instance.healthy or instance.was_healthy) and since is not None and since < start
 
 
-def _row(app: App, serving: int, deploying: bool, now: float, failing: Requests | None) -> Json:
+def _row(
+    app: App, serving: int, deploying: bool, now: float, failing: Requests | None, *, starts: bool = False
+) -> Json:
     wanted = app.wanted
     failures = str(failing) if failing and wanted else ""
     team, name = app.id.strip("/").split("/")
@@ -88,17 +88,18 @@ def _row(app: App, serving: int, deploying: bool, now: float, failing: Requests 
         "why": app.labels.get("UTOPIA_WHY", ""),
         "age": "" if since is None else short_duration(since),
         "deploying": deploying,
-        "problem": "" if deploying else _problem(app, serving, now, failures),
+        "problem": "" if deploying else _problem(app, serving, now, failures, starts=starts),
         "failing": failures,
     }
 
 
-def _problem(app: App, serving: int, now: float, failures: str) -> str:
+def _problem(app: App, serving: int, now: float, failures: str, *, starts: bool) -> str:
     if writers := risks.writers(app):
         return f"{writers} instances write to one data folder"
     wanted = app.wanted
     if serving < wanted and not (serving and autoscaled.is_scaling(app)):  # that lasts `update.patience` at most
-        return f"{wanted - serving} of {wanted} not {'healthy' if app.checked else 'running'}"
+        unhealthy = "still starting" if starts else "not healthy"
+        return f"{wanted - serving} of {wanted} {unhealthy if app.checked else 'not running'}"
     if failures:
         return failures
     ended = restarts.recent(app, now) if wanted else None

@@ -7,7 +7,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from services.common import no_contact
 from services.common.constraints import OF_THE_AGENT, Constraint, Tally
 from services.console.explain import drained, places, shortage
 from services.console.explain.placement import Host, Need, Present, simulate
@@ -71,7 +70,7 @@ def explain(app: App, queue: Json, agents: Sequence[Agent] | None) -> Problem | 
 
 
 def _is_lost(instance: Instance) -> bool:
-    return instance.state == "TASK_UNREACHABLE" or (not instance.healthy and no_contact.is_cause(instance.cause))
+    return instance.state == "TASK_UNREACHABLE" or (not instance.healthy and instance.check.is_silent)
 
 
 def with_drains(app: App, queue: Json, agents: Sequence[Agent] | None, known: drained.Drains) -> Problem | None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -30,8 +29,6 @@ Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
 _SILENT = "The connection was neither accepted nor refused."
 _HOST_LOST = (LOST, "TASK_LOST", "TASK_GONE", "TASK_GONE_BY_OPERATOR", "TASK_DROPPED", "TASK_UNKNOWN")
-# With more words, "Container terminated" is the executor's report about the application.
-_EXECUTOR_FAILED = re.compile(r"Container terminated$|(Abnormal )?executor\b", re.IGNORECASE)
 _LOST_IMAGE = Problem(
     "The registry lacks the image of the live release, so a host that must pull it cannot start an instance.",
     next=["ask an operator to run `bootstrap restore --part images`, or build and deploy it again"],
@@ -193,7 +190,7 @@ def _failing(situation: Situation, cause: str, instances: Sequence[Instance]) ->
     number = len(instances)
     names = joined(short_id(each.id) for each in instances) if number < 4 else f"{number} instances"
     allowed = _starting_for(situation, instances)
-    if allowed and (not cause or failures.is_closed(cause)):
+    if allowed and (not cause or instances[0].check.is_closed):
         text = f"{names} {either(number, 'is', 'are')} {still_starting(allowed)}" + (f": {cause}" if cause else ".")
         return Problem(text, next=["utopia status -w    watch it"])
     if cause:
@@ -256,7 +253,7 @@ def _ended(situation: Situation) -> list[Problem]:
         steps += _back(situation) if situation.failure else []  # a failed release still needs its rollback
         return [Problem(text, facts=facts, lines=_observed(cause.lines), next=steps)]
     steps = [cause.advice] if cause.advice else []
-    if not failure.message.startswith("Failed to launch"):  # otherwise there are no lines
+    if failure.end.is_launched:  # otherwise there are no lines
         steps.append(f"utopia logs --instance {short_id(failure.task)}    show its last lines")
     return [
         Problem(
@@ -270,7 +267,7 @@ def _ended(situation: Situation) -> list[Problem]:
 
 def _platform_fault(failure: Failure) -> str:
     """Return how the platform ended an instance, or "". A failed launch or pull can come from the release."""
-    if _EXECUTOR_FAILED.match(failure.message.strip()):
+    if failure.end.is_of_executor:
         return f"the process that supervises it on {failure.host} (the executor) failed or was killed"
     return f"{failure.host} was lost, restarted or removed, or dropped it" if failure.state in _HOST_LOST else ""
 

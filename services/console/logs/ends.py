@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from services.console.errors import AwayError
@@ -12,7 +11,6 @@ from services.console.platform.context import Console
 from services.console.platform.marathon import App, short_id
 
 LATE = 3.0  # seconds until the last lines of an instance have arrived
-_EXIT = re.compile(r"(exited with status \d+|terminated with signal \S+)")
 
 
 class Ends:
@@ -45,5 +43,7 @@ def _how(app: App | None, task: str) -> str:
     failure = app.failure if app else None
     if failure is None or failure.task != task:
         return "stopped"
-    found = _EXIT.search(failure.message)
-    return found[0] if found else failure.message.partition("\n")[0] or "ended"
+    end = failure.end
+    if end.status is not None:
+        return f"exited with status {end.status}"
+    return f"terminated with signal {end.signal}" if end.signal else failure.message.partition("\n")[0] or "ended"

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from services.console.errors import AwayError
+from services.console.platform import task_messages
 from services.console.platform.service import Answer, Service
 
 Json = dict[str, Any]
@@ -63,6 +64,11 @@ class Instance:
     was_healthy: bool = False
     first_healthy: str = ""  # when the first of its health checks passed
 
+    @property
+    def check(self) -> task_messages.Check:
+        """Return the facts of `cause`."""
+        return task_messages.of_check(self.cause)
+
 
 @dataclass(frozen=True, slots=True)
 class Failure:
@@ -74,6 +80,11 @@ class Failure:
     state: str
     message: str
     at: str = ""
+
+    @property
+    def end(self) -> task_messages.End:
+        """Return the facts of `message`."""
+        return task_messages.of_task(self.state, self.message)
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
@@ -217,16 +216,10 @@ def _unhealthy(new: Sequence[Instance], now: Progress, seconds: float, events: l
         if failing[instance.id] >= STARTING_SECONDS and key not in reported:
             reported.append(key)
             text = f"{short_id(instance.id)} is {still_starting(allowed) if is_early else 'not healthy'}"
-            details = () if is_early and failures.is_closed(first) else tuple(more[:MOST_LINES])
-            first = _not_yet(first) if is_early else first
+            details = () if is_early and instance.check.is_closed else tuple(more[:MOST_LINES])
+            first = "its health command has not passed yet" if is_early and instance.check.has_only_status else first
             events.append(Event(f"{text}: {first}" if first else text, details))
     return replace(now, failing=failing, reported=reported)
-
-
-def _not_yet(cause: str) -> str:
-    """Word a failed health command as a part of the start. The statuses 126 and 127 mean that it cannot run."""
-    found = re.fullmatch(r"the command exited with status (?!12[67]$)\d+", cause)
-    return "its health command has not passed yet" if found else cause
 
 
 def _slow_starts(new: Sequence[Instance], now: Progress) -> list[str]:
@@ -259,7 +252,7 @@ def _impatient(app: App, new: Sequence[Instance], exits: Sequence[str], patience
             )
         if allowed > patience:
             text = f"not healthy after {exact_duration(allowed)} (`health.start`), and {text}"
-        return Failed(text, *failures.unhealthy(sick.cause), sick.id)
+        return Failed(text, *failures.of_check(sick.check, sick.cause), sick.id)
     if app.failure and app.failure.task in exits:
         cause = failures.explain(app.failure)
         return Failed(text, cause.cause, cause.advice, app.failure.task)

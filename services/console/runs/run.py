@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from services.common.numbers import whole
+from services.console.platform import task_messages
 from services.console.records.documents import Json
 
 WAITING, STARTING, RUNNING = ACTIVE = ("waiting", "starting", "running")
@@ -83,18 +84,17 @@ class Run:
     @property
     def out_of_memory(self) -> bool:
         """Return whether the last attempt has reached its limit of memory."""
-        return self.state == FAILED and any(mark in self.message for mark in ("out of memory", "emory limit", "OOM"))
+        return self.state == FAILED and task_messages.of_run(self.message).out_of_memory
 
     @property
     def result(self) -> str:
         """Return the state as the rest of a sentence about the run: `exited with status 3`."""
-        reason = self.message.strip().partition("\n")[0]
+        end, reason = task_messages.of_run(self.message), self.message.strip().partition("\n")[0]
         if self.out_of_memory:
-            is_guess = "probably" in self.message  # the scheduler has only seen SIGKILL
-            return f"{'was killed, and has probably ' * is_guess}used more than its {self.memory:.0f} MiB of memory"
+            return f"{'was killed, and has probably ' * end.is_guess}used more than its {self.memory:.0f} MiB of memory"
         if self.state == FAILED and self.exit_status is not None and not self.started:
             return f"could not be started (status {self.exit_status})"
-        if self.state == FAILED and self.exit_status is not None and " exited with status " in reason:
+        if self.state == FAILED and self.exit_status is not None and end.has_exited:
             return f"exited with status {self.exit_status}"
         if self.state == STOPPED:  # its message names only the console's login
             return _WORDS[self.state]

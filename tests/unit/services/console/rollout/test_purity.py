@@ -12,6 +12,7 @@ RULES = [
     *ROOT.glob("decide/*.py"),
     *(file for file in ROOT.glob("watch/*.py") if file.stem not in ("observe", "apply", "machine")),
     *(ROOT.parent / name for name in ("releases/verdicts.py", "releases/ends.py")),
+    *(ROOT.parent / name for name in ("records/progress.py", "records/failures.py")),
 ]
 TEXT = r"""(\.|\[")(message|text|what|cause|advice|stays|why)\b("\])?"""
 FORBIDDEN = {
