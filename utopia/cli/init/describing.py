@@ -102,8 +102,8 @@ _MAY_BE_DROPPED = ("edge", "private", "release")  # a fact must not name a setti
 
 def _without_settled(needs: Needs, settings: Mapping[str, Any]) -> Needs:
     """Leave out the doubt about a driver, if the trial has added its database."""
-    settled = tuple(f"found a driver of {engine}," for engine in databases.engines(settings).values())
-    return replace(needs, notes=tuple(each for each in needs.notes if not each.startswith(settled)))
+    engines = set(databases.engines(settings).values())
+    return replace(needs, notes=tuple(each for each in needs.notes if needs.settled_by.get(each) not in engines))
 
 
 def _needs(

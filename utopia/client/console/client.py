@@ -17,7 +17,7 @@ from utopia import __version__
 from utopia.base.errors import Exit, UtopiaError
 from utopia.client.console import edges, ending
 from utopia.client.console.connection import Connect, Connection, opened
-from utopia.client.console.environments import Environment, explained
+from utopia.client.console.environments import Environment, refused_token
 
 Json = Any
 
@@ -109,7 +109,7 @@ class Console:
         connection = self._patiently_connected()
         try:
             response = self._answer(connection, method, path, body)
-            return self._document(response, response.read())
+            return self._document(path, response, response.read())
         except (OSError, http.client.HTTPException) as error:
             raise AwayError(self.environment, _reason(error)) from error
         finally:
@@ -123,7 +123,7 @@ class Console:
         try:
             response = self._answer(connection, method, _with(path, query), body)
             if response.status != http.client.OK:
-                self._document(response, response.read())
+                self._document(path, response, response.read())
             if connection.sock is not None:
                 connection.sock.settimeout(SILENCE_SECONDS)
             while line := response.readline():
@@ -142,7 +142,7 @@ class Console:
         try:
             response = self._answer(connection, "GET", path, None, headers)
             if response.status != http.client.SWITCHING_PROTOCOLS:
-                self._document(response, response.read())
+                self._document(path, response, response.read())
                 raise AwayError(self.environment, f"status {response.status}; a proxy may not allow WebSockets")
             switched, connection.sock = connection.sock, None
         except (OSError, http.client.HTTPException) as error:
@@ -210,7 +210,7 @@ class Console:
         if status != http.client.OK:
             raise AwayError(self.environment, f"status {status}")
 
-    def _document(self, response: http.client.HTTPResponse, content: bytes) -> Json:
+    def _document(self, path: str, response: http.client.HTTPResponse, content: bytes) -> Json:
         try:
             document = json.loads(content) if content else {}
         except ValueError:  # a page of the edge, because no console is behind it
@@ -220,7 +220,10 @@ class Console:
             return document
         error = error_of(document, f"status {response.status}")
         error.http = response.status
-        raise explained(error, self.environment)
+        is_refused = (error.http, error.status) == (http.client.UNAUTHORIZED, Exit.NO_PERMISSION)
+        if is_refused and not path.startswith("/v1/login"):  # there, the password is wrong
+            raise refused_token(error, self.environment)
+        raise error
 
 
 def error_of(document: Json, reason: str = "") -> UtopiaError:

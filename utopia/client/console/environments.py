@@ -134,10 +134,10 @@ def _chosen(name: str, variable: str, option: str) -> Environment:
     return Environment(**{**asdict(environment), "token": token}) if token else environment
 
 
-def explained(error: UtopiaError, environment: Environment) -> UtopiaError:
+def refused_token(error: UtopiaError, environment: Environment) -> UtopiaError:
     """Return the console's error, with advice for CI if it refused UTOPIA_TOKEN. `utopia login` does not help there."""
     for variable in (VARIABLE, _ORIGIN_VARIABLE):
-        if error.what == NOT_LOGGED_IN and _token(variable) == environment.token:
+        if _token(variable) == environment.token:
             return _bad_token(variable, "is invalid or too old" if environment.token else "is empty")
     return error
 

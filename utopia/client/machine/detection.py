@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from utopia.client.machine import probes
 from utopia.model.definition import Application, health_request
@@ -33,6 +33,7 @@ class Detected:
     data: str = ""
     notes: tuple[str, ...] = ()
     more_data: tuple[str, ...] = ()  # further folders
+    doubt: str = field(default="", compare=False)  # the one of `notes` that questions a guessed `health` or `private`
 
     @property
     def memory(self) -> int:
@@ -75,9 +76,10 @@ def protocol(port: int, outside: int, host: str) -> Detected:
     answers = {} if root.is_late else {path: probes.request(outside, path, host) for path in PATHS}
     notes = [root.hint] if root.hint else []
     if not any(answer.status for answer in answers.values()):
+        doubt = ""
         if root.is_late:
-            notes.append(f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `private`")
-        return Detected(port, "", 0, 0, 0.0, tcp=edge_port(port), notes=tuple(notes))
+            notes.append(doubt := f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `private`")
+        return Detected(port, "", 0, 0, 0.0, tcp=edge_port(port), notes=tuple(notes), doubt=doubt)
     statuses = {path: answer.status for path, answer in answers.items()}
     # A redirect to HTTPS or to a login comes for paths that do not exist, too.
     path = _failing(statuses, outside, host) or next((path for path in PATHS if 200 <= statuses[path] < 300), "/")
@@ -88,8 +90,8 @@ def protocol(port: int, outside: int, host: str) -> Detected:
     rejects_all = all(each in _REJECTED for each in statuses.values())
     if health_request.passes(status) or rejects_all or _is_error(status):  # a check of the port would hide a failure
         return Detected(port, path, status, 0, 0.0, notes=tuple(notes))
-    notes.append(f"no usual health path works (/ returned {status}), so only the port is checked; add `health: PATH`")
-    return Detected(port, "", 0, 0, 0.0, notes=tuple(notes))
+    doubt = f"no usual health path works (/ returned {status}), so only the port is checked; add `health: PATH`"
+    return Detected(port, "", 0, 0, 0.0, notes=(*notes, doubt), doubt=doubt)
 
 
 def edge_port(port: int) -> int:

@@ -6,6 +6,7 @@ import subprocess
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from utopia.base.errors import Exit, UtopiaError
 from utopia.client.machine import as_on_platform, container, docker, neighbours, probes
@@ -13,6 +14,7 @@ from utopia.client.machine.container import Container, Options
 from utopia.model.definition import Application, Health, health_request
 from utopia.model.definition.marathon import health_host
 
+_MORE_TIME = "if it only needs more time, raise `health.start`"
 _PAUSE = 0.2  # s between health checks
 _NOT_FOUND = (126, 127)  # exit statuses for a program that cannot be started
 
@@ -97,7 +99,7 @@ def wait_until_healthy(
     started, known = time.monotonic(), {""}
     while running.exit_status is None:
         try:
-            healthy, text, hint = _check(running, app, app.health, health_host(app, domains))
+            healthy, text, hint, step = _check(running, app, app.health, health_host(app, domains))
         except UtopiaError:
             if running.exit_status is None:
                 raise
@@ -113,7 +115,7 @@ def wait_until_healthy(
                 Exit.PROBLEM,
                 lines=running.last_lines(),
                 cause=hint,
-                next_steps=[_next_step(app, text, hint)],
+                next_steps=[step or f"let it answer on 0.0.0.0:{app.port}; {_MORE_TIME}"],
             )
         time.sleep(_PAUSE)
     raise ended(running, app, " before it was healthy", running.last_lines())
@@ -143,36 +145,44 @@ def killed(app: Application) -> str:
     )
 
 
-def _next_step(app: Application, result: str, hint: str) -> str:
-    if hint == health_request.NO_PROGRAM:
-        return health_request.ADD_PROGRAM
-    of_command = app.health and result.startswith(f"`{app.health.command}`")
-    answer = "pass `health.command`" if of_command else f"answer on 0.0.0.0:{app.port}"
-    return f"let it {answer}; if it only needs more time, raise `health.start`"
+class _Result(NamedTuple):
+    """`hint`: a likely mistake. `step`: the advice, unless it is about the port."""
+
+    is_healthy: bool
+    text: str
+    hint: str = ""
+    step: str = ""
 
 
-def _check(running: Container, app: Application, health: Health, host: str) -> tuple[bool, str, str]:
-    """Return whether the check passes, its result, and a likely mistake. The edges need the port with any check."""
+def _check(running: Container, app: Application, health: Health, host: str) -> _Result:
+    """Run the health check once. The edges need the port with any check."""
     if app.port is None:
         return _command(running, health.command)
     closed = f"port {app.port} cannot be reached from outside the container"
     if (found := running.listening()) and app.port not in found[0]:
         if app.port in found[1]:
-            return False, closed, f"the application listens on 127.0.0.1:{app.port}, where no one else can reach it"
-        return False, closed, f"the application listens on port {found[0][0]}, not {app.port}" if found[0] else ""
+            return _Result(
+                False, closed, f"the application listens on 127.0.0.1:{app.port}, where no one else can reach it"
+            )
+        return _Result(
+            False, closed, f"the application listens on port {found[0][0]}, not {app.port}" if found[0] else ""
+        )
     if health.kind == "http":
         answer = probes.request(running.port(app.port), health.path, host)
         result = f"returned {answer.status}" if answer.status else "got no answer"
-        return health_request.passes(answer.status), f"GET {health.path} {result}", answer.hint
+        return _Result(health_request.passes(answer.status), f"GET {health.path} {result}", answer.hint)
     if (health.kind == "tcp" or not found) and not probes.is_open(running.port(app.port)):
-        return False, closed, "the application closes connections at once: use `health.command`" if found else ""
-    return _command(running, health.command) if health.kind == "command" else (True, f"port {app.port} is open", "")
+        return _Result(
+            False, closed, "the application closes connections at once: use `health.command`" if found else ""
+        )
+    return _command(running, health.command) if health.kind == "command" else _Result(True, f"port {app.port} is open")
 
 
-def _command(running: Container, command: str) -> tuple[bool, str, str]:
+def _command(running: Container, command: str) -> _Result:
+    step = f"let it pass `health.command`; {_MORE_TIME}"
     try:
         status = docker.attempt(["exec", running.id, "sh", "-c", command], seconds=probes.ANSWER_SECONDS).returncode
     except subprocess.TimeoutExpired:
-        return False, f"`{command}` did not end within {probes.ANSWER_SECONDS:g} s", ""
-    hint = health_request.NO_PROGRAM if status in _NOT_FOUND else ""
-    return status == 0, f"`{command}` returned {status}", hint
+        return _Result(False, f"`{command}` did not end within {probes.ANSWER_SECONDS:g} s", step=step)
+    hint, step = (health_request.NO_PROGRAM, health_request.ADD_PROGRAM) if status in _NOT_FOUND else ("", step)
+    return _Result(status == 0, f"`{command}` returned {status}", hint, step)

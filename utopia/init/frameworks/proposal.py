@@ -46,6 +46,10 @@ class Proposal:
         self._facts: list[tuple[str, str]] = []
         self._changes: dict[tuple[str, int], list[Change]] = {}  # by file and line
         self._notes: list[str] = []
+        self._settled_by: dict[str, str] = {}
+        self.losses: list[str] = []  # the notes about files that a restart certainly deletes
+        self.adds_sqlite = False  # `data` has got a folder for an SQLite file
+        self.loses_sqlite = False  # such a file stays outside `data`
 
     @property
     def has_workers(self) -> bool:
@@ -138,7 +142,7 @@ class Proposal:
         if len(folders) > (1 if self._original else _MOST_FOLDERS) or not re.fullmatch(r"(/[\w@.+-]+)+", folder):
             problem = "`data` cannot keep this folder"
         if problem:
-            self.note(f"each restart DELETES {what} in {folder}, because {problem}; use `databases` or a file service")
+            self.loss(f"{what} in {folder}, because {problem}; use `databases` or a file service")
             return False
         self.settings["data"] = folders if folders[1:] else folder
         self._facts.append(("data", f"{folder} ({what}; one instance, which stays on its host)"))
@@ -176,9 +180,16 @@ class Proposal:
         """Name a command that the developer runs after the first deployment."""
         self._afterwards.append((command, why))
 
-    def note(self, text: str) -> None:
-        """Name something that the developer must check."""
+    def note(self, text: str, *, settled_by: str = "") -> None:
+        """Name something that the developer must check, unless a database of the engine `settled_by` is added."""
         self._notes.append(printable(text, 600))
+        if settled_by:
+            self._settled_by[self._notes[-1]] = settled_by
+
+    def loss(self, what: str) -> None:
+        """Name files that a restart certainly deletes, with advice."""
+        self.note(f"each restart DELETES {what}")
+        self.losses.append(self._notes[-1])
 
     def result(self) -> Needs:
         """Return everything. The changes of a file go from its end to its top."""
@@ -195,6 +206,7 @@ class Proposal:
             notes,
             (*self.missing,),
             (*self._afterwards,),
+            dict(self._settled_by),
         )
 
     def _is_free(self, name: str) -> bool:

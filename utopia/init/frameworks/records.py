@@ -55,8 +55,8 @@ def _folder(code: Code, proposal: Proposal, line: Line) -> str:
     if proposal.keeps(folder):
         return folder
     if not folders.can_be_data(code, folder):
-        proposal.note(
-            f"each restart DELETES what {line.file} writes to {folder}. `data` would hide the code there, "
+        proposal.loss(
+            f"what {line.file} writes to {folder}. `data` would hide the code there, "
             "so let it write to a folder of its own, and name that in `data`"
         )
     elif proposal.data(folder, _WHAT) and folder in code.filled_folders:
@@ -88,7 +88,7 @@ def _link(code: Code, proposal: Proposal, path: str) -> None:
     is_clear = not code.project.having("Dockerfile?*", "*?.Dockerfile")  # which of them gets the line
     has_shell = not re.match(r"scratch\b|\S*distroless", last_stage)
     if not (is_clear and has_shell and hidden.is_inside(path, code.image.workdir)):
-        proposal.note(f"each restart DELETES {path}; let the code write it to a folder that `data` names")
+        proposal.loss(f"{path}; let the code write it to a folder that `data` names")
     elif proposal.data(folder, _WHAT):
         moved = f"{folder}/{posixpath.basename(path)}"
         line = f"RUN mkdir -p {folder} && (test ! -e {path} || mv {path} {moved}) && ln -s {moved} {path}"

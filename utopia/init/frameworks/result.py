@@ -47,6 +47,7 @@ class Needs:
     notes: tuple[str, ...] = ()
     missing: tuple[str, ...] = ()
     afterwards: tuple[tuple[str, str], ...] = ()
+    settled_by: Mapping[str, str] = field(default_factory=dict)  # a note -> the engine whose database makes it needless
 
     @property
     def engines(self) -> dict[str, str]:

@@ -94,7 +94,8 @@ def add_sql(code: Code, proposal: Proposal) -> bool:
             proposal.note(
                 f"found a driver of {engine}, but no variable for its address, so the code may not use it. "
                 f"If it needs one, let the code read DATABASE_URL, and add `databases: {{DATABASE_URL: {engine}}}`. "
-                "If it stores files instead, add `data: FOLDER`"
+                "If it stores files instead, add `data: FOLDER`",
+                settled_by=engine,
             )
         return False
     if known[1:]:

@@ -45,6 +45,7 @@ def add(code: Code, proposal: Proposal) -> bool:
         number = numbers.setdefault(_file(line.text[slice(*span)]), len(numbers))
         _by_literal(code, proposal, line, span, f"{_VARIABLE}_{number + 1}" if number else _VARIABLE)
     if not lines and not code.first(":memory:"):
+        proposal.loses_sqlite = True
         proposal.note(
             f"found SQLite, but not its file, which each restart DELETES; keep it in {DATA}, with `data: {DATA}`"
         )
@@ -53,7 +54,10 @@ def add(code: Code, proposal: Proposal) -> bool:
 
 def keep(proposal: Proposal, folder: str) -> bool:
     """Keep the folder of the database. Return whether that is possible."""
+    is_new = not proposal.keeps(folder)
     is_kept = proposal.data(folder, WHAT)
+    proposal.adds_sqlite |= is_kept and is_new
+    proposal.loses_sqlite |= not is_kept
     if is_kept and not proposal.settings.get("backup"):
         proposal.note(
             "a backup of SQLite is not reliable while the application runs. For data that matters, use `databases`, "
@@ -68,7 +72,8 @@ def _by_variable(code: Code, proposal: Proposal, name: str, *, is_url: bool) -> 
         usual = proposal.settings.get("config", {}).get(name, "")
         if servers.engine_of(usual) == "sqlite" and not _kept_in_place(code, proposal, usual, ""):
             lines = f"`data: {DATA}` and `{name}: {_moved(usual, name)}`"
-            proposal.note(f"each restart DELETES the SQLite database of {name}; keep it in {DATA}, with {lines}")
+            proposal.loses_sqlite = True
+            proposal.loss(f"the SQLite database of {name}; keep it in {DATA}, with {lines}")
         return
     if name in code.image.variables and _kept_in_place(code, proposal, code.image.variables[name], ""):
         return
@@ -121,7 +126,8 @@ def _by_literal(code: Code, proposal: Proposal, line: Line, span: tuple[int, int
         keep(proposal, folders.flask_instance(code))
     elif not (is_whole and _kept_in_place(code, proposal, text, line.file)) and keep(proposal, DATA):
         if re.search(r"\+\s*$", line.text[: span[0]]) and "sqlite:///" not in line.text[: span[0]][-16:]:
-            proposal.note(f"each restart DELETES the SQLite database of {line}; let the code keep it in {DATA}")
+            proposal.loses_sqlite = True
+            proposal.loss(f"the SQLite database of {line}; let the code keep it in {DATA}")
             return
         name += "_URL" if text.startswith(("sqlite", "file:")) and ":" in text else ""
         proposal.config(name, _moved(text, name), WHAT)

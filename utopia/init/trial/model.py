@@ -90,6 +90,7 @@ class Observed:
     lines: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     second_status: int | None = None
+    doubts: tuple[str, ...] = ()  # those of `notes` that question a guessed `health` or `private`
 
     @property
     def memory(self) -> int:
@@ -121,7 +122,8 @@ class Observed:
 
     def document(self) -> dict[str, Any]:
         """Return it for `--json`."""
-        return asdict(self) | {"memory": self.memory, "problem": self.problem}
+        shown = {name: value for name, value in asdict(self).items() if name != "doubts"}
+        return shown | {"memory": self.memory, "problem": self.problem}
 
 
 @dataclass(frozen=True, slots=True)

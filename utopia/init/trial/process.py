@@ -209,6 +209,8 @@ class Process:
         is_final = found.status < 500 or health_request.passes(found.status)
         for note in found.notes if is_final else ():
             self._note(note)
+        if is_final and found.doubt:
+            self._set(doubts=(*self._seen.doubts, found.doubt))
         return is_final
 
     def result(self) -> Observed:

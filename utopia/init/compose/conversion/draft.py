@@ -61,6 +61,8 @@ class Draft:
     additions: list[Change] = field(default_factory=list)  # to its own file, whose name is chosen later
     generated: list[str] = field(default_factory=list)  # the secrets with a random value
     suggested: Json = field(default_factory=dict)  # the settings of `additions`, which the trial includes
+    loses_sqlite: bool = False  # each restart deletes its database
+    about_sqlite: list[str] = field(default_factory=list)  # the reasons of notes that PostgreSQL would make needless
 
     @property
     def service(self) -> Json:
@@ -102,10 +104,12 @@ class Draft:
             value = None if value is None else value.get(part)
         return default if value is None else value
 
-    def note(self, kind: str, key: str, reason: str) -> None:
+    def note(self, kind: str, key: str, reason: str, *, is_about_sqlite: bool = False) -> None:
         """Add a line to the report."""
         if (note := Note(kind, self.passwords.hidden(key), self.passwords.hidden(reason))) not in self.notes:
             self.notes.append(note)
+        if is_about_sqlite:
+            self.about_sqlite.append(note.reason)
 
     def add_secret(self, wanted: str, value: bytes, file: Json | None = None) -> str:
         """Add a secret under a name that no variable has, and return the name."""

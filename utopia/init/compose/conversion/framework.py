@@ -50,8 +50,7 @@ def _note_migrations(draft: Draft, *, original: bool) -> None:
     build, command = draft.service["build"], shlex.join(draft.service.get("command") or ())
     given = {"name": draft.name, "team": draft.team, "config": draft.settings["config"]}
     found = needs.of(Project(Path(build["context"]), command), images.text(build), given)
-    is_lost = any(each.key == "data" and "DELETES" in each.reason and "SQLite" in each.reason for each in draft.notes)
-    if not (original or is_lost) and (release := found.settings.get("release")):
+    if not (original or draft.loses_sqlite) and (release := found.settings.get("release")):
         line = f"release: {json.dumps(release)}"
         draft.note(CHECK, "release", f"no start runs its migrations, so it may lack its tables; add `{line}`")
         draft.additions.append(Change("", "so that its database gets its tables", (line,)))

@@ -196,7 +196,8 @@ def _folder(draft: Draft, mount: Mount) -> None:
     if found and (has_code or is_read) and _is_copied(draft, source, mount.target):
         draft.note(LEFT_OUT, key, "it holds source code, which the Dockerfile copies into the image")
         if state:
-            draft.note(CHECK, key, f"changes of {state[0]} are lost at a restart; move it to a folder in `data`")
+            text = f"changes of {state[0]} are lost at a restart; move it to a folder in `data`"
+            draft.note(CHECK, key, text, is_about_sqlite=state[0].endswith((".db", ".sqlite", ".sqlite3")))
     elif found and fits and not state and (is_read or has_code or has_settings):
         for each in found:
             files.add(draft, key, each, f"{mount.target}/{each.relative_to(source).as_posix()}")

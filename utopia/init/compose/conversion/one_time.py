@@ -103,6 +103,7 @@ def _join(job: Draft, host: Draft) -> None:
     theirs["aliases"] = mine["aliases"] | theirs["aliases"]
     host.uses = [each for each in (*host.uses, *job.uses) if each is not job]
     host.joined.append(job.key)
+    host.about_sqlite += job.about_sqlite
     host.notes += [note._replace(key=f"{job.key}: {note.key}") for note in job.notes if note not in host.notes]
     host.note(CHECK, job.key, "this service is now `release`, which runs before each new release starts")
     for key in (key for key in ("cpu", "hostname", "update") if key in mine and mine[key] != theirs.get(key)):

@@ -66,7 +66,7 @@ def _give(draft: Draft, found: Needs, group: str) -> None:
     config = draft.settings["config"]
     draft.settings["config"] = {name: value for name, value in config.items() if name not in found.variables}
     draft.settings["databases"] = found.settings["databases"]
-    draft.notes = [each for each in draft.notes if not re.match(r"changes of \S+\.(db|sqlite3?) are lost", each.reason)]
+    draft.notes = [each for each in draft.notes if each.reason not in draft.about_sqlite]
     added = f"added: one empty PostgreSQL in {', '.join(found.engines)}, because {group} cannot share SQLite here"
     for text in (f"{added}. Unlike SQLite, it enforces the types and lengths of columns", *found.notes):
         draft.note(CHECK, "databases", text)

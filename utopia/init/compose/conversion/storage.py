@@ -82,7 +82,9 @@ def _convert(draft: Draft, code: Code, drafts: Sequence[Draft], *, original: boo
     if facts and limits.instances(draft) > 1:
         listed = "; ".join(text.partition(";")[0] + ")" for text in facts)
         draft.note(CHECK, "data", f"each restart DELETES its files, as several instances can have no `data`: {listed}")
+        draft.loses_sqlite = proposal.adds_sqlite
         return
+    draft.loses_sqlite = proposal.loses_sqlite
     draft.settings["config"] = found.settings["config"]
     draft.settings["data"] = found.settings["data"] if facts else draft.settings["data"]
     for key, text in found.facts:
@@ -153,7 +155,7 @@ def _name_others(draft: Draft, code: Code, other: Proposal) -> None:
     folders.add_uploads(code, other)
     records.add(code, other)
     found = other.result()
-    for text in (each for each in found.notes if each.startswith("each restart DELETES")):
+    for text in other.losses:
         draft.note(CHECK, "data", text)
     if found.facts and "config" not in dict(found.facts):
         listed = ", ".join(text.partition(";")[0] + ")" for _, text in found.facts)

@@ -63,7 +63,7 @@ def add_notes(drafts: Sequence[Draft], result: Result) -> None:
         for key in (key for key in (draft.key, *draft.joined) if key in result.observed):
             observed = result.observed[key]
             for text in observed.notes:
-                if "`health: PATH`" not in text and "remove `private`" not in text:  # those are for a single container
+                if text not in observed.doubts:  # those are for a single container
                     draft.note(CHECK, "trial", text)
             if observed.check is False and observed.ports:
                 advice = "a deployment waits for it, unlike Compose. Correct it, or replace `command` with `tcp: true`"

@@ -140,3 +140,12 @@ def test_requests_about_data_wait_for_a_busy_host(path, body, waits, prod, monke
     Console(prod).request("POST", path, body)
     assert connection.request.call_args_list[0].args[3].get("Prefer") == (f"wait={waits}" if waits else None)
     assert (connection.sock.settimeout.call_args.args[0] > client.ANSWER_SECONDS) == bool(waits)
+
+
+@pytest.mark.parametrize(("path", "cause"), [("/v1/logout", "UTOPIA_TOKEN is empty"), ("/v1/login", "")])
+def test_a_refused_token_is_known_by_status_and_path(console, prod, monkeypatch, path, cause):
+    console.script = [{f"POST {path}": {"http": 401, "error": {"status": 24, "what": "any words"}}}]
+    monkeypatch.setenv("UTOPIA_TOKEN", "")
+    with pytest.raises(UtopiaError) as error:
+        Console(replace(prod, token="")).post(path, {})
+    assert error.value.cause == cause
