@@ -12,7 +12,10 @@ _STATUSES = {400: Exit.USAGE, 403: Exit.NO_PERMISSION, 503: Exit.UNREACHABLE}
 
 
 class ConsoleError(UtopiaError):
-    """An expected error, in the form that `utopia` shows. `http` is the status of the answer."""
+    """An expected error, in the form that `utopia` shows. `http` is the status of the answer.
+
+    `outcome` says what has become of the request, and ends the message. `problem` is the message without it.
+    """
 
     def __init__(
         self,
@@ -25,7 +28,10 @@ class ConsoleError(UtopiaError):
         next_steps: Sequence[str] = (),
         findings: Sequence[Mapping[str, Any]] = (),
         more: Mapping[str, Any] | None = None,
+        outcome: str = "",
     ) -> None:
+        self.problem, self.outcome = what, outcome
+        what = f"{what}; {outcome}" if outcome else what
         super().__init__(what, status, lines=lines, cause=cause, next_steps=next_steps, findings=findings, more=more)
         self.http = http
 
@@ -33,16 +39,16 @@ class ConsoleError(UtopiaError):
 def unchanged(what: str, http: int, *next_steps: str, status: Exit | None = None, **details: Any) -> ConsoleError:
     """Return the error for a request that was refused before any change. By default, `status` follows from `http`."""
     status = status or _STATUSES.get(http, Exit.INVALID)
-    return ConsoleError(f"{what}; nothing was changed", status=status, http=http, next_steps=next_steps, **details)
+    return ConsoleError(what, outcome="nothing was changed", status=status, http=http, next_steps=next_steps, **details)
 
 
 class AwayError(ConsoleError):
     """A service of the platform does not answer. `changing`: the request to it would have changed something."""
 
     def __init__(self, service: str, reason: str, *, changing: bool = False) -> None:
-        result = "the change may have been made, or not" if changing else "nothing was changed"
         super().__init__(
-            f"{service} does not answer; {result}",
+            f"{service} does not answer",
+            outcome="the change may have been made, or not" if changing else "nothing was changed",
             status=Exit.UNREACHABLE,
             http=503,
             lines=(reason,) if reason else (),

@@ -75,7 +75,8 @@ async def adding(store: Store, app: str, revision: Revision, through: int) -> li
 def overtaken(app: str) -> ConsoleError:
     """Return the error for a change that is based on an older revision."""
     return ConsoleError(
-        f"the config of {app} was changed in the meantime; nothing was changed now",
+        f"the config of {app} was changed in the meantime",
+        outcome="nothing was changed now",
         status=Exit.INVALID,
         http=409,
         next_steps=("utopia config history   see that change, then run the command again",),

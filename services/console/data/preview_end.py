@@ -131,7 +131,7 @@ async def _tried(step: Awaitable[str]) -> str:
     try:
         return await step
     except ConsoleError as error:
-        return error.what.partition("; nothing was")[0]
+        return error.problem
 
 
 async def _instances(console: Console, facts: Facts) -> str:

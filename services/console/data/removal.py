@@ -80,7 +80,8 @@ async def _delete(console: Console, app: str, host: str, label: str = "") -> Ans
 
 def _in_progress(app: str) -> ConsoleError:
     return ConsoleError(
-        f"a deployment of {app} is in progress, or can still be rolled back; nothing was deleted",
+        f"a deployment of {app} is in progress, or can still be rolled back",
+        outcome="nothing was deleted",
         status=Exit.IN_PROGRESS,
         http=409,
         next_steps=(f"wait for its end: utopia status -w -a {app}",),
@@ -88,5 +89,7 @@ def _in_progress(app: str) -> ConsoleError:
 
 
 def _in_use(app: str, host: str, cause: str, *next_steps: str) -> ConsoleError:
-    what = f"the data of {app} on {host} is in use; nothing was deleted"
-    return ConsoleError(what, status=Exit.INVALID, http=409, cause=cause, next_steps=next_steps)
+    what = f"the data of {app} on {host} is in use"
+    return ConsoleError(
+        what, outcome="nothing was deleted", status=Exit.INVALID, http=409, cause=cause, next_steps=next_steps
+    )

@@ -18,7 +18,8 @@ class LostError(AwayError):
     def __init__(self, what: str) -> None:
         ConsoleError.__init__(
             self,
-            f"{what}; nothing was changed",
+            what,
+            outcome="nothing was changed",
             status=Exit.UNREACHABLE,
             http=503,
             lines=("running applications keep serving; accounts and releases return with the restore",),

@@ -217,7 +217,8 @@ UNKNOWN: Json = {"fits": True, "text": "", "lines": []}
 def stale(app: str) -> ConsoleError:
     """Return the error for a request whose plan is out of date."""
     return ConsoleError(
-        f"{app} was changed since this plan was made; nothing was changed now",
+        f"{app} was changed since this plan was made",
+        outcome="nothing was changed now",
         status=Exit.INVALID,
         http=409,
         next_steps=("make the plan again",),

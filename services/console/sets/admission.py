@@ -111,10 +111,7 @@ async def _plans(console: Console, wanted: Wanted) -> dict[str, Plan]:
     for first in errors.values():
         if len(wanted.members) == 1:
             raise first
-        lines = [
-            ": ".join(filter(None, (app, each.what.removesuffix("; nothing was changed"), each.cause)))
-            for app, each in errors.items()
-        ]
+        lines = [": ".join(filter(None, (app, each.problem, each.cause))) for app, each in errors.items()]
         more = {"errors": {app: each.document()["error"] for app, each in errors.items()}}
         step = "utopia plan --all    shows the details"
         raise unchanged("the set has errors", first.http, step, status=Exit(first.status), lines=lines, more=more)

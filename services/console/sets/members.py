@@ -87,7 +87,7 @@ async def start(console: Console, found: Set) -> Snapshot:
         if error.status == Exit.IN_PROGRESS or (error.more.get("stale") and member.user):
             return replace(seen, obstacle=seen.obstacle or f"another deployment of {member.app} came first")
         note(audit.refusal(error))
-        what = error.what.replace("nothing was changed", f"{member.app} was not changed")  # earlier members were
+        what = f"{error.problem}; {member.app} was not changed" if error.outcome else error.what  # earlier members were
         return Snapshot(now=time.time(), refusal={**error.document()["error"], "what": what})
     release = plan["release"] or 0
     note("started" if started else "nothing to change", release=release, why=request.why)
