@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import argparse
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Any
 
 from utopia.base.errors import Exit, UsageError, UtopiaError
@@ -121,6 +119,7 @@ def _row(backup: Json) -> tuple[str, ...]:
 def restore(args: argparse.Namespace, screen: Screen, **more: str) -> int:
     """Replace the data by the backup `args.name`, or by the newest. `more`: further keys of the request."""
     from utopia.cli.deploy.deployment import Deployment
+    from utopia.cli.older import restore_keys
     from utopia.cli.shared import context
 
     if "/" in args.name:  # `data move` takes the application in this place
@@ -133,21 +132,8 @@ def restore(args: argparse.Namespace, screen: Screen, **more: str) -> int:
     deployment = Deployment(screen=screen, console=context.console(args), app=context.app(args), wait=args.wait)
     request = {"do": "restore", "backup": args.name, "to": args.to, **more}
     question = f"Replace the data of {deployment.app}, and restart it?"
-    with known_to_console():
+    with restore_keys.known_to(deployment.console, request):
         if args.plan:
             deployment.free_plan(request)
             return Exit.OK
         return deployment.run(request, agree=lambda _: args.yes or screen.confirm(question))
-
-
-@contextmanager
-def known_to_console() -> Iterator[None]:
-    """Explain the error of a console that lacks a key of the request for a restore."""
-    try:
-        yield
-    except UtopiaError as error:
-        for key, aim in (("backup", "data"), ("of", "into a new database"), ("at", "with --at")):
-            if error.status == Exit.USAGE and any(f"{key}: no such setting" in line for line in error.lines):
-                what = f"this console is too old to restore {aim}; nothing was changed"
-                raise UsageError(what, "ask an operator to upgrade the platform") from error
-        raise

@@ -10,6 +10,7 @@ from utopia.base.errors import DeclinedError, Exit, UsageError
 from utopia.cli.data import backups
 from utopia.cli.deploy.busy import ASK_SECONDS
 from utopia.cli.deploy.deployment import Deployment, check_capacity
+from utopia.cli.older import restore_keys
 from utopia.client.console.client import Console, app_path
 from utopia.client.screen import layout
 from utopia.client.screen.output import Screen
@@ -36,7 +37,7 @@ def run(args: argparse.Namespace, screen: Screen, console: Console, row: Json) -
         raise UsageError(f"{what}; nothing was changed", f"add --into {row['name']}-restored")
     request = {"do": "restore", "backup": args.backup, "to": args.to, "of": row["name"], **more}
     new = Deployment(screen=screen, console=console, app=f"{row['team']}/{name}", wait=args.wait)
-    with backups.known_to_console(), screen.about(screen.file, new.app):
+    with restore_keys.known_to(console, request), screen.about(screen.file, new.app):
         if args.plan:
             check_capacity(new.free_plan(request))
             return Exit.OK

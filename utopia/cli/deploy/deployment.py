@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from utopia.base.errors import DeclinedError, Exit, UtopiaError
-from utopia.cli.database import creation
 from utopia.cli.deploy import missing_keys
 from utopia.cli.deploy.busy import ASK_SECONDS, waited
 from utopia.cli.deploy.follower import Follower
+from utopia.cli.older import databases as older_databases
 from utopia.cli.sets import watch as set_watch
 from utopia.client.console import answers, saved_rules
 from utopia.client.console.client import AwayError, Console, app_path
@@ -144,7 +144,7 @@ class Deployment:
                     if self.sends_sets and (watch := set_watch.submit([(self, pinned, plan)])):
                         return watch.alone(self, plan, detach=self.detach)
                     self.sends_sets, due = False, plan["databases"][0]
-                    if status := creation.provide(self.of_database(due["app"]), due, self.app, self.wait):
+                    if status := older_databases.provide(self.of_database(due["app"]), due, self.app, self.wait):
                         return status
                     continue
                 try:

@@ -8,6 +8,7 @@ from typing import Any
 
 from utopia.base.errors import Exit, UtopiaError
 from utopia.cli.deploy.deployment import Deployment
+from utopia.cli.older.sets import Conductor
 from utopia.cli.sets import watch as set_watch
 from utopia.cli.sets.reading import Member
 from utopia.client.console.client import app_path
@@ -16,7 +17,6 @@ from utopia.client.screen.output import Screen
 
 Json = dict[str, Any]
 
-_DONE = {"deploy": "deployed", "remove": "removed"}
 _STOPPED: dict[int, str] = {Exit.CONTINUES: "continues", Exit.INTERRUPTED: "interrupted", Exit.UNREACHABLE: "unknown"}
 
 
@@ -43,7 +43,8 @@ def check_free(deployment: Deployment, plan: Json) -> None:
 
 def run(screen: Screen, steps: Sequence[Step]) -> int:
     """Send the steps and show them until one fails. Raise UtopiaError with its status, or for a later problem."""
-    watch = set_watch.submit([(step.deployment, step.request, step.plan) for step in steps])
+    wanted = [(step.deployment, step.request, step.plan) for step in steps]
+    watch = set_watch.submit(wanted) or Conductor(wanted)
     results: dict[str, str] = {}
     for number, step in enumerate(steps, 1):
         app, do = step.deployment.app, step.request["do"]
@@ -51,7 +52,7 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
         screen.line(f"[{number}/{len(steps)}] {app}")
         if status := _status(screen, step, watch):
             _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
-            if watch and status in _STOPPED and not watch.state["end"]:
+            if status in _STOPPED and watch.goes_on:
                 what = f"you no longer watch the set at {app}; the platform continues it"
                 raise UtopiaError(what, status, next_steps=watch.next_steps)
             again = "the same command continues there; it skips what is done"
@@ -59,20 +60,18 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
             first = [f"utopia promote {canary} -a {app}"] if canary and status == Exit.CONTINUES else []
             command = "preview" if step.request.get("preview") else f"{do} --all"
             raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
-        results[app] = watch.result(app) if watch else _DONE[do] if step.plan["changed"] else "unchanged"
+        results[app] = watch.result(app)
     if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
         what = f"the set is deployed, but there is a problem with {', '.join(sick)}"
         raise UtopiaError(what, Exit.PROBLEM, next_steps=[f"utopia why -a {app}" for app in sick])
     return Exit.OK
 
 
-def _status(screen: Screen, step: Step, watch: set_watch.Watch | None) -> int:
+def _status(screen: Screen, step: Step, watch: set_watch.Watch | Conductor) -> int:
     with screen.about(step.member.path, step.deployment.app):
         try:
-            step.deployment.sends_sets = False  # a console of 0.4.0 gets each step from here
-            status = watch.show(step.deployment, step.plan) if watch else step.deployment.run(step.request)
+            status = watch.show(step.deployment, step.plan)
         except UtopiaError as error:
-            error.what = error.what.replace("nothing was changed", f"{step.deployment.app} was not changed")
             screen.error(error)
             return error.status
         except KeyboardInterrupt:

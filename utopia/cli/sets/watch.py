@@ -114,6 +114,11 @@ class Watch:
         self._screen, self._console, self.state = screen, console, state
 
     @property
+    def goes_on(self) -> bool:
+        """Return whether the platform still conducts the set."""
+        return not self.state["end"]
+
+    @property
     def next_steps(self) -> list[str]:
         """Return the commands for a set that goes on."""
         return ["utopia status --all    see how far it is", f"utopia rollback --stop-set {self.state['id']}    stop it"]

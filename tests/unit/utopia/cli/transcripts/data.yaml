@@ -246,6 +246,7 @@ transcripts:
             status: 2
             what: the request is invalid; nothing was changed
             lines: ["backup: no such setting", "to: no such setting"]
+      - GET /v1/about: {version: 0.1.0}
     status: 2
     screen: |
       error: this console is too old to restore data; nothing was changed

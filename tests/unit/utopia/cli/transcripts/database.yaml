@@ -41,6 +41,7 @@ transcripts:
       - *listed
       - POST /v1/apps/shop/cart-postgres/plan:
           {http: 400, error: {status: 2, what: the request is invalid, lines: ["at: no such setting"]}}
+      - GET /v1/about: {version: 0.4.0}
     sent: [{do: restore, at: "2026-01-31T13:05:09Z"}]
     status: 2
     screen: |

@@ -1,0 +1,1 @@
+"""What commands need only for consoles of older releases."""
