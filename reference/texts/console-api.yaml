@@ -112,7 +112,7 @@ body deployments.expected_apps: "For `deploy` and `remove`: the other applicatio
 body deployments.preview: "For `deploy`: the preview that the file joins. The path then has `NAME-preview--PREVIEW`."
 body sets.members: The applications in their order; at most 500 with their databases, and 16 MiB.
 body sets.members[].app: "`TEAM/NAME`."
-body sets.members[].request: Its `deploy` or `remove`.
+body sets.members[].request: Its `deploy` or `remove`. An only member can also be a `restore` with `of`.
 body sets.members[].ticket: A place in `turns`, which the console keeps until this member starts.
 body sets.images: The image for each database whose entry in a plan's `databases` has `build`.
 body sets.wait: Seconds for which each member waits for other deployments.
@@ -178,6 +178,7 @@ POST /v1/apps/{team}/{name}/plan: >-
   The plan, which also shows whether the release fits on the hosts. Nothing is changed. Only the team may send a file.
   `deletes_files` is true if it ends an instance that has lasting files outside `data`.
   `may_delete_files` is true if a host did not list them in time; `Prefer: wait=25` gives it longer.
+  For a `restore` with `of`, `set` is the set that is about to start the same restore.
 POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment is in progress, with its person, release and time.
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-
   A stream of events, also after the deployment's end. The release `current` is the one in progress.
@@ -203,6 +204,7 @@ GET /v1/calls: >-
 PUT /v1/sets/{set}: >-
   The last line is the accepted set, as with `GET`, or `{"error"}`. Without either, repeat the request.
   The console adds the databases of the members. With `password: TEAM/NAME`, it restarts that database and its users.
+  For a `restore`, it first deploys the new database without an instance.
 GET /v1/sets/{set}: >-
   Lines of `{"id", "by", "at", "waiting", "stopped_by", "end": {"status", "error"}, "members": [{"app", "do", "user",
   "result", "started", "release", "id"}]}`. A database has its application as `user`. The result is `not started`,

@@ -1,8 +1,12 @@
 """Fixed stories of sets. Their clients vanish after the acceptance."""
 
 import asyncio
+import contextvars
+import itertools
 from functools import partial
 
+from services.console.records import steps
+from simulation.cluster.daemons import CONSOLES
 from simulation.scenarios import scenario, succeeds, until
 from simulation.stored import SETS
 from simulation.users import deployment
@@ -95,3 +99,62 @@ async def database_stays_for_accepted_deployments(world):
     sent = await _send(world, deployment(API, "good"), deployment(CART, "good-4", **_DB))
     await is_kept()
     await _ends(world, sent, 0, "deployed", "deployed", "deployed")
+
+
+async def _backed_up_database(world):
+    await succeeds(world.ana.deploy(CART, "good-2", **_DB))
+    await world.ana.back_up(DATABASE)
+
+
+def _restore(world, app):
+    return _send(world, (app, {"do": "restore", "of": "db"}))
+
+
+@scenario
+async def restore_into_a_new_database_outlives_its_client_and_each_leader(world):
+    def crash():
+        for host in CONSOLES:
+            world.faults.crash(host, 2)
+
+    def written(event, path):
+        nonlocal left
+        # The seeds interrupt the steps within a member.
+        if event != "CHILD" and any(part in path for part in (f"{SETS}/open/", "/receipts/", "/secrets/")):
+            left -= 1
+            if left == 0:
+                world.loop.call_soon(crash, context=context)
+
+    await _backed_up_database(world)
+    source, left, context = world.mesos.of(DATABASE), 0, contextvars.copy_context()
+    world.stored.tree.observers.append(written)
+    for number in itertools.count(1):  # the consoles crash after this write, until a restore needs fewer
+        sent, left = await _restore(world, app := f"shop/copy-{number}"), number
+        await _ends(world, sent, 0, "deployed", "deployed")
+        await asyncio.sleep(15)
+        assert [each.do for each in world.ledger.of(app)] == ["deploy", "restore"]
+        assert (world.mesos.of(DATABASE), len(world.ledger.of(DATABASE))) == (source, 1)
+        if left > 0:
+            break
+        await succeeds(world.ana.change(app, "remove"))
+    left = 0
+    assert number > 8
+
+
+@scenario
+async def restore_into_a_new_database_is_recognised_stopped_and_repeated(world):
+    async def coming(**more):
+        _, plan = await world.ana.request("POST", "/v1/apps/shop/copy/plan", {"do": "restore", "of": "db", **more})
+        return plan.get("set", {}).get("id")
+
+    await _backed_up_database(world)
+    sent, [backup] = await _restore(world, "shop/copy"), world.backups.rows
+    found = await asyncio.gather(coming(), coming(backup=backup), coming(at="latest"), coming(of="other"))
+    assert found == [sent.set, sent.set, None, None]
+    world.faults.at_step(steps.PREPARING, (reached := world.loop.create_future()).set_result)
+    await reached
+    await world.ana.stop_set()
+    await _ends(world, sent, 21, "deployed", "failed")
+    await _ends(world, await _restore(world, "shop/copy"), 0, "deployed")
+    for app in ("shop/copy", DATABASE, CART):
+        refused = await world.ben.together([(app, {"do": "restore", "of": "db"})])
+        assert "overwrites none" in refused.answer["error"]["cause"]

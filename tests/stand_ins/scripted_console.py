@@ -76,6 +76,7 @@ class ScriptedConsole:
         self.bodies.append(json.loads(handler.rfile.read(length)) if length else None)
         self.tokens.add(handler.headers.get("Authorization", ""))
         request = re.sub(r"/turns/\w+", "/turns/TICKET", f"{handler.command} {handler.path}")
+        request = re.sub(r"^PUT /v1/sets/\w+", "PUT /v1/sets/ID", request)
         expected, answer = next(iter(self.script.pop(0).items())) if self.script else ("nothing", {})
         if request != expected:
             self.problems.append(f"expected {expected}, got {request}")

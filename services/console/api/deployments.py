@@ -24,6 +24,7 @@ from services.console.records.running import Running
 from services.console.releases import plan as planning
 from services.console.releases import promotion, requests, stream, too_late
 from services.console.releases.request import ACTIONS, Request
+from services.console.sets import restore
 
 _APP = "/v1/apps/{team}/{name}"
 _TURN_SECONDS = 5  # for which an answer may wait; well below the limit of a request
@@ -45,6 +46,8 @@ async def planned(request: web.Request, app: str, wanted: Request) -> Json:
     if (wanted.file or wanted.config) and not belongs(request[PERSON], request.match_info["team"]):
         permit(request, "deploy", request.match_info["team"])
     began = time.monotonic()
+    # Before the plan, which shows the restore if the set starts it meanwhile.
+    coming = await restore.coming(console.store, app, wanted) if wanted.of else None
     try:
         make = _PLANS.get(wanted.do, planning.make)
         made = await make(console, app, wanted)
@@ -53,7 +56,7 @@ async def planned(request: web.Request, app: str, wanted: Request) -> Json:
             who, what = request[PERSON].name, f"plan {wanted.do}"
             audit.record(who, what, audit.refusal(error), source=source(request), app=app, **_details(wanted))
         raise
-    found = planning.document(console, made)
+    found = planning.document(console, made) | ({"set": coming.document()} if coming else {})
     if belongs(request[PERSON], request.match_info["team"]):
         found = await at_risk.in_plan(console, made, wanted, found, time.monotonic() - began)
     return {**found, "changes": shown(request, found["changes"])}
@@ -87,12 +90,7 @@ def _details(wanted: Request, plan: Json | None = None) -> Json:
     if wanted.kind.scales:
         planned = (each["text"] for each in (plan["changes"] if plan else ()) if each["name"] == "instances")
         details["instances"] = next(planned, "file" if wanted.instances is None else str(wanted.instances))
-    if wanted.kind.moves_data:
-        move = (plan or {}).get("move")
-        details["host"] = f"{move['from']} -> {move['to']}" if move else wanted.to
-        details["backup"] = move.get("backup", "") if move else wanted.backup or wanted.at
-        details |= {"of": wanted.of} if wanted.of else {}
-    return details
+    return details | move_plan.audited(wanted, plan)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -22,10 +22,10 @@ async def limited(request: web.Request, handler: Handler) -> web.StreamResponse:
     """Stop a request after SECONDS, or after the longer time in `Prefer: wait=N`. Raise ConsoleError."""
     asked = whole(request.headers.get("Prefer", "").removeprefix("wait=")) or 0
     seconds = max(SECONDS, min(asked, _MOST_SECONDS))
-    before = agents.EXTRA_SECONDS.set(_FOR_AGENTS * (seconds - SECONDS))
     try:
-        async with asyncio.timeout(seconds) as request[_LIMIT]:
-            return await handler(request)
+        with agents.waiting_longer(_FOR_AGENTS * (seconds - SECONDS)):
+            async with asyncio.timeout(seconds) as request[_LIMIT]:
+                return await handler(request)
     except TimeoutError as error:
         if not request[_LIMIT].expired():
             raise
@@ -35,8 +35,6 @@ async def limited(request: web.Request, handler: Handler) -> web.StreamResponse:
             http=504,
             next_steps=("utopia status    show whether anything has changed",),
         ) from error
-    finally:
-        agents.EXTRA_SECONDS.reset(before)
 
 
 def lift(request: web.Request) -> None:

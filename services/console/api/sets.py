@@ -22,10 +22,12 @@ _LOOK_SECONDS = 2.0  # unless ZooKeeper reports a change
 
 
 async def start(request: web.Request) -> web.StreamResponse:
-    """Check and store an ordered list of deployments or removals, or the change of a database's password."""
+    """Check and store an ordered list of deployments or removals, a database's new password, or a restore."""
     wanted = await _wanted(request.clone(client_max_size=MOST_BYTES))
     for each in wanted.members:
         permit(request, PREVIEW if each.request.preview else each.request.do, each.app.partition("/")[0])
+        if each.request.kind.restores:  # it creates the database
+            permit(request, "deploy", each.app.partition("/")[0])
     for action in ("secret", "restart") if wanted.password else ():
         permit(request, action, wanted.password.partition("/")[0])
     return await streams.send(request, _accepted(request, wanted))  # many plans can outlast an ordinary request

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import socket
-from collections.abc import AsyncIterator, Mapping, Sequence
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
+from contextlib import asynccontextmanager, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 
@@ -50,6 +50,16 @@ class Agents:
         if answer.status not in ((200, 404, 409) if path else (200,)):
             raise AgentError(answer.document.get("error", f"status {answer.status}"))
         return answer
+
+
+@contextmanager
+def waiting_longer(seconds: float) -> Iterator[None]:
+    """Give each host that is queried in the block this much extra time."""
+    before = EXTRA_SECONDS.set(seconds)
+    try:
+        yield
+    finally:
+        EXTRA_SECONDS.reset(before)
 
 
 def patience() -> float:

@@ -34,6 +34,16 @@ async def start(console: Console, app: str, request: Request, by: str) -> reques
     return await requests.launch(console, await make(console, app, request), request, by, move_state.FIRST)
 
 
+def audited(request: Request, plan: Json | None = None) -> Json:
+    """Return what the audit records of a move or a restore. Other requests have none of it."""
+    if not request.kind.moves_data:
+        return {}
+    move = (plan or {}).get("move") or {}
+    host = f"{move['from']} -> {move['to']}" if move else request.to
+    backup = move.get("backup", "") if move else request.backup or request.at
+    return {"host": host, "backup": backup} | ({"of": request.of} if request.of else {})
+
+
 async def make(console: Console, app: str, request: Request) -> Plan:
     """Return the plan for TEAM/NAME. Raise ConsoleError and AwayError."""
     request.check()

@@ -41,8 +41,8 @@ from utopia.model.databases import server
 _TOO_OLD = {"cause": "the leading console is too old to restore data", "advice": "try again after the upgrade"}
 
 
-async def start(console: Console, app: str, request: Request, by: str) -> requests.Started:
-    """Plan the restore and start it. Raise ConsoleError and AwayError."""
+async def start(console: Console, app: str, request: Request, by: str, *, job_id: str = "") -> requests.Started:
+    """Plan the restore and start it. `job_id`: see `requests.launch`. Raise ConsoleError and AwayError."""
     made, origin = await _make(console, app, request)
     first = None
     if origin:
@@ -51,7 +51,7 @@ async def start(console: Console, app: str, request: Request, by: str) -> reques
         first = Journal(id="", step=move_state.PREPARING, failure=_TOO_OLD, move=state.changed())
         # Each version of `utopia releases` shows the reason.
         request = replace(request, why=request.why or f"restore of {origin.name}{request.of and ' of '}{request.of}")
-    return await requests.launch(console, made, request, by, first)
+    return await requests.launch(console, made, request, by, first, job_id=job_id)
 
 
 async def make(console: Console, app: str, request: Request) -> Plan:

@@ -81,7 +81,9 @@ def _loaded(document: Json) -> Set:
 
 
 def _request_name(found: Set, member: Member) -> str:
-    return f"{int(found.at)}:{found.id}:{member.id}"
+    # A leader of 0.5.0 would plan a restore as a rollback. It does not find this name, and so ends the set.
+    ending = "-restore" if member.kind.restores else ""
+    return f"{int(found.at)}:{found.id}:{member.id}{ending}"
 
 
 async def read_open(store: Store, name: str) -> tuple[Set, int] | None:

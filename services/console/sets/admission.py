@@ -19,7 +19,7 @@ from services.console.records.sets import Member, Set
 from services.console.releases import plan as planning
 from services.console.releases import requests
 from services.console.releases.plan import Plan
-from services.console.sets import password
+from services.console.sets import password, restore
 from services.console.sets.wanted import MOST_MEMBERS, Entry, Wanted
 from utopia.model.databases import tags
 from utopia.model.definition import Application, sets, storing
@@ -58,6 +58,8 @@ async def _listed(console: Console, wanted: Wanted, by: str) -> list[tuple[Membe
     _check_others(await record.unfinished(console.store), wanted, by)
     if wanted.password:
         return await password.listed(console, wanted.password)
+    if wanted.members[0].request.kind.restores:
+        return await restore.listed(console, wanted.members[0])
     plans = await _plans(console, wanted)
     apps = {app: plan.draft.spec.application for app, plan in plans.items() if plan.draft.spec}
     if lines := [*sets.conflicts(apps, console.settings.domain), *_database_conflicts(apps, plans)]:

@@ -73,7 +73,7 @@ def _before(found: Set, seen: Snapshot) -> Set | Effect:
     if seen.unchanged is not None:
         return _live(_with(found, release=seen.unchanged), seen, watched=seen.watched)
     if seen.obstacle:
-        if seen.now < found.since + (found.wait or (DATABASE_SECONDS if member.user else 0)):
+        if seen.now < found.since + (found.wait or (DATABASE_SECONDS if member.user or member.kind.restores else 0)):
             return replace(found, waiting=seen.obstacle)
         what = f"another deployment is in progress{', and the time of --wait is over' if found.wait else ''}"
         error = _error(f"{what}; {member.app} was not changed", Exit.IN_PROGRESS, seen.obstacle)

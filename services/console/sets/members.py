@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from services.console import audit, defects
+from services.console.data import move_plan
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
 from services.console.platform import recovery
 from services.console.platform.context import Console
@@ -16,7 +17,7 @@ from services.console.records.sets import Set
 from services.console.releases import databases, requests, stream
 from services.console.releases.request import Request
 from services.console.rules.finding import refuse
-from services.console.sets import password
+from services.console.sets import password, restore
 from services.console.sets.decide import Snapshot
 from utopia.model.definition import storing
 
@@ -72,11 +73,8 @@ async def start(console: Console, found: Set) -> Snapshot:
     try:
         if (request := await _request(console, found)) is None:
             return Snapshot(now=time.time(), unchanged=0)
-        if member.app == found.password:
-            await password.store(console, member.app, found.by)
-        plan, started = await requests.start(
-            console, member.app, request, found.by, job_id=member.id, may_restore=found.may_restore
-        )
+        note = partial(note, **move_plan.audited(request))
+        plan, started = await _launch(console, found, request)
     except AwayError:
         raise
     except Exception as raised:  # also a defect must end the set
@@ -90,10 +88,24 @@ async def start(console: Console, found: Set) -> Snapshot:
         what = f"{error.problem}; {member.app} was not changed" if error.outcome else error.what  # earlier members were
         return Snapshot(now=time.time(), refusal={**error.document()["error"], "what": what})
     release = plan["release"] or 0
-    note("started" if started else "nothing to change", release=release, why=request.why)
+    note(
+        "started" if started else "nothing to change",
+        release=release,
+        why=request.why,
+        **move_plan.audited(request, plan),
+    )
     if started:
         return Snapshot(now=time.time(), release=release)
     return Snapshot(now=time.time(), unchanged=release, watched=bool(plan["watch"]))
+
+
+async def _launch(console: Console, found: Set, request: Request) -> requests.Started:
+    member = found.pending[0]
+    if member.kind.restores:
+        return await restore.start(console, member, request, found.by)
+    if member.app == found.password:
+        await password.store(console, member.app, found.by)
+    return await requests.start(console, member.app, request, found.by, job_id=member.id, may_restore=found.may_restore)
 
 
 async def _request(console: Console, found: Set) -> Request | None:

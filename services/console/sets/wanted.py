@@ -54,8 +54,11 @@ class Wanted:
                 yield f"{where}.app: expected TEAM/NAME, and each application once"
             if not re.fullmatch(r"([0-9a-f]{16})?", each.ticket):
                 yield f"{where}.ticket: expected 16 hexadecimal digits"
-            if not (each.request.kind.reads_file or each.request.kind.removes):
-                yield f"{where}.request.do: expected deploy or remove"
+            if each.request.kind.restores and each.request.of:
+                if self.members[1:] or each.ticket or self.verdict:
+                    yield f"{where}: expected a restore as the only member, without ticket and verdict"
+            elif not (each.request.kind.reads_file or each.request.kind.removes):
+                yield f"{where}.request.do: expected deploy, remove, or restore with `of`"
                 continue
             try:
                 each.request.check()

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import json
 import re
+import signal
 import time
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -17,6 +19,7 @@ from harness.waiting import eventually
 from labs import backup_data
 from labs.backup_site import Site
 from labs.console_lab import HEALTHY, HOST, MISSING_IMAGE, AnswerError, ConsoleLab, Program, failing
+from labs.older_release import OlderRelease
 from real_servers import data_agent
 from samples import archived_database
 
@@ -24,6 +27,8 @@ from bootstrap.state.certificates import Authority
 from services.backup import take
 from utopia.base.errors import Exit
 from utopia.cli.deploy.deployment import Deployment
+from utopia.cli.sets import watch as set_watch
+from utopia.client.console import environments
 from utopia.model.databases import times
 from utopia.model.databases.server import Server
 
@@ -99,6 +104,10 @@ def redis(lab, utopia, app):
     return made
 
 
+def interrupt(*_, **__):
+    raise KeyboardInterrupt
+
+
 def undo_of(shown):
     return re.search(r"undo: utopia (.*? -a \S+)", shown)[1] + " --yes"
 
@@ -118,14 +127,12 @@ def test_undo_returns_the_writes(redis, utopia, moves):
 
 
 def test_a_new_database_is_finished_by_the_same_command_and_never_overwritten(lab, redis, utopia, monkeypatch):
-    def interrupt(*_, **__):
-        raise KeyboardInterrupt
-
     new = Database(lab, utopia, f"{redis.app}-copy")
     words = f"--backup {redis.backup} --into {new.app}"
     assert "is created, with its own password" in redis.restore(f"{words} --plan")
     assert new.app not in utopia("database list")
     with monkeypatch.context() as patch:
+        patch.setattr(set_watch, "send", lambda *_: None)  # as with 0.5.0, the client conducts it
         patch.setattr(Deployment, "start", interrupt)
         redis.restore(f"{words} --yes", Exit.INTERRUPTED)
     assert lab.marathon(f"/v2/apps/{new.app}")["app"]["instances"] == 0
@@ -148,11 +155,80 @@ def test_a_new_database_is_finished_by_the_same_command_and_never_overwritten(la
     assert new.file.read_text() == "x"
 
 
+def test_the_console_finishes_without_the_client_and_after_a_crash(lab, redis, utopia, monkeypatch):
+    new, console = Database(lab, utopia, "shop/unattended"), lab.consoles[0]
+    before = lab.marathon(f"/v2/apps/{redis.app}")["app"]["version"]
+    with monkeypatch.context() as patch:
+        patch.setattr(set_watch.Watch, "wait_for", interrupt)
+        name = re.search(r"--stop-set (\w+)", redis.restore(f"--into {new.app} --yes", Exit.INTERRUPTED))[1]
+    console.end(signal.SIGKILL)
+    console.start()
+    eventually(lambda: re.search(f"ended with status 0.*{name}", console.log.read_text()), 120, lab.logs)
+    assert (new.file.read_text(), redis.file.read_text()) == ("x", "later")
+    assert lab.marathon(f"/v2/apps/{redis.app}")["app"]["version"] == before
+    assert re.search(f"restore.*dev1.*{name}.*{new.host}.*{redis.backup}", console.log.read_text()), "the audit"
+
+
+def test_the_same_command_watches_the_accepted_restore(lab, redis, utopia, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(set_watch.Watch, "wait_for", interrupt)
+        redis.restore(words := f"--backup {redis.backup} --into watched --yes", Exit.INTERRUPTED)
+    assert re.search("is in progress|Nothing to change", redis.restore(words))
+    assert Database(lab, utopia, "shop/watched").file.read_text() == "x"
+
+
+def test_a_failed_restore_ends_its_set_and_can_be_repeated(lab, redis, utopia):
+    lab.mesos.behaviour = failing("TASK_FAILED", MISSING_IMAGE)
+    redis.restore("--into repeated --yes", Exit.ROLLED_BACK)
+    lab.mesos.behaviour = HEALTHY
+    redis.restore("--into repeated --yes")
+    assert Database(lab, utopia, "shop/repeated").file.read_text() == "x"
+
+
+def test_the_client_of_0_5_0_gets_the_same_documents(lab, redis, utopia):
+    def keys(shown):
+        documents = [json.loads(line) for line in shown.splitlines() if line.startswith("{")]
+        return set(documents[0]["plan"]), {key for each in documents for key in each}, set(documents[-1]["end"])
+
+    command = f"database restore {redis.app} --yes --json --into"
+    former = OlderRelease("0.5.0").run("utopia", *command.split(), "by-former", cwd=Path.cwd())
+    assert former.status == 0, former
+    assert keys(former.out) == keys(utopia(f"{command} by-today"))
+    assert Database(lab, utopia, "shop/by-former").file.read_text() == "x"
+
+
+def test_a_console_of_0_5_0_leads_or_answers(lab, redis, utopia, monkeypatch):
+    today, folder = lab.consoles[0], OlderRelease("0.5.0").folder
+    former = lab._console(9, free_port())
+    former._command[:3] = [str(folder / ".venv/bin/python"), "-m", "services.console"]
+    today.end()
+    try:
+        with monkeypatch.context() as patch:
+            patch.setattr("labs.console_lab.ROOT", folder)
+            former.start()
+            patch.setattr(lab, "consoles", [former])
+            lab.leader()
+        today.start()
+        lab.client()
+        redis.restore("--into led --yes")
+        assert "was not stored in time" in former.log.read_text()
+        environments.save(replace(environments.chosen("local"), url=f"https://{HOST}:{former.port}"))
+        redis.restore("--into answered --yes")
+    finally:
+        former.end()
+    for app in ("shop/led", "shop/answered"):
+        assert Database(lab, utopia, app).file.read_text() == "x"
+        assert lab.client().ask("GET", f"/v1/apps/{app}")["release"] == 2
+
+
 def test_a_new_database_needs_the_right_and_the_quota(lab, redis, utopia):
     request = {"do": "restore", "of": redis.app.partition("/")[2]}
     for route in ("plan", "deployments"):
         with pytest.raises(AnswerError, match="HTTP 403"):
             lab.client(name="dev9", team="blog").ask("POST", f"/v1/apps/shop/second/{route}", request)
+    wanted = {"members": [{"app": "shop/second", "request": request}]}
+    with pytest.raises(AnswerError, match="HTTP 403"):
+        lab.client(name="dev9", team="blog").ask("PUT", f"/v1/sets/{'0' * 16}", wanted)
     operator = lab.client(name="ops", operator=True)
     operator.ask("POST", "/v1/rules", {"text": "team-quota: {teams: {shop: {instances: 1}}}"})
     try:

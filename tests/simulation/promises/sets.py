@@ -52,7 +52,7 @@ class Check:
             status = record["verdict"]["status"]
         if status:
             return (result, report["end"]["status"]) == ("failed", status)
-        return result == {"deploy": "deployed", "remove": "removed"}[change.do]
+        return result == {"deploy": "deployed", "restore": "deployed", "remove": "removed"}[change.do]
 
     def _written(self, event, path):
         if event != "CHILD" and path.startswith(f"{SETS}/open/") and (found := self._world.stored.document(path)):

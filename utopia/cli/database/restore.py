@@ -8,10 +8,11 @@ from typing import Any
 
 from utopia.base.errors import DeclinedError, Exit, UsageError
 from utopia.cli.data import backups
-from utopia.cli.deploy.busy import ASK_SECONDS
 from utopia.cli.deploy.deployment import Deployment, check_capacity
+from utopia.cli.older import restore as older_restore
 from utopia.cli.older import restore_keys
-from utopia.client.console.client import Console, app_path
+from utopia.cli.sets import watch as set_watch
+from utopia.client.console.client import Console, app_path, error_of
 from utopia.client.screen import layout
 from utopia.client.screen.output import Screen
 from utopia.model.databases import times
@@ -65,23 +66,47 @@ def _time(given: str, screen: Screen) -> str:
 
 
 def _create(new: Deployment, request: Json, *, asks: bool) -> int:
-    """Deploy the database without an instance, and restore into it. An earlier command may have done a part."""
+    """Let the console create the database and restore into it. An earlier command may have asked for the same."""
     plan = new.console.post(app_path(new.app, "plan"), request)
-    if plan["running"] and plan.get("move"):  # the console recognises the same restore
+    is_running, accepted = plan["running"] and plan.get("move"), plan.get("set")
+    if is_running or accepted:  # the console recognises the same restore
         new.screen.line(f"The restore into {new.app} is in progress.")
-        return new.followed(plan["running"])
-    if not (plan := new.free_plan(request))["changed"]:
-        return new.unchanged(plan)
-    check_capacity(plan)
-    if asks and not new.screen.confirm(f"Create the database {new.app}?"):
-        raise DeclinedError
-    request = {**request, "to": plan["move"]["to"], "backup": "" if "at" in request else plan["move"]["backup"]}
-    new.screen.gap()
-    if plan.get("databases"):
-        first = new.started(plan["databases"][0]["request"])
+        if is_running:
+            return new.followed(plan["running"])
+    else:
+        if not (plan := new.free_plan(request))["changed"]:
+            return new.unchanged(plan)
+        check_capacity(plan)
+        if asks and not new.screen.confirm(f"Create the database {new.app}?"):
+            raise DeclinedError
+        request = {**request, "to": plan["move"]["to"], "backup": "" if "at" in request else plan["move"]["backup"]}
+        new.screen.gap()
+        if not plan.get("databases"):  # a failed restore has left it empty
+            return new.start({**request, "base": plan["base"]})
+        wanted = {"members": [{"app": new.app, "request": {**request, "base": plan["base"]}}]}
+        accepted = set_watch.send(new.console, wanted, older_restore.is_rejected)
         new.screen.line(f"Creating {new.app}. After an interruption, the same command continues.")
-        while (plan := new.console.post(app_path(new.app, "plan"), request))["running"]:
-            time.sleep(ASK_SECONDS)
-        if plan.get("databases") and (status := new.followed(first)):  # only its failure is of interest
-            return status
-    return new.start({**request, "base": plan["base"]})
+    if accepted is None or older_restore.is_abandoned(state := _at_restore(new, accepted)):
+        return older_restore.conduct(new, request)
+    return _followed(new, state)
+
+
+def _at_restore(new: Deployment, accepted: Json) -> Json:
+    """Return the set when its restore has started, or never will."""
+    watch = set_watch.Watch(new.screen, new.console, accepted)
+    try:
+        watch.wait_for(lambda: watch.state["members"][-1]["started"])
+    except KeyboardInterrupt:
+        new.screen.lines(["The platform continues.", *layout.steps("next: ", watch.next_steps)])
+        raise
+    return watch.state
+
+
+def _followed(new: Deployment, state: Json) -> int:
+    """Show the restore, or what has prevented it. Return the exit status."""
+    if state["end"] and state["end"]["error"]:
+        raise error_of(state["end"])
+    creation, restore = state["members"][0], state["members"][-1]
+    if restore["result"] == "unchanged":
+        return new.unchanged({})
+    return new.followed(restore if restore["started"] else creation)

@@ -54,7 +54,7 @@ def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch | None:
         "wait": first.wait,
         "verdict": first.wants_verdict,
     }
-    if (accepted := _sent(first.console, wanted)) is None:
+    if (accepted := send(first.console, wanted)) is None:
         first.screen.warn("this console is too old to conduct several releases; stay connected until the end")
         return None
     for own, _, _ in steps:
@@ -67,8 +67,10 @@ def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch | None:
     return Watch(first.screen, first.console, accepted)
 
 
-def _sent(console: Console, wanted: Json) -> Json | None:
-    """Return the accepted set. Its id makes it safe to repeat a request that got no answer."""
+def send(
+    console: Console, wanted: Json, is_too_old: Callable[[UtopiaError], bool] = answers.is_unknown_route
+) -> Json | None:
+    """Return the accepted set, or None if the console is too old. Its id makes it safe to repeat the request."""
     path, reason = f"/v1/sets/{os.urandom(8).hex()}", "the connection was closed"
     for attempt in range(_ATTEMPTS):
         time.sleep(attempt * ASK_SECONDS)
@@ -80,9 +82,9 @@ def _sent(console: Console, wanted: Json) -> Json | None:
         except LostError as error:
             reason = str(error)
         except UtopiaError as error:
-            if answers.is_unknown_route(error) and not attempt:
+            if is_too_old(error) and not attempt:
                 return None
-            if error.status != Exit.UNREACHABLE and not answers.is_unknown_route(error):
+            if error.status != Exit.UNREACHABLE and not is_too_old(error):
                 raise
             reason = error.lines[0] if isinstance(error, AwayError) else error.what.partition(";")[0]
     steps = ["utopia status --all    shows whether it has started", "or run the same command again"]

@@ -71,6 +71,7 @@ ROUTES = [
     ("PUT", SET, "deploy", {"members": [_entry("deploy", PREVIEW, preview="pr-1"), _entry("deploy")]}),
     ("PUT", SET, "remove", {"members": [_entry("deploy", ALIKE), _entry("remove")]}),
     ("PUT", SET, "operator", {"members": [_entry("deploy"), _entry("deploy") | {"app": "ads/cart"}]}),
+    ("PUT", SET, "restore", {"members": [_entry("restore", of="db")]}),
     ("GET", SET, "team", None),
     ("DELETE", SET, "rollback", None),
     ("DELETE", PREVIEW_SET, "rollback", None),

@@ -12,6 +12,7 @@ from stand_ins.small_console import serving, token_of
 from services.console.errors import ConsoleError
 from services.console.platform import recovery
 from services.console.records import running, sets
+from services.console.releases import plan
 from services.console.releases.request import Request
 from services.console.rules import published
 from services.console.sets import admission, conduct
@@ -108,6 +109,27 @@ def test_a_restored_set_starts_nothing(console, monkeypatch):
     assert asyncio.run(running.apps(console.store)) == asyncio.run(console.store.names("sets/requests")) == []
 
 
+def test_a_leader_of_0_5_0_finds_no_request_for_a_restore(console):
+    member = sets.Member(app="shop/a", do="restore", id="m")
+    found = sets.Set(id=NAME, by="ana", at=1, members=[member])
+
+    async def story():
+        await sets.create(console.store, found, {"m": {"of": "db"}})
+        await sets.sweep(console.store)
+        assert await console.store.get(f"sets/requests/1:{NAME}:m") is None
+        assert await sets.request(console.store, found, member) == {"of": "db"}
+
+    asyncio.run(story())
+
+
+def test_a_refusal_at_its_turn_speaks_only_of_the_member(console, monkeypatch):
+    accept(console, {})
+    monkeypatch.setattr(plan, "make", mock.AsyncMock(side_effect=plan.stale("shop/a")))
+    asyncio.run(conduct._conduct(console, NAME))
+    error = asyncio.run(sets.read(console.store, NAME)).end["error"]
+    assert error["what"] == "shop/a was changed since this plan was made; shop/a was not changed"
+
+
 def test_records_are_bounded(console, monkeypatch):
     monkeypatch.setattr(sets, "KEPT", 2)
     monkeypatch.setattr(sets, "ORPHAN_SECONDS", 0)
@@ -136,6 +158,8 @@ def test_records_are_bounded(console, monkeypatch):
         ([{"app": "shop/a", "request": {"do": "remove"}}] * 501, 1),
         ([{"app": "shop/../pay/a", "ticket": "x", "request": {"do": "restore"}}], 3),
         ([{"app": "shop/a", "request": {"do": "remove", "preview": "pr-1"}}], 1),
+        ([{"app": "shop/a", "request": {"do": "restore", "of": "pay/db"}}], 1),
+        ([{"app": f"shop/{name}", "request": {"do": "restore", "of": "db"}} for name in "ab"], 2),
     ],
 )
 def test_an_invalid_request_gets_all_its_errors(console, members, errors):
