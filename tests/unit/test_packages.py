@@ -94,6 +94,11 @@ DOORS = {
     "bootstrap.topology.older.defaults": [
         *("bootstrap/topology/config.py", "bootstrap/health/status.py", "bootstrap/health/diagnosis/collect.py"),
     ],
+    # Answers of older consoles.
+    "utopia.cli.older.databases": ["utopia/cli/deploy/deployment.py"],
+    "utopia.cli.older.restore": ["utopia/cli/database/restore.py"],
+    "utopia.cli.older.restore_keys": ["utopia/cli/data/backups.py", "utopia/cli/database/restore.py"],
+    "utopia.cli.older.sets": ["utopia/cli/sets/steps.py"],
     # What an older release has stored or created.
     "bootstrap.topology.older": [
         *("bootstrap/topology/release_record.py", "bootstrap/state/state_folder.py", "bootstrap/phases/upgrade.py"),
