@@ -239,6 +239,8 @@ def test_the_schedule_reads_back_only_if_that_is_set(tmp_path):
         task = asyncio.create_task(schedule.keep(site.settings, str(site.config)))
         await asyncio.to_thread(eventually, lambda: status.last_round(site.settings).done, 120, "nothing was read")
         task.cancel()
+        with pytest.raises(asyncio.CancelledError):
+            await task  # or `asyncio.run` cancels it again, while it waits for its child to end
 
     asyncio.run(serve())
     assert now(site)["state"] == "ok" and not status.is_read_due(site.settings, time.time())
