@@ -8,6 +8,7 @@ import pytest
 import pytest_timeout
 import reads
 import times
+from harness import limits
 
 from bootstrap.base.errors import OperatorError
 
@@ -16,6 +17,7 @@ from bootstrap.base.errors import OperatorError
 MINUTES = {"services": 20, "e2e": 90, "virtual": 180}
 OTHER_MINUTES = 10
 TESTS = Path(__file__).parent
+limits.stretch_library_calls(TESTS)
 # Read before the watch starts, for which it would count as a use of each file.
 SUITES = {file: parts.suites_in(file.read_bytes()) for file in TESTS.rglob("test_*.py")}
 if reads.VARIABLE in os.environ:
@@ -99,11 +101,12 @@ def pytest_collection_modifyitems(items, config):
 
 
 def pytest_itemcollected(item):
-    """Give each test a time limit, unless it has its own or `--timeout` sets one."""
-    if not item.get_closest_marker("timeout"):
-        kind = item.path.relative_to(TESTS).parts[0]
-        given = item.config.getoption("timeout")
-        item.add_marker(pytest.mark.timeout(60 * MINUTES.get(kind, OTHER_MINUTES) if given is None else given))
+    """Give each test a time limit: its own, that of `--timeout`, or that of its folder."""
+    own = item.get_closest_marker("timeout")
+    seconds = own.args[0] if own else item.config.getoption("timeout")
+    if seconds is None:
+        seconds = 60 * MINUTES.get(item.path.relative_to(TESTS).parts[0], OTHER_MINUTES)
+    item.add_marker(pytest.mark.timeout(limits.stretched(seconds), **(own.kwargs if own else {})), append=False)
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -9,6 +9,8 @@ import time
 from collections.abc import Callable
 from typing import TypeVar
 
+from harness.limits import stretched
+
 T = TypeVar("T")
 
 # Most conditions become true within milliseconds.
@@ -17,6 +19,7 @@ SHORTEST_PAUSE, LONGEST_PAUSE = 0.0125, 0.1
 
 def eventually(condition: Callable[[], T], seconds: float, what: str | Callable[[], str]) -> T:
     """Return the first true value of `condition`. After so many seconds, fail with `what`, a text or a function."""
+    seconds = stretched(seconds)
     deadline = time.monotonic() + seconds
     pause = SHORTEST_PAUSE
     while not (value := condition()):

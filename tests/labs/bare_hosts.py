@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
+from harness.limits import stretched
 
 from bootstrap.artifacts import apt_sources
 from bootstrap.base import engine, file_lock, paths
@@ -181,7 +182,7 @@ class BareHosts:
         arguments += [f"--volume={host.disk}"] if host.nested else []
         arguments += [f"--memory={host.memory}", f"--memory-swap={host.memory}"] if host.memory else []
         docker("run", "--pull=never", "--detach", *arguments, reference, timeout=120)
-        deadline = time.monotonic() + BOOT_SECONDS
+        deadline = time.monotonic() + stretched(BOOT_SECONDS)
         while attempt("exec", name, "systemctl", "is-system-running").out.strip() not in {"running", "degraded"}:
             assert time.monotonic() < deadline, f"{name} did not boot: {attempt('logs', '--tail=20', name).tail()}"
             time.sleep(0.3)

@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 import yaml
+from harness.limits import stretched
 
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
@@ -109,6 +110,7 @@ def on_node(node: str, command: str, *, env: str = NAME, check: bool = True, tim
 
 def wait_for(what: str, probe: Callable[[], Any], *, within: float, every: float = 0.3) -> Any:
     """Poll until `probe` gives something true; fails at the bound with the last answer. Returns that something."""
+    within = stretched(within)
     deadline = time.monotonic() + within
     while True:
         found = probe()

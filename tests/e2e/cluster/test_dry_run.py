@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from harness import salt_venv, served_states
+from harness.limits import stretched
 from labs.bare_hosts import BOOT_SECONDS, LABEL, ensure_image
 from labs.lab import say
 from samples.more_topologies import with_aggregators
@@ -58,7 +59,7 @@ def machine(tmp_path_factory) -> Iterator[str]:
     attempt("rm", "--force", "--volumes", NAME)
     arguments = [f"--name={NAME}", f"--label={LABEL}=dry-run", "--network=none", *mounts]
     docker("run", "--detach", *arguments, *boot_arguments(cgroup_v2=CGROUP_V2_MARK.exists()), ensure_image())
-    deadline = time.monotonic() + BOOT_SECONDS
+    deadline = time.monotonic() + stretched(BOOT_SECONDS)
     while attempt("exec", NAME, "systemctl", "is-system-running").out.strip() not in {"running", "degraded"}:
         assert time.monotonic() < deadline, "the machine did not boot"
         time.sleep(0.3)

@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
+from harness.limits import stretched
 from labs.lab import bootstrap, events, in_phase, say, start
 
 from bootstrap.base.errors import ExitStatus
@@ -50,7 +51,7 @@ def _stop_in(phase: str, how: signal.Signals) -> int:
     # Phases that wait for nothing that was left may have ended in an earlier run, this one among them.
     first = next(name for name in PHASES if name not in ended or name == phase)
     process = start("cluster", "--env", "small", "--json", "--from", first)
-    deadline = time.monotonic() + 900
+    deadline = time.monotonic() + stretched(900)
     while not in_phase(phase, len(before), "small"):
         if process.poll() is not None or time.monotonic() > deadline:
             out, err = process.communicate(timeout=120)

@@ -12,6 +12,7 @@ from contextlib import closing
 
 import pytest
 from harness.free_ports import free_port
+from harness.limits import stretched
 from real_servers.loopback_sshd import Sshd
 
 from bootstrap.base import paths
@@ -40,7 +41,7 @@ def echoed(target, data=b"hello"):
 
 
 def until(condition):
-    end = time.monotonic() + SECONDS
+    end = time.monotonic() + stretched(SECONDS)
     while not condition():
         assert time.monotonic() < end
         time.sleep(0.02)

@@ -16,6 +16,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from harness.limits import stretched
 
 from bootstrap.base import paths
 from bootstrap.base.board import MOST_LINES
@@ -193,7 +194,7 @@ def test_a_stopped_run_stops_its_programs_and_says_no_more(
 
 
 def wait_until(holds: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + 300
+    deadline = time.monotonic() + stretched(300)
     while not holds():
         assert time.monotonic() < deadline
         time.sleep(0.02)

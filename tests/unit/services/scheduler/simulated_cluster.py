@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
 from typing import Any
 
+from harness.limits import stretched
 from stand_ins.mesos_simulator import MesosSimulator
 from stand_ins.simulated_agent import SimulatedAgent, SimulatedTask
 from unit.services.scheduler.deployments import small_world
@@ -91,7 +92,7 @@ class Cluster:
         return [event.type for event in self.events]
 
     async def until(self, condition: Callable[[], Any], what: str, seconds: float = 10) -> None:
-        deadline = clock.monotonic() + seconds
+        deadline = clock.monotonic() + stretched(seconds)
         while not condition():
             if self.core.ended.done():
                 self.core.ended.result()

@@ -9,6 +9,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mappin
 from typing import Any
 
 import pytest
+from harness.limits import stretched
 from stand_ins.mesos_simulator import MesosSimulator
 
 from services.scheduler.definitions.app import App
@@ -84,7 +85,7 @@ class World:
 
     async def until(self, condition: Callable[[], Any], what: str, seconds: float = 10) -> Any:
         """Return the first true value of `condition`."""
-        deadline = asyncio.get_running_loop().time() + seconds
+        deadline = asyncio.get_running_loop().time() + stretched(seconds)
         while not (value := condition()):
             if self._task.done():
                 self._task.result()

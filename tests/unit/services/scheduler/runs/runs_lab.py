@@ -10,6 +10,7 @@ from contextlib import asynccontextmanager
 from typing import Any
 
 import pytest
+from harness.limits import stretched
 from stand_ins.mesos_simulator import MesosSimulator
 from stand_ins.simulated_agent import SimulatedAgent, SimulatedTask
 from unit.services.scheduler.api import api_lab
@@ -75,7 +76,7 @@ class Lab:
         return find()
 
     async def until(self, condition: Callable[[], Any]) -> None:
-        deadline = time.monotonic() + 20
+        deadline = time.monotonic() + stretched(20)
         while not condition():
             if self.api.core.ended.done():
                 self.api.core.ended.result()
