@@ -5,8 +5,11 @@ from __future__ import annotations
 import asyncio
 import gc
 import os
+import socket
+import threading
 import time
 
+import pytest
 from harness import runtime_folder
 from harness.patient_loop import Policy
 from hypothesis import HealthCheck, settings
@@ -21,6 +24,20 @@ os.umask(0o022)
 gc.set_threshold(50_000, 20, 20)  # tests are many small objects, and most of them stay
 os.fsync = lambda _descriptor: None  # no test needs its files after a power failure, and disks take their time
 runtime_folder.create()
+
+
+@pytest.fixture
+def socket_limits(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    """Return the time limits that the test's thread gives to sockets. They show how long a client is ready to wait."""
+    limits, settimeout = [], socket.socket.settimeout
+
+    def record(sock: socket.socket, seconds: float | None) -> None:
+        if seconds and threading.current_thread() is threading.main_thread():
+            limits.append(seconds)
+        settimeout(sock, seconds)
+
+    monkeypatch.setattr(socket.socket, "settimeout", record)
+    return limits
 
 
 def pytest_collection_finish() -> None:

@@ -9,13 +9,15 @@ import time
 from pathlib import Path
 
 import pytest
+from harness.limits import stretched
 from harness.waiting import eventually
 
 from bootstrap.base import process
 from bootstrap.base.errors import MachinesError
 from bootstrap.base.parallel import Steps
 
-SLEEP = ["sleep", "600"]
+NEVER = stretched(3600)  # a test that waits for it fails at its time limit
+SLEEP = ["sleep", str(NEVER)]
 
 
 def test_steps_run_at_the_same_time_and_give_their_results() -> None:
@@ -36,9 +38,8 @@ def test_a_step_comes_after_the_one_it_needs() -> None:
     assert order == ["engine", "image"]
 
 
-@pytest.mark.parametrize("program", [lambda: process.run(SLEEP), lambda: process.stream(SLEEP, print, timeout=600)])
+@pytest.mark.parametrize("program", [lambda: process.run(SLEEP), lambda: process.stream(SLEEP, print, timeout=NEVER)])
 def test_the_first_error_stops_the_others_and_is_reported_alone(program) -> None:
-    started = time.monotonic()
     with pytest.raises(MachinesError, match="no such package"), Steps() as steps:
         running = steps.start(program)
         nested = steps.start(lambda: in_steps_of_its_own(program))
@@ -48,7 +49,6 @@ def test_the_first_error_stops_the_others_and_is_reported_alone(program) -> None
 
         steps.start(fail)
         late = steps.start(lambda: (time.sleep(0.2), process.run(["true"])))
-    assert time.monotonic() - started < 300
     assert all(isinstance(step.exception(), process.StoppedError) for step in (running, nested, late))
 
 
@@ -115,9 +115,7 @@ def test_a_program_that_must_not_be_cut_short_finishes() -> None:
 
 
 def test_an_interrupt_stops_all_programs_and_waits_for_none() -> None:
-    started = time.monotonic()
     with pytest.raises(KeyboardInterrupt), Steps() as steps:
         running = steps.start(lambda: process.run(SLEEP))
         raise KeyboardInterrupt
     assert isinstance(running.exception(timeout=300), process.StoppedError)
-    assert time.monotonic() - started < 300

@@ -6,7 +6,6 @@ import importlib.util
 import socket
 import ssl
 import threading
-import time
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
@@ -138,10 +137,8 @@ def checks(server) -> int:
 @pytest.mark.usefixtures("short_checks")
 def test_a_silent_minion_is_named_long_before_the_deadline_and_the_others_are_kept(server, api: SaltApi) -> None:
     server.minions = {"control-1": FINE, "control-2": None}
-    started = time.monotonic()
     with pytest.raises(MinionsSilentError) as caught:
         api.apply(["control-1", "control-2"], ["base"], timeout=LONG)
-    assert time.monotonic() - started < LONG / 2
     assert checks(server) == 2
     assert "time limit" not in caught.value.lines[0]
     assert caught.value.nodes == ("control-2",)
@@ -273,10 +270,9 @@ def test_the_time_behind_other_jobs_of_the_node_does_not_count(server, api: Salt
 
 def test_the_deadline_holds_for_a_minion_that_works_for_ever(server, api: SaltApi) -> None:
     server.minions, server.working = {"agent-1": None}, {"agent-1"}
-    started = time.monotonic()
     with pytest.raises(MinionsSilentError):
         api.apply(["agent-1"], ["base"], timeout=1.5)
-    assert time.monotonic() - started < 60
+    assert checks(server) <= 1 + 1.5 / salt_api._QUIET_SECONDS, "a longer wait has more checks"
 
 
 def test_a_return_the_stream_lost_is_found_in_the_job_cache(server, api: SaltApi) -> None:
@@ -364,25 +360,23 @@ def test_http_errors_are_translated(server, api: SaltApi, status: int, body: dic
 
 
 @pytest.mark.usefixtures("short_requests")
-def test_a_server_that_never_answers_meets_the_deadline(server, api: SaltApi) -> None:
+def test_a_server_that_never_answers_meets_the_deadline(server, api: SaltApi, socket_limits) -> None:
     server.hang = True
-    started = time.monotonic()
     with pytest.raises(SaltError) as caught:
         api.login()
-    assert time.monotonic() - started < 30  # the normal limit is 60 s
+    assert set(socket_limits) == {salt_client.HTTP_SECONDS}
     assert "did not answer" in caught.value.cause
 
 
 @pytest.mark.usefixtures("short_requests")
-def test_a_server_that_takes_the_connection_and_is_no_tls_server_meets_the_deadline() -> None:
+def test_a_server_that_takes_the_connection_and_is_no_tls_server_meets_the_deadline(socket_limits) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         api = SaltApi(
             f"https://127.0.0.1:{silent.getsockname()[1]}", Authority("e").ca_path, "bootstrap", "x", CONNECTIONS
         )
-        started = time.monotonic()
         with pytest.raises(SaltError):
             api.login()
-        assert time.monotonic() - started < 30  # the normal limit is 60 s
+        assert set(socket_limits) == {salt_client.HTTP_SECONDS}
 
 
 def test_nobody_listens() -> None:

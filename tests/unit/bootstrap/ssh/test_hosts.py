@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import patch
 
 import paramiko
 import pytest
@@ -106,10 +107,9 @@ def test_a_command_is_one_argument_whatever_its_quotes(hosts: Hosts) -> None:
 
 
 def test_remote_timeout_ends_the_command(hosts: Hosts) -> None:
-    started = time.monotonic()
-    result = hosts.run("admin-1", "sleep 60", timeout=0.5)
+    result = hosts.run("admin-1", "(sleep 60; echo finished) | cat", timeout=0.5)
     assert result.timed_out
-    assert time.monotonic() - started < 50  # the command takes 60
+    assert "finished" not in result.out
 
 
 def test_a_slow_machine_gets_more_time(lab):
@@ -121,10 +121,10 @@ def test_a_node_that_hangs_hits_the_local_deadline(lab, monkeypatch: pytest.Monk
     monkeypatch.setattr("bootstrap.ssh.hosts.CONNECT_SECONDS", 1)
     monkeypatch.setattr("bootstrap.ssh.connections.CONNECT_SECONDS", 1)
     lab.mode = "hang"
-    started = time.monotonic()
-    with pytest.raises(UnreachableError, match="admin-1 does not answer"):
+    spy = patch.object(paramiko.Channel, "settimeout", autospec=True, side_effect=paramiko.Channel.settimeout)
+    with spy as limit, pytest.raises(UnreachableError, match="admin-1 does not answer"):
         Hosts("e", [machine(lab)]).run("admin-1", "true", timeout=0.2)
-    assert time.monotonic() - started < 50  # the command takes 60
+    assert sum(call.args[1] for call in limit.call_args_list) <= 1 + 0.2
 
 
 def test_a_connection_lost_is_an_error_and_the_next_command_connects_anew(hosts: Hosts, lab) -> None:

@@ -1,8 +1,7 @@
 """Ranges of names and addresses."""
 
-import time
-
 import pytest
+from harness.work import Lines
 
 from bootstrap.topology.ranges import LIMIT, RangeError, expand, is_range
 
@@ -53,10 +52,8 @@ def test_malformed(pattern, message, fix):
     "pattern", [f"a-[1:{LIMIT + 1}]", "a-[1:999999999]", "[0:99][0:100]", "[1:999999999][1:999999999]"]
 )
 def test_huge_ranges_are_refused_before_they_are_made(pattern):
-    started = time.process_time()
-    with pytest.raises(RangeError, match=f"members, more than {LIMIT}"):
+    with pytest.raises(RangeError, match=f"members, more than {LIMIT}"), Lines(most=LIMIT // 10):
         expand(pattern)
-    assert time.process_time() - started < 1
 
 
 def test_the_largest_range_is_exact():

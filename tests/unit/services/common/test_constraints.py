@@ -1,11 +1,14 @@
 from __future__ import annotations
 
-import time
+import itertools
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from functools import partial
+from typing import Any
 
 import pytest
+from harness.work import relative_cost
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -173,11 +176,12 @@ def test_the_smallest_count_is_known() -> None:
 
 
 def test_a_costly_pattern_costs_nothing() -> None:
-    costly = tally(("hostname", "LIKE", "(.*)" * 200 + "x"))
-    begun = time.process_time()
-    for number in range(1000):
-        assert not costly.accepts(Spot(f"agent-{number}" * 8))
-    assert time.process_time() - begun < 1
+    def refuse(made: Any) -> None:
+        assert not any(made.accepts(Spot(f"agent-{next(numbers)}" * 8)) for _ in range(1000))
+
+    numbers = itertools.count()
+    costly, plain = (partial(refuse, tally(("hostname", "LIKE", "(.*)" * size + "x"))) for size in (200, 1))
+    assert relative_cost(costly, plain) < 10
 
 
 def test_a_pattern_is_compiled_once(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import time
+from functools import partial
 
 import pytest
+from harness.work import assert_linear
 
 from services.common import patterns
 
@@ -31,6 +32,5 @@ def test_a_long_pattern_is_refused() -> None:
 @pytest.mark.parametrize("pattern", ["(.*)" * 30 + "x", "(a+)+b", "(a|a)*b", "(a?){500}(a){500}"])
 def test_none_takes_long(pattern: str) -> None:
     matches = patterns.fullmatch(pattern)
-    begun = time.process_time()
     assert not matches("a" * 2000 + "c")
-    assert time.process_time() - begun < 0.5
+    assert_linear(lambda size: partial(matches, "a" * size + "c"), 64_000)

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-import time
 
 import pytest
 
+from services.scheduler import clock
 from services.scheduler.pace import TURN, Pace, each, set_within
 
 
-def test_others_get_their_turn() -> None:
+def test_others_get_their_turn(monkeypatch: pytest.MonkeyPatch) -> None:
+    now = [0.0]
+    monkeypatch.setattr(clock, "monotonic", lambda: now[0])
+
     async def run() -> None:
         turns = 0
 
@@ -22,11 +25,11 @@ def test_others_get_their_turn() -> None:
 
         task = asyncio.create_task(other())
         pace, yielded = Pace(), 0
-        end = time.monotonic() + 0.1
-        while time.monotonic() < end:
+        for _ in range(100):
+            now[0] += 0.3 * TURN
             yielded += await pace.turn()
         task.cancel()
-        assert 2 <= yielded <= 0.1 / TURN + 1
+        assert yielded == 25
         assert turns >= yielded
 
     asyncio.run(run())

@@ -1,9 +1,10 @@
 """A .env file is read as its author meant it, or not at all."""
 
 import subprocess
-import time
+from functools import partial
 
 import pytest
+from harness.work import assert_linear
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -94,9 +95,10 @@ def test_other_encodings_are_not_guessed():
 
 @pytest.mark.parametrize("part", ["#\n", " ", "A", 'A="\\', "A='\n", "export ", "A=1\n#", "A= ", "A='" + "'\\''" * 999])
 def test_large_files_are_answered_quickly(part):
-    started = time.process_time()
-    assert problems((part * (200_000 // len(part))) + "\n?")
-    assert time.process_time() - started < 5
+    def read(count):
+        assert problems(part * count + "\n?")
+
+    assert_linear(lambda count: partial(read, count), 200_000 // len(part))
 
 
 def test_limits():

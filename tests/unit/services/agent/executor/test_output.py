@@ -6,7 +6,7 @@ import json
 import os
 import signal
 import subprocess
-import time
+from pathlib import Path
 
 import pytest
 
@@ -67,9 +67,8 @@ def test_a_slow_machine_loses_no_output(printed, monkeypatch):
 
 def test_background_processes_do_not_delay_the_end(printed, monkeypatch):
     monkeypatch.setattr(output, "END_SECONDS", 0.2)
-    began = time.monotonic()
     raw, _ = printed("sleep 60 & echo $!")
-    assert time.monotonic() - began < 50
+    assert "zombie" not in Path(f"/proc/{int(raw)}/status").read_text(), "it still runs"
     os.kill(int(raw), signal.SIGKILL)
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import time
 from typing import Any
 
 import pytest
+from harness.work import Lines
 
 from services.console.explain.capacity import assess, present
 from services.console.explain.placement import Need, Present, simulate
@@ -181,7 +181,6 @@ def test_instances_stay_when_only_their_number_changes() -> None:
 def test_a_large_platform_takes_little_time() -> None:
     wanted = {**SMALL, "instances": 2000, "constraints": APART, "upgradeStrategy": {"maximumOverCapacity": 0.001}}
     names = [f"agent-{number}" for number in range(4000)]
-    begun = time.process_time()
-    result = simulate(Need.of(wanted), map(agent, names), running(wanted, *names[:2000]))
+    with Lines(most=15_000_000):  # it needs 6.5 million
+        result = simulate(Need.of(wanted), map(agent, names), running(wanted, *names[:2000]))
     assert not result.missing
-    assert time.process_time() - begun < 5

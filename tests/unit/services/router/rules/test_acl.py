@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import time
+from functools import partial
 
 import pytest
+from harness.work import assert_linear
 
 from services.router.rules import acl
 
@@ -137,10 +138,9 @@ def test_paths_are_long_so_their_expressions_repeat_once(text):
 
 
 def test_expressions_are_matched_in_linear_time():
-    started = time.process_time()
     rule = acl.Parsed("", "host", "reg", False, ("(a?.*)" * 30 + "zz",))
     assert not rule.matches("a" * 5000, "/")
-    assert time.process_time() - started < 1
+    assert_linear(lambda size: partial(rule.matches, "a" * size, "/"), 5000)
 
 
 @pytest.mark.parametrize(

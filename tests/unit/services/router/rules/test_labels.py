@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import time
+from functools import partial
 
 import pytest
+from harness.work import relative_cost
 
 from services.router.haproxy.model import PLAIN, Shape
 from services.router.marathon.view import App, HealthCheck
@@ -140,11 +141,10 @@ def test_labels_that_ask_for_too_much_close_the_application():
         ({f"HAPROXY_{index}_VHOST": "a" for index in range(101)}, ()),
         ({"HAPROXY_GROUP": "external"}, range(10_000, 10_101)),
     ):
-        started = time.process_time()
         answer = read(found, ports=ports)
         assert (answer.ports, answer.closed, answer.default, len(answer.problems)) == ([], True, False, 1)
         assert len(answer.held) <= labels.MOST_SITES
-        assert time.process_time() - started < 0.5
+        assert relative_cost(partial(read, found, ports=ports), partial(read, {"HAPROXY_0_VHOST": hosts})) < 30
     assert len(read({"HAPROXY_0_VHOST": hosts}).ports[0].hosts) == 1000
 
 

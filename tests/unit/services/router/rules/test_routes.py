@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
+from harness.work import Lines
 from unit.services.router.rules.given import HOST, SETTINGS, app, check, make, messages, servers
 
 from services.router.haproxy.model import Server
@@ -231,10 +230,9 @@ def test_thousands_of_hosts_and_rules_take_no_time():
     apps = {name: app(name, {"HAPROXY_0_VHOST": f"{name[1:]}.x"}) for name in (f"/h{number}" for number in range(500))}
     apps |= {name: app(name) for name in (f"/r{number}" for number in range(500))}
     rules = {name: Rule(name, {"Acl": f"hdr_reg(host) ^q.*{name[1:]}.*y"}) for name in apps if name.startswith("/r")}
-    started = time.process_time()
-    made = routes.make(apps, rules, SETTINGS, servers=servers, refused={}, kept={})
+    with Lines(most=5_000_000):  # it needs 1.8 million
+        made = routes.make(apps, rules, SETTINGS, servers=servers, refused={}, kept={})
     assert len(made.wanted.acls) == 500
-    assert time.process_time() - started < 5  # measured: 0.4 s; the bound is for a machine that is busy
 
 
 def test_no_application_gets_the_address_of_an_edge():

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import inspect
-import time
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 import orjson
 import pytest
+from harness.work import assert_linear
 
 from services.scheduler.definitions import output, parse, schema, shapes, update
 from services.scheduler.definitions.errors import InvalidDefinition
@@ -112,9 +113,8 @@ def test_what_an_older_release_stored_can_still_be_shown(field: str) -> None:
 
 
 def test_a_long_list_takes_no_time() -> None:
-    begun = time.process_time()
-    app = parse.app(
-        {"id": "/web", "cmd": "serve", "dependencies": [f"/a{number}" for number in range(20_000)] * 2}, version=V1
-    )
-    assert len(app.dependencies) == 20_000
-    assert time.process_time() - begun < 2
+    def read(size: int) -> None:
+        document = {"id": "/web", "cmd": "serve", "dependencies": [f"/a{number}" for number in range(size)] * 2}
+        assert len(parse.app(document, version=V1).dependencies) == size
+
+    assert_linear(lambda size: partial(read, size), 20_000)

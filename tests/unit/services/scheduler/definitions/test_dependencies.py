@@ -1,8 +1,7 @@
 from __future__ import annotations
 
-import time
-
 import pytest
+from harness.work import Lines
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -85,7 +84,6 @@ def test_big_groups_that_need_each_other_in_milliseconds() -> None:
     apps = {f"/team-{number % 10}/web-{number}": [] for number in range(1000)}
     groups = {f"/team-{number}": [f"/team-{number - 1}"] for number in range(1, 10)}
     root = tree(apps, groups)
-    started = time.process_time()
-    layers = dependencies.order(root)
-    assert time.process_time() - started < 0.5  # measured: 0.004 s
+    with Lines(most=150 * len(apps)):  # each needs 47
+        layers = dependencies.order(root)
     assert [len(layer) for layer in layers] == [100] * 10

@@ -1,9 +1,9 @@
 from __future__ import annotations
 
-import time
 from dataclasses import replace
 
 import pytest
+from harness.work import Lines
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -94,11 +94,10 @@ def test_a_thousand_applications_in_milliseconds() -> None:
         root = root.with_app(app(f"/team-{number % 20}/part-{number % 5}/web-{number}"))
     assert len(root.all_apps()) == 1000
     changed = replace(root.all_apps()["/team-7/part-2/web-7"], instances=3)
-    started = time.process_time()
     for _ in range(100):
-        root = root.with_app(changed)
-        assert root.all_apps()[changed.id] is changed
-    assert time.process_time() - started < 0.5  # measured: 0.02 s for the hundred
+        with Lines(most=1000):  # less than one for each application
+            root = root.with_app(changed)
+            assert root.all_apps()[changed.id] is changed
 
 
 @pytest.mark.parametrize(

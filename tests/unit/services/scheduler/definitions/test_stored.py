@@ -1,11 +1,11 @@
 from __future__ import annotations
 
 import dataclasses
-import time
 from typing import Any
 
 import orjson
 import pytest
+from harness.work import Lines
 
 from services.scheduler.definitions import output, parse, stored
 from services.scheduler.definitions.app import (
@@ -129,7 +129,6 @@ def test_anything_else_is_an_error(document: dict[str, Any]) -> None:
 
 def test_a_thousand_in_milliseconds() -> None:
     documents = [output.stored(dataclasses.replace(WHOLE, id=f"/team/web-{number}")) for number in range(1000)]
-    started = time.process_time()
-    apps = [parse.stored(document) for document in documents]
-    assert time.process_time() - started < 0.5  # measured: 0.03 s; the bound is for a machine that is busy
+    with Lines(most=800 * len(documents)):  # each needs 270
+        apps = [parse.stored(document) for document in documents]
     assert apps[999].id == "/team/web-999"

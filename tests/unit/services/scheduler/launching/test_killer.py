@@ -133,9 +133,10 @@ def test_drain(instance: dict[str, Any], app: dict[str, Any] | None, seconds: fl
     async def run() -> None:
         one = make_instance(**instance)
         parts = Parts(one, app=None if app is None else make_app(**app), drain=3.0)
+        before = clock.monotonic()
         parts.killer.kill([one])
         (due,) = [kill.due for kill in parts.killer._kills.values()]
-        assert due - clock.monotonic() == pytest.approx(seconds, abs=0.5)
+        assert before + seconds <= due <= clock.monotonic() + seconds
 
     asyncio.run(run())
 
@@ -270,11 +271,12 @@ def test_thousands() -> None:
 def test_a_new_leader_gives_routers_the_time_to_find_it() -> None:
     async def run() -> None:
         serving, silent = make_instance(condition=C.RUNNING, started_at="x"), make_instance(condition=C.STAGING)
+        before = clock.monotonic()
         parts = Parts(serving, silent, app=make_app(port_definitions=PORTS), drain=3.0, takeover=True)
         parts.killer.kill([serving, silent])
-        due = {identity: kill.due - clock.monotonic() for identity, kill in parts.killer._kills.items()}
-        assert due[serving.id] == pytest.approx(9.0, abs=0.5)
-        assert due[silent.id] <= 0, "nobody uses it"
+        due = {identity: kill.due for identity, kill in parts.killer._kills.items()}
+        assert before + 9 <= due[serving.id] <= clock.monotonic() + 9
+        assert due[silent.id] <= clock.monotonic(), "nobody uses it"
 
     asyncio.run(run())
 

@@ -5,17 +5,18 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
-import gc
 import json
-import time
 from collections import Counter
 from collections.abc import AsyncIterator, Callable
 from typing import Any
+from unittest.mock import patch
 
 import pytest
+from harness.work import Lines
 from stand_ins.simulated_agent import SimulatedAgent
 from unit.services.scheduler.instances.recording import MemoryStore, PublishedEvents, RecordingMesos, make_app
 
+from services.scheduler import clock
 from services.scheduler.definitions.app import App, Constraint
 from services.scheduler.instances.instance import Condition
 from services.scheduler.instances.registry import Registry
@@ -296,18 +297,18 @@ def test_an_offer_that_is_not_understood_is_declined(caplog: pytest.LogCaptureFi
     asyncio.run(run())
 
 
-async def longest_turn(done: Callable[[], bool]) -> float:
-    """Return the longest CPU time of one turn of the event loop, in seconds, until `done`."""
-    gc.collect()
-    gc.freeze()  # collections of the test program's own objects would be measured
-    longest, last = 0.0, time.process_time()
-    while not done():
-        await asyncio.sleep(0)
-        longest, last = max(longest, time.process_time() - last), time.process_time()
-    gc.unfreeze()
+async def longest_turn(done: Callable[[], bool]) -> int:
+    """Return the most lines that one turn of the event loop runs, until `done`. The clock follows those lines."""
+    longest, began = 0, clock.monotonic()
+    with Lines() as lines, patch.object(clock, "monotonic", lambda: began + lines.count / LINES_A_SECOND):
+        while not done():
+            before = lines.count
+            await asyncio.sleep(0)
+            longest = max(longest, lines.count - before)
     return longest
 
 
+LINES_A_SECOND = 3_000_000
 SCALES = {  # agents, applications, instances of each; matches tried at most
     "one large application": (5000, 1, 1000, 1100),
     "many small ones": (5000, 1000, 1, 1100),
@@ -338,7 +339,7 @@ def test_scale(monkeypatch: pytest.MonkeyPatch, agents: int, apps: int, count: i
                 turn = await longest_turn(lambda: parts.launcher.declined == agents - len(parts.mesos.of("accept")))
             assert parts.launcher.launched == len(parts.registry) == apps * count
             assert calls <= tries
-            assert turn < 0.1, "all others wait so long"
+            assert turn < LINES_A_SECOND / 10, "all others wait so long"
 
     asyncio.run(run())
 

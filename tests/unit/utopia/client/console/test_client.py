@@ -1,7 +1,6 @@
 """The client against a real server over TLS: what it trusts, and how fast it notices that no console answers."""
 
 import socket
-import time
 from contextlib import contextmanager
 from dataclasses import replace
 from unittest.mock import Mock
@@ -12,8 +11,6 @@ from harness.free_ports import free_port
 from utopia.base.errors import UtopiaError
 from utopia.client.console import client
 from utopia.client.console.client import AwayError, Console
-
-MOST_SECONDS = 30.0  # much less than a console that answers gets here
 
 
 def test_a_request_has_the_login(console, prod):
@@ -48,26 +45,24 @@ def silent_port():
         yield server.getsockname()[1]
 
 
-def test_no_console_is_reported_in_time(prod, patient):
+def test_no_console_is_reported_in_time(prod, patient, socket_limits):
     patient.undo()
     with silent_port() as silent:
         for port in (free_port(), silent):
-            started = time.monotonic()
             with pytest.raises(AwayError) as error:
                 Console(replace(prod, url=f"https://utopia.localhost:{port}")).get("/v1/me")
-            assert time.monotonic() - started < MOST_SECONDS
+            assert max(socket_limits) <= client.AWAY_SECONDS < 3
             assert error.value.status == 7
 
 
-def test_a_console_that_stops_answering_is_reported_in_time(console, prod, monkeypatch):
+def test_a_console_that_stops_answering_is_reported_in_time(console, prod, monkeypatch, socket_limits):
     monkeypatch.setattr(client, "QUIET_SECONDS", 0.5)
     monkeypatch.setattr(client, "AWAY_SECONDS", 1.0)
     monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5)
     console.script = [{"GET /v1/me": {"sleep": 60}}, {"GET /health": {"sleep": 60}}]
-    started = time.monotonic()
     with pytest.raises(AwayError):
         Console(prod).get("/v1/me")
-    assert time.monotonic() - started < MOST_SECONDS
+    assert max(socket_limits[socket_limits.index(client.QUIET_SECONDS) :]) <= client.AWAY_SECONDS
 
 
 def test_a_console_that_is_too_busy_for_its_health_check_is_awaited(console, prod, monkeypatch):

@@ -3,11 +3,12 @@
 import ast
 import random
 import re
-import time
+from functools import partial
 from pathlib import Path
 
 import pytest
 import yaml
+from harness.work import relative_cost
 from samples import source_folders
 
 from utopia.client.machine import recipe
@@ -195,12 +196,12 @@ def test_damaged_code_gives_valid_settings(tmp_path):
 
 @pytest.mark.parametrize("piece", ["a", "A_", " ", "{", "'", "env", "path.join(", "a.", "'a:", "class A(", "\n"])
 def test_generated_code_is_read_quickly(piece, tmp_path):
-    text = (
-        "import flask, sqlite3\napp = Flask(a)\nrequest.files\n" + f"upload sqlite {piece * (900 // len(piece))}\n" * 20
-    )
-    started = time.process_time()
-    assert needs(tmp_path, {"files": {"requirements.txt": "psycopg2", "app.py": text}}).found == ("Flask",)
-    assert time.process_time() - started < 3
+    def read(part):
+        lines = f"upload sqlite {part * (900 // len(part))}\n" * 20
+        text = f"import flask, sqlite3\napp = Flask(a)\nrequest.files\n{lines}"
+        assert needs(tmp_path, {"files": {"requirements.txt": "psycopg2", "app.py": text}}).found == ("Flask",)
+
+    assert relative_cost(partial(read, piece), partial(read, "total = price + 1\n")) < 50
 
 
 @pytest.mark.parametrize(

@@ -1,9 +1,10 @@
 """What a log shows about a failed start."""
 
 import random
-import time
+from functools import partial
 
 import pytest
+from harness.work import relative_cost
 
 from utopia.init.trial import Want, logs
 
@@ -63,6 +64,8 @@ def test_no_secret_stays_in_a_log():
 
 
 def test_long_lines_are_read_quickly():
-    log, started = [each * 100_000 for each in ("A_", "1.", "lookup ", "://a")] * 10, time.process_time()
-    assert (logs.wants(log, ()), logs.outside(log), len(logs.hidden(log, ()))) == ((), "", 40)
-    assert time.process_time() - started < 1
+    def read(log):
+        assert (logs.wants(log, ()), logs.outside(log), len(logs.hidden(log, ()))) == ((), "", 40)
+
+    long = [each * 100_000 for each in ("A_", "1.", "lookup ", "://a")] * 10
+    assert relative_cost(partial(read, long), partial(read, ["word " * 100] * 40)) < 10

@@ -3,7 +3,7 @@
 import asyncio
 import json
 import socket
-import time
+from unittest.mock import patch
 
 import pytest
 from labs import data_console, files_console
@@ -199,18 +199,19 @@ def test_an_older_agent_is_unknown(platform, monkeypatch):
 
 def test_a_silent_agent_is_asked_once_and_delays_only_the_first_viewer(platform):
     async def views():
-        times, answers = [time.monotonic()], []
+        answers = []
         for _ in range(4):
             answers.append(await asking.seen(platform.console, "agent-1", {"t": ""}, (), asking.Patience(0.3, 30)))
-            times.append(time.monotonic())
-        return answers, times[-1] - times[1]
+        return answers
 
     with socket.create_server(("127.0.0.1", 0)) as silent:
         platform.file.write_text(json.dumps({"agent-1": f"https://127.0.0.1:{silent.getsockname()[1]}"}))
-        answers, later = asyncio.run(views())
+        with patch.object(asyncio, "wait", wraps=asyncio.wait) as wait:
+            answers = asyncio.run(views())
         silent.accept()[0].close()
         silent.setblocking(False)
         with pytest.raises(BlockingIOError):
             silent.accept()
     assert answers == [{"t": asking.Seen(unknown="agent-1: no answer in time")}] * 4
-    assert later < 0.9
+    limits = [call.kwargs["timeout"] for call in wait.call_args_list if "timeout" in call.kwargs]
+    assert limits[1:] == [0.02] * 3

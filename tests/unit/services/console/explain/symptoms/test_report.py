@@ -4,9 +4,11 @@ import asyncio
 import random
 import time
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from clients.browser import ask, login
+from harness.work import relative_cost
 from stand_ins import shop_console
 from stand_ins.shop_console import CART, MARATHON, Answers, task
 from stand_ins.simulated_log_index import SimulatedLogIndex
@@ -250,7 +252,7 @@ def test_any_log_is_searched_quickly_and_quoted_as_plain_text():
     chance = random.Random(1)
     words = ["redis ", "/", "relation ", "Table ", "This host (", "Origin header (", "\x1b]0;x\x07", "a" * 50, "\r"]
     log = ["".join(chance.choices(words, k=5000)) for _ in range(200)]
-    began = time.process_time()
     found = causes.find([*log, f"no such table {log[0]}"])
-    assert time.process_time() - began < 2
+    plain = [f"{number} {'word ' * 400}" for number in range(10)]
+    assert relative_cost(partial(causes.find, log[:10]), partial(causes.find, plain)) < 5
     assert (found.line.isprintable(), len(found.line) < 250) == (True, True)

@@ -1,7 +1,8 @@
 import random
-import time
+from functools import partial
 
 import pytest
+from harness.work import relative_cost
 from yarl import URL
 
 from services.console.explain.visit import page
@@ -57,6 +58,5 @@ def test_any_page_gives_short_plain_addresses_and_only_its_own_host_is_requested
 
 @pytest.mark.parametrize("part", ["<a ", "<!--", "</", "<a b='", "&#", "<script src=a></script>", "<![", "<?", "&a"])
 def test_a_hostile_page_takes_little_time(part):
-    began = time.process_time()
-    page.files(HOME, part.encode() * (1_000_000 // len(part)))
-    assert time.process_time() - began < 2
+    hostile, plain = part.encode() * (1_000_000 // len(part)), b"<p>word</p>" * 2000
+    assert relative_cost(partial(page.files, HOME, hostile), partial(page.files, HOME, plain)) < 100
