@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import html
 
 from utopia.model.definition.application import Page
 
@@ -34,4 +33,6 @@ def checked(content: bytes) -> str:
 
 def label(given: Page) -> str:
     """Return the value of `labels.MAINTENANCE`."""
+    import html  # its table of entities would slow the start of each command
+
     return base64.b64encode((given.html or _PLAIN.format(html.escape(given.text or _TEXT))).encode()).decode()
