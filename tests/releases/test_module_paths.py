@@ -82,6 +82,11 @@ def test_a_module_stays_an_attribute_of_its_package():
     assert python("-c", "import utopia.cli; print(utopia.errors.__name__)") == "utopia.base.errors\n"
 
 
+def test_an_old_child_leaves_a_function_of_the_same_name():
+    program = "from utopia.definition.marathon import marathon as own; from utopia.definition import marathon; "
+    assert python("-c", f"{program}print(marathon is own)") == "True\n"
+
+
 def test_a_moved_program_runs_by_its_old_name():
     program = "import runpy, utopia; utopia.base.older.module_paths.OldPaths({'old': 'utopia.cli'}).install(); "
     assert python("-c", f"{program}runpy.run_module('old', run_name='__main__')", "--version").startswith("utopia 0.")

@@ -33,7 +33,11 @@ class OldPaths:
         """Let Python create the module that `exec_module` replaces."""
 
     def exec_module(self, module: ModuleType) -> None:
-        sys.modules[module.__name__] = importlib.import_module(self._today(module.__name__))
+        sys.modules[module.__name__] = today = importlib.import_module(self._today(module.__name__))
+        # The first import of a child by its old path would replace a function of the package that has the same name.
+        for name, value in list(vars(today).items()):
+            if (child := sys.modules.get(f"{today.__name__}.{name}", value)) is not value:
+                sys.modules[f"{module.__name__}.{name}"] = child
 
     def get_code(self, fullname: str) -> CodeType:
         """Return what `python -m` runs for an old path."""
