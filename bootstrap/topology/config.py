@@ -23,6 +23,7 @@ from bootstrap.topology import (
     pure_yaml,
     reading,
     release_record,
+    role_table,
     rules,
 )
 from bootstrap.topology.draft import Draft
@@ -31,7 +32,7 @@ from bootstrap.topology.finding import FileFinding
 from bootstrap.topology.model import Cluster, Node, Role, pretends_open_files
 from bootstrap.topology.older import defaults as older_defaults
 from bootstrap.topology.older import names as older_names
-from bootstrap.topology.rules import roles as role_table
+from bootstrap.topology.rules import roles as role_rules
 from bootstrap.topology.rules import settings as setting_rules
 from bootstrap.topology.rules.nodes import is_environment_name
 from utopia.base import atomic
@@ -106,7 +107,7 @@ def check(
     if table.data is None or document.data is None:
         return Checked(name, None, tuple(findings))
     roles = role_table.read(table.file, table.data, findings)
-    findings += role_table.check(table.file, roles, lambda component: (salt / component).is_dir())
+    findings += role_rules.check(table.file, roles, lambda component: (salt / component).is_dir())
     data = older_defaults.providers(older_names.translate(document.file, document.data, findings), record.first)
     draft = reading.read(name, document.file, data, roles, findings)
     draft.defaults = lambda component: _defaults(salt, component, findings)

@@ -11,13 +11,13 @@ from collections.abc import Iterable, Iterator
 from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
 from bootstrap.operations.growth import retiring
-from bootstrap.operations.node import wiping
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import members
 from bootstrap.phases.role import apply_all
 from bootstrap.ssh import folder_copy
 from bootstrap.state import placement
 from bootstrap.topology import backup
+from bootstrap.topology.located import located
 from bootstrap.topology.model import ADMIN_ROLE
 from bootstrap.topology.plan import Phase
 from bootstrap.topology.stages import Route, Stage, with_added
@@ -73,4 +73,4 @@ def _source(context: Context, role: str, holders: Iterable[str]) -> str:
 def _folders(context: Context, role: str) -> Iterator[str]:
     for name in with_added(context.cluster, [role]):
         for component, listed in context.cluster.roles[name].carry.items():
-            yield from (wiping.located(context.plan.pillar["settings"], component, path) for path in listed)
+            yield from (located(context.plan.pillar["settings"], component, path) for path in listed)

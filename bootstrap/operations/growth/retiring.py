@@ -13,6 +13,7 @@ from bootstrap.operations.node import wiping
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import services
 from bootstrap.state import placement
+from bootstrap.topology.located import located
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node
 from bootstrap.topology.plan import Phase
 from bootstrap.topology.stages import with_added
@@ -69,7 +70,7 @@ def _left_behind(context: Context, name: str, moved: Collection[str]) -> list[st
     carried = [
         (component, path) for role in moved for component, listed in roles[role].carry.items() for path in listed
     ]
-    folders = [wiping.located(settings, *each) for each in carried]
+    folders = [located(settings, *each) for each in carried]
     if not folders:
         return []
     # Its status is 1 for a folder that was wiped.

@@ -17,7 +17,7 @@ from bootstrap.salt.files import ACCEPTED
 from bootstrap.state import rotation
 from bootstrap.state.secrets import user_of
 from bootstrap.topology import console, logins
-from bootstrap.topology.model import ADMIN_ROLE, Node
+from bootstrap.topology.model import ADMIN_ROLE, Door, Node
 from bootstrap.topology.plan import Phase
 
 SECONDS = 60.0  # the log index reads its file of users every 5 s
@@ -79,7 +79,7 @@ def _try_all(context: Context, names: Sequence[str]) -> int:
         time.sleep(_AGAIN_SECONDS)
 
 
-def _try(context: Context, name: str, door: table.Door, node: Node) -> str:
+def _try(context: Context, name: str, door: Door, node: Node) -> str:
     """Return what is wrong, or "". The new password shows that the rejection of the old one has no other cause."""
     cluster = context.cluster
     ca = context.authority.ca_path if door.tls or door.port in cluster.roles[door.role].tls else None
