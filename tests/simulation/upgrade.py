@@ -11,10 +11,14 @@ from services.console.records import steps
 from simulation.cluster.daemons import CONSOLES
 from simulation.workload import FILES
 from simulation.world import CART, WORKER
+from utopia.base.older.module_paths import MOVED
 
 
 def _former_serve(folder):
     """Import the console and `utopia` of a checkout beside today's."""
+    for name in MOVED:
+        if name.startswith("services.common."):  # it uses today's, by their released paths
+            importlib.import_module(name)
     today = {
         name: sys.modules.pop(name) for name in list(sys.modules) if name.startswith(("services.console", "utopia"))
     }
