@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import BinaryIO
 
 from .content import Content
-from .dumps import unpacking
 from .engine import LIVE, Engine, FailedError
 from .folders import Folders
+from .imports import unpacking
 
 
 def loaded(engine: Engine, folders: Folders, source: BinaryIO) -> tuple[Path, Content]:

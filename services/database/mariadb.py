@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import BinaryIO
 
 from .content import Content
-from .dumps import names
-from .dumps.mariadb_sql import COMMITTED, MariaDBSql
 from .engine import LIVE, Engine, FailedError, Words, answers, ends, output_of, reply, run
 from .health.probe import PROTECTED
+from .imports import names
+from .imports.mariadb_sql import COMMITTED, MariaDBSql
 
 _ADMIN = "database"  # the container's user
 _SHARED = ("--skip-name-resolve", "--innodb-log-file-size=32M", "--innodb-use-native-aio=0")

@@ -18,11 +18,11 @@ from typing import BinaryIO
 from .archive import flushing, recovery
 from .archive.spool import SEGMENT_BYTES
 from .content import Content
-from .dumps import postgres_archive, postgres_folder
-from .dumps.postgres_sql import PostgresSql, check_end
 from .engine import LIVE, Engine, FailedError, Words, answers, ending, reply, run
 from .folders import UNFINISHED, delete
 from .health.disk import LEAST
+from .imports import postgres_archive, postgres_folder
+from .imports.postgres_sql import PostgresSql, check_end
 
 _ACCESS = "local all all trust\nlocal replication all trust\nhost all all all scram-sha-256\n"
 _STRICT = ("--quiet", "--no-psqlrc", "--set=ON_ERROR_STOP=1")

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import BinaryIO
 
 from .content import Content
-from .dumps import redis_snapshot
 from .engine import LIVE, Engine, FailedError, Words, answers, output_of, run
+from .imports import redis_snapshot
 
 _BASE = "appendonly.aof.1.base.rdb"
 

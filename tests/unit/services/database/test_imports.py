@@ -13,10 +13,10 @@ from unittest import mock
 
 import pytest
 
-from services.database.dumps import postgres_archive, postgres_folder, postgres_order, unpacking
-from services.database.dumps.mariadb_sql import MariaDBSql
-from services.database.dumps.postgres_sql import PostgresSql
 from services.database.engine import FailedError
+from services.database.imports import postgres_archive, postgres_folder, postgres_order, unpacking
+from services.database.imports.mariadb_sql import MariaDBSql
+from services.database.imports.postgres_sql import PostgresSql
 
 READERS = {
     "postgres": lambda dump: PostgresSql(dump, ["app", "queue"], "15"),
