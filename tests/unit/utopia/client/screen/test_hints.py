@@ -22,8 +22,11 @@ NO_ADVICE = ("utopia/base/older/abbreviations/", "utopia/model/target/hints.py")
 COMMAND = re.compile(r"(?<![\w/-])utopia [a-z].*?(?=  | < |[`;\n]|, |$)")
 HOLE = "HOLE"  # a value of an f-string
 VALUES = ("1", "list", "show", "")
-# Names of features, and a line of usage. No one runs them as they are.
-MENTION = re.compile(r"`utopia (config|forward|webhook)`|^utopia config$|.*\[OPTIONS\].*")
+# Names of features, a line of usage, and descriptions of settings. No one runs them as they are.
+MENTION = re.compile(
+    r"`utopia (config|forward|webhook)`|^utopia config$|.*\[OPTIONS\].*"
+    r"|`utopia scale` overrides|wait for `utopia promote`"
+)
 parser_of = cache(cli.parser_of)
 
 
