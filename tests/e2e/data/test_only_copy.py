@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import sys
 import time
+from functools import partial
 
 import pytest
 from labs import backup_lab, lab, restore_lab
@@ -71,12 +72,17 @@ def wait_until_saved(app, moment):
     lab.wait_for("the archive has these writes", is_saved, within=MOST_LOST, every=5)
 
 
+def is_healthy_and_probed(app, engine):
+    status = app.document(f"status -a trust/ledger-{engine}")
+    return (status["healthy"], status["database"]["probed"]) == (1, True)
+
+
 def test_the_first_deployment(app):
     app.utopia("deploy")
     for engine, option in QUERY.items():
-        app.utopia(f"database connect {engine.upper()}", option, "CREATE TABLE t (n int PRIMARY KEY)")
-        status = app.document(f"status -a trust/ledger-{engine}")
-        assert (status["healthy"], status["database"]["probed"]) == (1, True)
+        app.utopia(f"database connect {engine.upper()}", option, "CREATE TABLE IF NOT EXISTS t (n int PRIMARY KEY)")
+        # While a busy agent answers too late, the state is "unknown".
+        lab.wait_for(f"{engine} is healthy", partial(is_healthy_and_probed, app, engine), within=60, every=3)
 
 
 @both
