@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
+from stand_ins.draining_scheduler import Scheduler
 
 from bootstrap.base.errors import NotReadyError, RefusedError
 from bootstrap.phases import Context
 from bootstrap.phases.live import drain, scheduler, waiting
 from bootstrap.phases.live.resume import resume
-from bootstrap.phases.live.scheduler import Drain, Task
+from bootstrap.phases.live.scheduler import Task
 from bootstrap.topology import config, plan
 from bootstrap.topology.plan import Phase
 
@@ -19,32 +19,6 @@ PLAN = plan.make(config.load("local"))
 CONTEXT = Context(PLAN, lambda *_, **__: None)
 PHASE = Phase("drain", "node.steps", (), ())
 DATABASE, WEB = Task("/shop/db", "blocked", "data", "its data is here"), Task("/shop/web", "moving")
-
-
-class Scheduler:
-    """`tasks` stay until they are in `stop`. The preview knows only the `foreseen` ones."""
-
-    def __init__(self) -> None:
-        self.kept: dict[str, Drain] = {}
-        self.tasks: list[Task] = []
-        self.foreseen = self.tasks
-        self.begun = 0
-
-    def drains(self) -> dict[str, Drain]:
-        left = {host: tuple(task for task in self.tasks if task.app not in at.stop) for host, at in self.kept.items()}
-        return {
-            host: replace(each, tasks=left[host], state="draining" if left[host] else "drained")
-            for host, each in self.kept.items()
-        }
-
-    def preview(self, host: str) -> Drain:
-        return Drain(host, tasks=tuple(self.foreseen))
-
-    def begin(self, host: str, by: str, stop: Iterable[str]) -> None:
-        self.kept[host], self.begun = Drain(host, by, stop=tuple(sorted(stop))), self.begun + 1
-
-    def end(self, host: str) -> None:
-        del self.kept[host]
 
 
 @pytest.fixture

@@ -108,3 +108,13 @@ def test_a_dead_node_stays_a_member_until_it_leaves(runs, nodes):
 def test_without_the_setting_no_node_is_queried(runs, monkeypatch):
     monkeypatch.delattr(mesh, "Nodes")
     assert not wireguard.prepare(runs[1], PHASE).changes
+
+
+def test_a_rotation_leaves_no_former_key_on_any_node(runs, nodes):
+    def keys():
+        return {key for view in nodes.views.values() for member in view.values() for key in member.keys.values()}
+
+    wireguard.join(runs[0], PHASE)
+    former = keys()
+    wireguard.rotate(runs[0], PHASE)
+    assert (len(keys()), keys() & former) == (len(NAMES), set())
