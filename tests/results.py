@@ -12,7 +12,7 @@ from inputs import Snapshot
 from parts import SUPPLIED
 
 OK, FAILED, SKIPPED, UNSUPPLIED = "ok", "FAILED", "SKIPPED tests", "needs supplied programs"
-NOT_RUN, OUTDATED = "not run", "ran on other code"
+NOT_RUN, OUTDATED, DAMAGED = "not run", "ran on other code", "has a damaged result"
 
 
 class Result(NamedTuple):
@@ -45,6 +45,9 @@ def read(folder: Path, part: str, code: Snapshot) -> Result:
     file = folder / f"{part}.json"
     if not file.exists():
         return Result(part)
-    stored = json.loads(file.read_text())
-    valid = stored["code"] == code.fingerprint(part, stored.get("reads", ()))
-    return Result(part, stored["seconds"], stored["verdict"] if valid else OUTDATED)
+    try:
+        stored = json.loads(file.read_text())
+        tested, result = stored["code"], Result(part, stored["seconds"], stored["verdict"])
+    except (ValueError, KeyError, TypeError):  # as after a power cut
+        return Result(part, verdict=DAMAGED)
+    return result if tested == code.fingerprint(part, stored.get("reads", ())) else result._replace(verdict=OUTDATED)

@@ -2,7 +2,7 @@
 
 wall     from start to end
 own      processor time of the tests, and of each child process at the moment when it ends
-waiting  wall minus own: for timers, servers, containers, or a free processor
+waiting  wall minus own, at least 0 in each test: for timers, servers, containers, or a free processor
 machine  processor time of the whole machine: the only one with containers and daemons, but also with other lanes
 idle     how long the average processor had no work: at most this is saved by shorter timers or another lane
 """
@@ -81,17 +81,28 @@ def recording(file: Path, name: str, phase: str) -> Iterator[None]:
         record(file, name, phase, since(began))
 
 
+def _rows(file: Path) -> list[tuple[str, str, Times]]:
+    try:
+        lines = file.read_text().split("\n")[:-1]  # a running part may be within its last line
+        rows = [(row.pop("name"), row.pop("phase"), Times(**row)) for row in map(json.loads, lines)]
+    except (ValueError, KeyError, TypeError, AttributeError):
+        print(f"{file} is damaged, and left out; run {file.stem} again", file=sys.stderr)
+        return []
+    if all(phase != WHOLE for _, phase, _ in rows):
+        print(f"the times of {file.stem} are incomplete: it still runs, or was interrupted", file=sys.stderr)
+    return rows
+
+
 def slowest(files: Iterable[Path], count: int) -> str:
     """Return tables of all parts, and of the `count` slowest files and phases of tests."""
     tables: dict[str, dict[str, list[Times]]] = {title: defaultdict(list) for title in ("part", "file", "test")}
     for file in files:
-        for row in map(json.loads, file.read_text().split("\n")[:-1]):  # a running part may be within its last line
-            name, phase = row.pop("name"), row.pop("phase")
+        for name, phase, row in _rows(file):
             if phase == WHOLE:
-                tables["part"][name].append(Times(**row))
+                tables["part"][name].append(row)
             else:
-                tables["file"][f"{name.partition('::')[0]} ({file.stem})"].append(Times(**row))
-                tables["test"][f"{phase:<9}{name} ({file.stem})"].append(Times(**row))
+                tables["file"][f"{name.partition('::')[0]} ({file.stem})"].append(row)
+                tables["test"][f"{phase:<9}{name} ({file.stem})"].append(row)
     lines = []
     for title, table in tables.items():
         sums = sorted(([*map(sum, zip(*rows, strict=True))], name) for name, rows in table.items())[::-1]
@@ -107,6 +118,8 @@ def main(argv: Sequence[str]) -> None:
     parser.add_argument("--part", help="only this part, or all whose names start so")
     parser.add_argument("--count", type=int, default=25, help="how many files and tests")
     args = parser.parse_args(argv)
+    if args.count < 0:
+        parser.error("--count must be 0 or more")
     files = [file for file in FOLDER.glob("*.times") if not args.part or parts.named(args.part, [file.stem])]
     if not files:
         parser.error(f"{FOLDER} has no times of {args.part or 'any part'}; run tests first, such as `make check`")

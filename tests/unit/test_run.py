@@ -64,6 +64,14 @@ def test_one_run_shows_all_failures(checkout: Path, capfd: pytest.CaptureFixture
     assert (checkout / "late").exists()
 
 
+@pytest.mark.parametrize("content", [b"", b'{"seconds": 1, "ver', b"{}", b"null", b"\0\xff"])
+def test_a_part_with_a_damaged_result_runs_again(suite, content) -> None:
+    suite("test-nightly")
+    (run.LOGS / "nightly-a-two.json").write_bytes(content)
+    status, ran = suite("test-nightly")
+    assert (status, [part for part in ran if part.startswith("nightly")]) == (0, ["nightly-a-two"])
+
+
 def test_each_part_keeps_the_times_of_its_last_run() -> None:
     run.run_lane(("good", "bad", "good"))
     assert (run.LOGS / "good.times").read_text().count("\n") == 1

@@ -25,3 +25,15 @@ def test_the_slowest_file_need_not_have_the_slowest_test(tmp_path, monkeypatch, 
     with pytest.raises(SystemExit, match="2"):
         times.main(["--part=nightly"])
     assert "no times of nightly" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("content", "word"), [(b"{}\n", "damaged"), (b"null\n", "damaged"), (b"\xff", "damaged"), (b'{"na', "incomplete")]
+)
+def test_missing_times_are_named_and_hide_no_others(tmp_path, capsys, content, word):
+    times.record(tmp_path / "states.times", "states", times.WHOLE, times.Times(1, 1, 0, 1, 0))
+    (tmp_path / "lint.times").write_bytes(content)
+    assert times.slowest(tmp_path.glob("*.times"), 1).endswith("states")
+    (warning,) = capsys.readouterr().err.splitlines()
+    assert word in warning
+    assert "lint" in warning
