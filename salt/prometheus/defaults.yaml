@@ -3,6 +3,7 @@ packages: [prometheus]  # Debian packages to install
 interval: 15s  # between two queries of a node, and between two evaluations of the rules
 kept: 15d  # age at which metrics are deleted
 kept_size: 2GB  # the oldest metrics are deleted at either limit
+upgrade_hours: 0  # longest time between two runs of `bootstrap upgrade --scheduled`, or 0 without a schedule
 # Local machines only: how long a problem must last before it becomes an alert, instead of the time in each rule.
 lab_alert_after: ''
 # An alert starts at these limits.

@@ -26,6 +26,7 @@ from services.exporter.sources import (
     log_shipper,
     mesos,
     operation,
+    scheduled_upgrade,
     self_check,
     snapshots,
     zookeeper,
@@ -99,6 +100,8 @@ def _of_host(settings: Settings) -> dict[str, Source]:
         found["markers"] = markers
     if settings.operation:
         found["operation"] = lambda metrics: operation.collect(metrics, settings.operation)
+    if settings.scheduled_upgrade:
+        found["scheduled-upgrade"] = lambda metrics: scheduled_upgrade.collect(metrics, settings.scheduled_upgrade)
     return found
 
 

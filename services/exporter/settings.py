@@ -41,6 +41,7 @@ class Settings:
     statistics: tuple[str, ...] = ()  # files of other programs in the text format, *.prom
     proof: str = ""  # address:port of node-proof
     operation: str = ""  # file that the holder of the environment's lock touches
+    scheduled_upgrade: str = ""  # file with the record of `bootstrap upgrade --scheduled`
 
 
 def load(path: str | Path) -> Settings:

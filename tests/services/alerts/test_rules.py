@@ -47,6 +47,10 @@ CASES: dict[str, tuple[Series, Series]] = {
     "OwnNameWrong": ({"utopia_own_name_right": "0x120"}, {"utopia_own_name_right": "1x120"}),
     "UnitFailed": ({'utopia_unit_failed{unit="u"}': "1x120"}, {}),
     "RestartDue": ({'utopia_restart_due_seconds{service="s"}': growing(60)}, {}),
+    "UpgradeStopped": tuple({"utopia_upgrade_unfinished": "1x120", OPERATION: each} for each in ("1x9 0x99", "1x120")),
+    "UpgradeLeftNode": ({f'utopia_upgrade_left{{left="{name}",{NODE}}}': "1x120" for name in "ab"}, {}),
+    "UpgradeMissing": ({"utopia_upgrade_started_seconds": "0x120"}, {"utopia_upgrade_started_seconds": "0x50 3000x70"}),
+    "UpgradeNeverRan": ({}, {"utopia_upgrade_started_seconds": "_x50 3000x70"}),
     "CertificateEnds": (
         {'utopia_certificate_ends_seconds{port="1"}': f"{20 * 86400}x120"},
         {'utopia_certificate_ends_seconds{port="1"}': f"{22 * 86400}x120"},
@@ -395,9 +399,10 @@ MORE: list[tuple[str, Series, Series]] = [
 
 @pytest.fixture(scope="module")
 def rules() -> list[dict[str, Any]]:
-    """Return the rules that the admin node of `local` gets with a backup."""
+    """Return the rules that the admin node of `local` gets with a backup and a schedule of upgrades."""
     pillar = alert_rules.pillar_of(plan.make(config.load("local")))
     pillar["alerts"]["wanted"]["backup"] = 1
+    pillar["settings"] = {**pillar["settings"], "prometheus": {**pillar["settings"]["prometheus"], "upgrade_hours": 1}}
     return alert_rules.rendered(pillar)
 
 
