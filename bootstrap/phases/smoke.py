@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from bootstrap.health.net import Login
 from bootstrap.health.tls import ca_of
 from bootstrap.phases import Context, PhaseResult
@@ -38,8 +40,18 @@ def run(context: Context, phase: Phase) -> PhaseResult:
 def proof_of(context: Context) -> Proof:
     """Return the proof with the addresses and logins of this environment."""
     plan, secrets = context.plan, context.secrets
+    login = Login(USER, secrets.value("marathon-operator"))
+    schedulers = zip(context.cluster.with_role("marathon"), plan.pillar["marathon"]["endpoints"], strict=True)
+    endpoints = [url for node, url in schedulers if node.name not in context.dead]
+    marathon = Marathon(endpoints, login, ca_of(context.cluster, "marathon", "http"))
+    return Proof(marathon, edges_of(context, without=context.absent), context.cluster.domain)
+
+
+def edges_of(context: Context, *, without: Collection[str]) -> list[Edge]:
+    """Return the edges with their addresses and logins."""
+    plan, secrets = context.plan, context.secrets
     ports = plan.pillar["ingress"]["ports"]
-    edges = [
+    return [
         Edge(
             node.name,
             str(node.address),
@@ -49,10 +61,5 @@ def proof_of(context: Context) -> Proof:
             ca_of(context.cluster, sites.INGRESS, "api"),
         )
         for node in context.cluster.with_role(sites.INGRESS)
-        if node.name not in context.absent
+        if node.name not in without
     ]
-    login = Login(USER, secrets.value("marathon-operator"))
-    schedulers = zip(context.cluster.with_role("marathon"), plan.pillar["marathon"]["endpoints"], strict=True)
-    endpoints = [url for node, url in schedulers if node.name not in context.dead]
-    marathon = Marathon(endpoints, login, ca_of(context.cluster, "marathon", "http"))
-    return Proof(marathon, edges, context.cluster.domain)

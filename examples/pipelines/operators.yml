@@ -1,11 +1,14 @@
 # For the repository with prod/cluster.yaml: copy this file to its .github/workflows/. See docs/operate/changes.md.
 # A pull request is validated. After the merge, the log shows the differences. "Run workflow" applies them.
+# Every night, it installs Debian's updates, and fails if there are differences. See docs/operate/updates.md.
 name: Platform
 
 'on':
   pull_request:
   push: {branches: [main]}
   workflow_dispatch:
+  schedule:
+    - cron: '17 3 * * *'  # UTC. Declare it in cluster.yaml: settings: {prometheus: {upgrade_hours: 26}}
 
 permissions: {contents: read}
 
@@ -51,7 +54,17 @@ jobs:
           echo "UTOPIA_STATE_DIR=$RUNNER_TEMP/state" >>"$GITHUB_ENV"
       - run: bootstrap state fetch --env prod
       - name: Show the differences
+        if: github.event_name != 'schedule'
         run: bootstrap diff --env prod || test $? = 22  # 22: there are some
+      - if: github.event_name == 'schedule'
+        id: diff
+        run: bootstrap diff --env prod
+      - name: Install Debian's updates
+        if: ${{ !cancelled() && steps.diff.outcome != 'skipped' }}
+        env:  # publishing a base image would also apply a part of the differences
+          KEEP: ${{ steps.diff.outcome == 'failure' && 'yes' || '' }}
+        # Add the downtime that you accept, such as --accept-downtime ingress,shop/db.
+        run: bootstrap upgrade --env prod --scheduled ${KEEP:+--keep-image}
       - if: github.event_name == 'workflow_dispatch'
         id: cluster
         run: bootstrap cluster --env prod

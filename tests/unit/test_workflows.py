@@ -35,6 +35,7 @@ def scripts(file: Path) -> list[str]:
 def calls(file: Path, program: str) -> list[list[str]]:
     """Return the arguments of each call of a program."""
     lines = [line.partition("||")[0] for script in scripts(file) for line in script.splitlines()]
+    lines = [re.sub(r"\${\w+:\+(\S+)}", r"\1", line) for line in lines]
     return [shlex.split(line.replace("$GITHUB_SHA", "0" * 40))[1:] for line in lines if line.startswith(f"{program} ")]
 
 
@@ -101,8 +102,10 @@ def test_jobs_only_read_the_repository_and_end_in_time(file: Path) -> None:
 def test_the_pipeline_of_operators_has_real_commands() -> None:
     file, parser = EXAMPLES / "operators.yml", bootstrap.cli.parsers()[0]
     parsed = [parser.parse_args(words) for words in calls(file, "bootstrap")]
-    assert [args.command for args in parsed] == ["validate", "state", "diff", "cluster", "verify"]
-    assert [args.env for args in parsed] == ["prod/cluster.yaml", *["prod"] * 4], "a missing file must fail"
+    assert [args.command for args in parsed] == ["validate", "state", "diff", "diff", "upgrade", "cluster", "verify"]
+    assert (parsed[4].scheduled, parsed[4].accept_downtime) == (True, [])
+    assert yaml.safe_load(file.read_text())["on"]["schedule"]
+    assert [args.env for args in parsed] == ["prod/cluster.yaml", *["prod"] * 6], "a missing file must fail"
     assert f"bootstrap diff --env prod || test $? = {int(ExitStatus.DRIFT)}" in scripts(file)
 
 

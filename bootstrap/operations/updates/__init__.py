@@ -6,18 +6,40 @@ The upgrade of Utopia's own release is in `phases/upgrade.py`.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from functools import partial
 
 from bootstrap.operations.steps import Step
-from bootstrap.operations.updates import check, install
+from bootstrap.operations.updates import check, install, records, schedule
 from bootstrap.operations.updates.check import Updating
 from bootstrap.operations.updates.image import run as refresh
 from bootstrap.operations.updates.install import AGENTS
+from bootstrap.operations.updates.judgement import trial
+from bootstrap.phases import PhaseResult, presence
 from bootstrap.topology import registry, role_table
 from bootstrap.topology.plan import Phase, Plan, in_turn, is_closed
 
+
+def _begin(context: Updating, phase: Phase) -> PhaseResult:
+    if context.judges:
+        context.guard.take()  # a run without the admin node among its --node has no lock yet
+    schedule.begin(context)
+    context.lose(presence.find_dead(context))
+    trial.recall(context)
+    return check.run(context, phase)
+
+
+def _end(last: Callable[[Updating, Phase], PhaseResult | None], context: Updating, phase: Phase) -> PhaseResult | None:
+    result = last(context, phase)
+    if context.judges:
+        records.write(context, trial.FILE, {})
+    schedule.end(context)
+    return result
+
+
 _OF_AGENTS = frozenset(role_table.having(lambda role: role.worker))
-_CHECK = Step("check", check.run, "find the updates, and refuse reboots that are not safe")
+_CHECK = Step("check", _begin, "find the updates, and refuse reboots that are not safe")
 _SERVERS = Step("servers", install.run, "one at a time, leaders last: install, restart or reboot, wait")
 _AGENTS = Step(AGENTS, install.run, "in batches: drain if needed, install, restart or reboot, wait")
 
@@ -36,4 +58,7 @@ def phases(plan: Plan, *, absent: Collection[str] = (), image: bool = True) -> t
         _AGENTS.on(agents, kind="updates.install"),
         base_image.on(registries, kind="updates.image"),
     )
-    return in_turn(*(phase for phase in listed if phase.nodes))
+    chosen = [phase for phase in listed if phase.nodes]
+    if chosen and (last := chosen[-1].function):  # within a phase, the run still has its lock
+        chosen[-1] = replace(chosen[-1], function=partial(_end, last))
+    return in_turn(*chosen)

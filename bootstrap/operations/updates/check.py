@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from typing import Any
 
 from bootstrap.artifacts import admin_packages
 from bootstrap.base import paths
@@ -13,7 +14,7 @@ from bootstrap.operations.updates import packages
 from bootstrap.operations.updates.packages import Found
 from bootstrap.phases import Context, PhaseResult, presence
 from bootstrap.phases.live import drain, safety
-from bootstrap.topology.model import ADMIN_ROLE
+from bootstrap.topology.model import ADMIN_ROLE, Node
 from bootstrap.topology.plan import Phase, Plan, is_closed
 
 _LISTED = 20
@@ -30,6 +31,9 @@ class Updating(Context):
         absent: Iterable[str] = (),
         accepted: Collection[str] = (),
         at_once: str = "10%",
+        judges: bool = False,
+        scheduled: bool = False,
+        accepted_harm: Collection[str] = (),
     ) -> None:
         super().__init__(plan, progress, absent=absent)
         self.skips_dead = True
@@ -37,6 +41,13 @@ class Updating(Context):
         self.found: dict[str, Found] = {}  # by the phase check
         self.done: dict[str, dict[str, object]] = {}  # node -> what was installed and restarted
         self.new_image = False
+        self.judges, self.scheduled, self.accepted_harm = judges or scheduled, scheduled, accepted_harm
+        self.left: dict[str, list[str]] = {}  # node -> why a scheduled run may not update or reboot it
+        self.open_trial: dict[str, Any] = {}  # the record of an earlier run
+        self.kinds: dict[str, set[str]] = {}  # kind -> its nodes; applications judge the first of each
+        self.passed: set[tuple[str, str]] = set()  # kind and change
+        self.judged: list[str] = []
+        self.doubts: list[str] = []  # judged nodes that the sample application could not try
 
 
 def run(context: Updating, phase: Phase) -> PhaseResult:
@@ -53,8 +64,12 @@ def run(context: Updating, phase: Phase) -> PhaseResult:
 
     context.lose(presence.find_dead(context))
     context.found |= all_or_raise(context.hosts.each(context.present(phase.nodes), refresh))
-    _refuse_other_release(context.found)
-    if lines := list(dict.fromkeys(_obstacles(context))):
+    refuse_other_release(context.found)
+    if context.scheduled:
+        nodes = {node.name: node for node in context.cluster.nodes}
+        refused = all_or_raise(context.hosts.each(context.found, lambda name: obstacles(context, nodes[name])))
+        context.left |= {name: why for name, why in refused.items() if why}
+    elif lines := list(dict.fromkeys(_obstacles(context))):
         raise RefusedError(
             "updates need reboots that are not safe; nothing was installed",
             lines=lines[:_LISTED] + ([f"and {len(lines) - _LISTED} more"] if len(lines) > _LISTED else []),
@@ -63,7 +78,7 @@ def run(context: Updating, phase: Phase) -> PhaseResult:
     return PhaseResult(changes=changes, warnings=_kept_back(context.found))
 
 
-def _refuse_other_release(found: Mapping[str, Found]) -> None:
+def refuse_other_release(found: Mapping[str, Found]) -> None:
     """Raise RefusedError for sources of another Debian release. The version of base-files starts with its number."""
     versions = {node: each.packages["base-files"] for node, each in found.items() if "base-files" in each.packages}
     if other := [node for node, (old, new) in versions.items() if old.split(".")[0] != new.split(".")[0]]:
@@ -74,21 +89,29 @@ def _refuse_other_release(found: Mapping[str, Found]) -> None:
         )
 
 
+def obstacles(context: Updating, node: Node) -> list[str]:
+    """Return what forbids the reboot of a node, if it is known by now to need one."""
+    found = context.found.get(node.name)
+    if found and (reasons := packages.reboot_reasons(context.cluster, node, found)):
+        try:
+            safety.refuse_loss(context, [node.name], for_good=False, accepted=context.accepted)
+            drain.refuse_blocked(context, [node.name], context.accepted)
+        except RefusedError as error:
+            return refusal(error, f" (reboot for {some(reasons)})")
+    return []
+
+
+def refusal(error: RefusedError, more: str = "") -> list[str]:
+    """Return a refusal as lines. `more` ends the first."""
+    consent = [error.next_step] if "--accept-downtime" in error.next_step else []
+    return [error.what + more, *(f"  {line}" for line in (*error.lines, *consent))]
+
+
 def _obstacles(context: Updating) -> Iterator[str]:
-    """Yield what forbids the reboots that are known by now."""
     for node in context.cluster.nodes:
-        found = context.found.get(node.name)
-        if found and (reasons := packages.reboot_reasons(context.cluster, node, found)):
-            try:
-                safety.refuse_loss(context, [node.name], for_good=False, accepted=context.accepted)
-                drain.refuse_blocked(context, [node.name], context.accepted)
-            except RefusedError as error:
-                yield f"{error.what} (reboot for {some(reasons)})"
-                yield from (f"  {line}" for line in error.lines)
-                if "--accept-downtime" in error.next_step:
-                    yield f"  {error.next_step}"
-                if any("no room" in line for line in error.lines):
-                    return  # the others would find the same, and each waits for room first
+        yield from (lines := obstacles(context, node))
+        if any("no room" in line for line in lines):
+            return  # the others would find the same, and each waits for room first
 
 
 def _kept_back(found: Mapping[str, Found]) -> tuple[str, ...]:

@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from bootstrap.base.errors import RefusedError
 from bootstrap.base.events import Kind, amount
 from bootstrap.health.groups import some
 from bootstrap.operations.updates import packages, restarts
-from bootstrap.operations.updates.check import Updating
+from bootstrap.operations.updates.check import Updating, refusal
+from bootstrap.operations.updates.judgement import trial
 from bootstrap.operations.updates.packages import Found
 from bootstrap.phases import PhaseResult
 from bootstrap.phases.live import drain, members, reboot, safety
-from bootstrap.phases.roll import batch_size, roll
+from bootstrap.phases.roll import Step, batch_size, roll
 from bootstrap.ssh.hosts import AT_ONCE
 from bootstrap.topology.model import Node
 from bootstrap.topology.plan import Phase
@@ -22,14 +24,19 @@ AGENTS = "agents"  # the phase whose nodes are updated in batches
 
 def run(context: Updating, phase: Phase) -> PhaseResult:
     """Update the nodes that have work. Those of an interrupted or failed run come first."""
-    due = [name for name in context.present(phase.nodes) if context.found[name].due]
+    step = partial(_judged if context.judges else _update, context, phase)
+    changes = {}
+    if context.open_trial:  # in whichever phase is first, because no other node may change before its verdict
+        context.left.pop(context.open_trial["nodes"][0], None)
+        changes = step(context.open_trial["nodes"])
+    handled = {*context.done, *context.left}
+    due = [name for name in context.present(phase.nodes) if context.found[name].due and name not in handled]
     unfinished = [name for name in due if context.found[name].unfinished]
     rest = [name for name in due if not context.found[name].unfinished]
     at_once = "1"
     if phase.name == AGENTS:  # a share of all agents, also with --node
         at_once = str(min(AT_ONCE, batch_size(context.at_once, len(context.cluster.with_role("mesos-agent")))))
-    step = partial(_update, context, phase)
-    changes = roll(unfinished, at_once, step)
+    changes |= roll(unfinished, at_once, step)
     if phase.name == AGENTS:
         changes |= roll(rest[:1], "1", step)  # alone, so that a bad update breaks one agent and not a batch
         rest = rest[1:]
@@ -37,8 +44,19 @@ def run(context: Updating, phase: Phase) -> PhaseResult:
     return PhaseResult(changes=changes | roll(rest, at_once, step, leaders=leaders))
 
 
-def _update(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, int]:
-    nodes = [node for node in context.cluster.nodes if node.name in batch]
+def _judged(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, int]:
+    """Update a batch. Its nodes with untried changes go first, each alone."""
+    changes: dict[str, int] = {}
+    while batch:
+        part = [name for name in batch if trial.untried(context, name)][:1] or batch
+        with trial.around(context, part, partial(_say, context, phase, part)):
+            changes |= _update(context, phase, part)
+        batch = [name for name in batch if name not in part]
+    return changes
+
+
+def _prepare(context: Updating, phase: Phase, nodes: Sequence[Node]) -> dict[str, Found]:
+    batch = [node.name for node in nodes]
     # Also without a reboot: a bad update must not take the last member that the majority needs.
     safety.refuse_loss(context, batch, for_good=False, accepted=safety.guarded(context.cluster))
     _say(context, phase, batch, "downloading")
@@ -46,6 +64,32 @@ def _update(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, 
     if known := _rebooting(context, nodes, before):  # Docker must not change under running tasks
         safety.refuse_loss(context, known, for_good=False, accepted=context.accepted)
         drain.drain(context, phase, list(known), context.accepted)
+    return before
+
+
+def _reboot(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, int]:
+    try:
+        return reboot.reboot(context, phase, batch, context.accepted)
+    except RefusedError as error:
+        return _after_refusal(context, batch, error, partial(_reboot, context, phase))
+
+
+def _after_refusal(context: Updating, batch: Sequence[str], error: RefusedError, step: Step) -> dict[str, int]:
+    """Raise the error, unless the run is scheduled. That tries each node alone, and leaves those that are refused."""
+    if not context.scheduled:
+        raise error
+    if len(batch) > 1:
+        return roll(batch, "1", step)
+    context.left[batch[0]] = refusal(error)
+    return {}
+
+
+def _update(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, int]:
+    nodes = [node for node in context.cluster.nodes if node.name in batch]
+    try:
+        before = _prepare(context, phase, nodes)
+    except RefusedError as error:
+        return _after_refusal(context, batch, error, partial(_update, context, phase))
     _say(context, phase, batch, "installing")
     after = packages.on_all(context, batch, "install", phase.name)
     restarted: dict[str, list[str]] = {}
@@ -61,7 +105,8 @@ def _update(context: Updating, phase: Phase, batch: Sequence[str]) -> dict[str, 
     if rebooting:
         for name, reasons in rebooting.items():
             context.progress(phase.name, f"needs a reboot: {some(reasons)}", node=name)
-        reboot.reboot(context, phase, list(rebooting), context.accepted)
+        _reboot(context, phase, list(rebooting))
+        rebooting = {name: why for name, why in rebooting.items() if name not in context.left}
     if staying := [name for name in batch if name not in rebooting]:
         reboot.finish(context, phase, staying)
     packages.on_all(context, batch, "finish")

@@ -29,6 +29,7 @@ PLAIN = frozenset(
 _WITH_TASKS = frozenset({"docker", "mesos-agent"})
 _WHAT = {
     "refresh": "cannot read its package sources",
+    "preview": "cannot read its package sources",
     "look": "cannot list its updates",
     "prepare": "cannot download its updates",
     "install": "could not install its updates",

@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
+import json
+import os
 import signal
 import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from labs import upgrade_timer
 from labs.lab import NAME, SPEC, Run, bootstrap, container, events, in_phase, on_node, say, start, wait_for
-from loads.steady_load import APP, Load
+from loads.steady_load import APP, Load, marathon_of
 from samples import debian_packages
 
 from bootstrap.base.errors import ExitStatus
+from bootstrap.operations.updates import schedule
+from bootstrap.operations.updates.judgement import trial
 from bootstrap.topology.model import Cluster
 
 pytestmark = pytest.mark.nightly
@@ -37,6 +43,19 @@ for file in $(cat {FOLDER}/replaces 2>/dev/null); do cp -p $file $file.new; mv $
 [ ! -e {FOLDER}/reboots ] || touch /run/reboot-required
 for unit in mesos-master utopia-router; do systemctl try-restart $unit || true; done
 """
+# From the next boot on, no request reaches a task. All services run, and the self-check passes.
+HARM = "/etc/systemd/system/multi-user.target.wants/e2e-harm.service"
+HARMFUL = {
+    "/usr/lib/systemd/system/e2e-harm.service": "[Service]\nType=oneshot\nExecStart=nft -f /usr/share/e2e-harm.nft\n",
+    "/usr/share/e2e-harm.nft": """table ip harm {
+    chain early {
+        type filter hook prerouting priority -300;
+        iifname eth0 tcp dport 31000-31999 drop
+    }
+}
+""",
+}
+REPAIR = f"rm -f {HARM}; nft delete table ip harm"
 
 
 @pytest.fixture
@@ -50,15 +69,34 @@ def repository(restored: Cluster, tmp_path: Path) -> Iterator[Cluster]:
     tmp_path.chmod(0o755)
     try:
         for node in restored.nodes:
-            subprocess.run(
-                ["docker", "cp", "-q", f"{tmp_path}/.", f"{container(NAME, node.name)}:{FOLDER}"], check=True
-            )
+            publish(tmp_path, node.name)
             on_node(node.name, USE_REPOSITORY)
         yield restored
     finally:
         ours = f"{FOLDER} /etc/apt/apt.conf.d/99-e2e-updates /var/lib/utopia/updating /run/reboot-required"
         for node in restored.nodes:
-            on_node(node.name, f"dpkg --purge {EVERYWHERE} {KERNEL}; rm -rf {ours}")
+            on_node(
+                node.name, f"{REPAIR}; dpkg --purge {EVERYWHERE} {KERNEL}; rm -rf {ours} {trial.FILE} {schedule.FILE}"
+            )
+        for drain in marathon_of(restored).get("/v2/drains")["drains"]:
+            bootstrap("node", "resume", drain["host"], "--env", SPEC).expect()
+
+
+def publish(folder: Path, node: str) -> None:
+    subprocess.run(["docker", "cp", "-q", f"{folder}/.", f"{container(NAME, node)}:{FOLDER}"], check=True)
+
+
+def timer() -> subprocess.Popen[str]:
+    return upgrade_timer.start(Path(sys.executable).parent, ENVIRONMENT=SPEC, OPTIONS="--json --keep-image")
+
+
+def scheduled(status: ExitStatus = ExitStatus.OK) -> dict:
+    """Run the timer's command, and return the result of `upgrade`, which follows the text of `diff`."""
+    out, err = timer().communicate(timeout=3000)
+    say(out + err)
+    document = json.loads("{" + f"\n{out}".rpartition("\n{")[2])
+    assert document["status"] == status
+    return document
 
 
 def upgrade(*words: str) -> Run:
@@ -79,7 +117,7 @@ def started(node: str, unit: str = "") -> str:
     return on_node(node, f"systemctl show --property=InvocationID --value {unit}")
 
 
-def test_updates_lose_no_request(repository: Cluster, load: Load) -> None:
+def test_updates_lose_no_request(repository: Cluster, load: Load, tmp_path: Path) -> None:
     admin, edge, member = (first(repository, role) for role in ("admin", "ingress", "zookeeper"))
     agents = [node.name for node in repository.with_role("mesos-agent")]
     for node in agents:
@@ -91,20 +129,28 @@ def test_updates_lose_no_request(repository: Cluster, load: Load) -> None:
     boots = {node.name: started(node.name) for node in repository.nodes}
     untouched = started(member, "mesos-master"), started(edge, "utopia-router")
 
+    planned = upgrade("--preview").expect().document["nodes"]
+    assert all(planned[node]["packages"][EVERYWHERE] == ["1", "2"] for node in boots)
+    assert {node: each["reboot"] for node, each in planned.items() if each["reboot"]} == {a: [KERNEL] for a in agents}
+    assert on_node(edge, f"find {FOLDER}/lists -name '*Packages*'") == ""
+
     seen = len(events())
-    run = start(*UPGRADE)
+    run = timer()
     wait_for("the agents are next", lambda: in_phase("agents", seen) or run.poll() is not None, within=1500)
     wait_for("an agent is drained", lambda: load.marathon.get("/v2/drains")["drains"] or run.poll(), within=300)
-    run.send_signal(signal.SIGINT)
+    if run.poll() is None:
+        os.killpg(run.pid, signal.SIGKILL)
     out, err = run.communicate(timeout=120)
-    assert run.returncode == ExitStatus.INTERRUPTED, out + err
+    assert run.returncode == -signal.SIGKILL, out + err
+    assert json.loads(on_node(admin, f"cat {schedule.FILE}"))["unfinished"]
     say(err)
     load.confirm()
-    rest = upgrade().expect()
-    say(f"{len(agents)} agents drained, updated and rebooted in {rest.seconds:.0f} s; {load.client.summary()}")
+    rest = scheduled()
+    say(f"{len(agents)} agents drained, updated and rebooted in {rest['seconds']:.0f} s; {load.client.summary()}")
 
     load.client.expect_no_failure()
-    assert sorted(rest.document["updated"]) == agents
+    assert sorted(rest["updated"]) == agents
+    assert rest["judged"][0] == agents[0]
     assert {node for node, boot in boots.items() if started(node) != boot} == {admin, *agents}
     assert f"{edge}: 1 package, restarted ssh, haproxy" in err
     assert f"{member}: 1 package, restarted zookeeper" in err
@@ -112,9 +158,30 @@ def test_updates_lose_no_request(repository: Cluster, load: Load) -> None:
     assert {(version(node), on_node(node, f"cat {SETTING}")) for node in boots} == {("2", "ours")}
     assert version(agents[0], "utopia-mesos") != "99"
     assert load.marathon.get("/v2/drains")["drains"] == []
-    again = upgrade().expect()
-    assert again.document["changes"] == 0
+    on_node(edge, "touch /run/reboot-required")
+    again = upgrade("--scheduled").expect()
+    assert (again.document["changes"], list(again.document["left"])) == (0, [edge])
     say(f"second run: {again.seconds:.0f} s")
+
+    debian_packages.build(tmp_path / "repository", KERNEL, "3", HARMFUL, f"ln -sf {next(iter(HARMFUL))} {HARM}")
+    for node in agents:
+        publish(tmp_path, node)
+    error = scheduled(ExitStatus.VERIFY)["phases"][-1]["error"]
+    assert agents[0] in error["what"]
+    assert f"package {KERNEL} 2 -> 3" in error["lines"]
+    upgrade("--scheduled").expect(ExitStatus.REFUSED)
+    assert [node for node in agents if version(node, KERNEL) == "3"] == agents[:1]
+    assert [drain["host"] for drain in load.marathon.get("/v2/drains")["drains"]] == agents[:1]
+
+    def alerts_fire() -> bool:
+        found = bootstrap("status", "--env", SPEC, "--json").out
+        return "UpgradeStopped" in found and f"could not update or reboot {edge}" in found
+
+    wait_for("the alerts name the stop and the edge", alerts_fire, within=300, every=10)
+    on_node(agents[0], REPAIR)
+    assert upgrade("--judge", "--node", agents[0]).expect().document["judged"] == agents[:1]
+    assert load.marathon.get("/v2/drains")["drains"] == []
+    load.client.expect_no_failure()
 
 
 def test_a_failed_update_stops_the_roll_until_it_is_repaired(repository: Cluster) -> None:

@@ -3,74 +3,14 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
-from types import SimpleNamespace
 
 import pytest
 
 from bootstrap import cli
-from bootstrap.base import many
-from bootstrap.base.errors import ExitStatus, OperatorError, RefusedError, StateFailedError
-from bootstrap.operations import updates
-from bootstrap.operations.updates import check, install, packages, restarts
+from bootstrap.base.errors import ExitStatus, RefusedError, StateFailedError
 from bootstrap.operations.updates.packages import Found
-from bootstrap.phases import presence
-from bootstrap.phases.live import drain, members, reboot, safety
-from bootstrap.topology import config, plan
 
 OPENSSL = {"openssl": ("1", "2")}
-
-
-class Lab:
-    """`local` with more agents. `before` and `after`: what nodes find around the installation."""
-
-    def __init__(self, agents: int) -> None:
-        made = plan.make(config.load("local"))
-        agent = made.cluster.with_role("mesos-agent")[0]
-        more = tuple(replace(agent, name=f"agent-{number}") for number in range(3, agents + 1))
-        self.plan = replace(made, cluster=replace(made.cluster, nodes=(*made.cluster.nodes, *more)))
-        self.before, self.after, self.dead, self.steps, self.broken = {}, {}, {}, [], set()
-
-    def run(self, **options):
-        context = updates.Updating(self.plan, lambda *_event, **_more: None, **options)
-        for phase in updates.phases(self.plan, image=False):
-            (check if phase.name == "check" else install).run(context, phase)
-        return context
-
-    def step(self, _context, node, action, _phase):
-        if action == "install" and node in self.broken:
-            raise StateFailedError(f"{node} could not install its updates")
-        found = {"refresh": self.before, "prepare": self.before, "install": self.after}.get(action, {})
-        return found.get(node, Found({}))
-
-    def records(self, name):
-        def record(_context, _phase, nodes, *_more):
-            names = [getattr(node, "name", node) for node in nodes]
-            self.steps.append((name, *names))
-            return {node: [] for node in names}
-
-        return record
-
-
-@pytest.fixture
-def lab(tmp_path, monkeypatch):
-    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
-    made = Lab(agents=30)
-    hosts = SimpleNamespace(each=lambda nodes, work: many.each(nodes, work, OperatorError, at_once=1))
-    monkeypatch.setattr(updates.Updating, "hosts", hosts)
-    monkeypatch.setattr(packages, "step", made.step)
-    monkeypatch.setattr(presence, "find_dead", lambda _context: made.dead)
-    monkeypatch.setattr(members, "leaders", lambda _context: {"control-1"})
-
-    def serving(context, role):
-        return {node.name: False for node in context.cluster.with_role(role) if node.name not in made.dead}
-
-    monkeypatch.setattr(members, "serving", serving)
-    monkeypatch.setattr(safety, "_unserved_shards", lambda *_more: [])
-    monkeypatch.setattr(drain, "refuse_blocked", lambda *_more: None)
-    for module, name in ((drain, "drain"), (reboot, "reboot"), (reboot, "finish"), (restarts, "restart")):
-        monkeypatch.setattr(module, name, made.records(name))
-    return made
 
 
 def test_servers_go_one_by_one_with_the_leader_last_and_agents_in_batches(lab):
@@ -142,6 +82,17 @@ def test_the_plan_has_only_the_chosen_nodes(lab, capsys):
     assert [(phase["name"], len(phase["nodes"])) for phase in phases] == [("check", 2), ("agents", 2)]
 
 
-@pytest.mark.parametrize("words", [["--at-once", "0"], ["--at-once", "101%"], ["--node", ""], ["--node", "agnet-1"]])
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["--at-once", "0"],
+        ["--at-once", "101%"],
+        ["--node", ""],
+        ["--node", "agnet-1"],
+        ["--preview"],
+        ["--accept-harm", "agnet-1"],
+        ["--scheduled", "--accept-harm", "agent-1"],
+    ],
+)
 def test_bad_input(lab, words):
     assert cli.main(["upgrade", "--plan", *words]) == ExitStatus.USAGE

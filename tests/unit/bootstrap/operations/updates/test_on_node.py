@@ -70,7 +70,8 @@ def test_the_holder_of_apts_lock_is_named_once_and_not_awaited_for_ever(tmp_path
     assert [text.count(f"(process {holder.pid})") for text in capsys.readouterr()] == [1, 1]
 
 
-def test_apt_leaves_pinned_and_held_packages(tmp_path, monkeypatch, capsys, proc):
+@pytest.fixture
+def apt(tmp_path, monkeypatch, proc):
     for folder in ("etc/apt/apt.conf.d", "var/lib/apt/lists/partial", "var/cache/apt/archives/partial", "dpkg"):
         (tmp_path / folder).mkdir(parents=True)
     status = ""
@@ -86,6 +87,38 @@ def test_apt_leaves_pinned_and_held_packages(tmp_path, monkeypatch, capsys, proc
     for name in ("UNFINISHED", "REBOOT", "DEBIANS_REBOOT", "LOCK", "PREFERENCES"):
         monkeypatch.setattr(on_node, name, tmp_path / name)
     monkeypatch.setattr(on_node, "_APT_LOCKS", [tmp_path / "var/lib/apt/lists/lock"])
+
+
+def test_a_preview_finds_packages_restarts_and_a_due_reboot_and_changes_no_file(apt, tmp_path, capsys, proc):
+    (tmp_path / "lib").symlink_to("/usr/lib")
+    (tmp_path / "dpkg/info").mkdir()
+    for number, name in enumerate(INSTALLED):
+        (tmp_path / f"dpkg/info/{name}.list").write_text(f"{tmp_path}/lib/{name}.so\n")
+        proc(str(number), f"/system.slice/with-{name}.service", f"/usr/lib/{name}.so")
+    proc("9", "/system.slice/earlier.service", "/usr/lib/other.so (deleted)")
+    (tmp_path / "etc/apt/apt.conf.d/hook").write_text(f'APT::Update::Post-Invoke {{"touch {tmp_path}/stamp";}};')
+    on_node.DEBIANS_REBOOT.touch()
+    on_node.LOCK.touch()
+
+    def files():
+        return {path: path.is_file() and path.read_bytes() for path in tmp_path.rglob("*")}
+
+    before = files()
+    assert on_node.main("preview", ["utopia-mesos"]) == 0
+    found = json.loads(capsys.readouterr().out)
+    assert found["packages"] == {"libc6": ["1", "2"], "openssl": ["1", "2"]}
+    assert found["stale"] == ["earlier", "with-libc6", "with-openssl"]
+    assert found["reboot"] == [str(on_node.DEBIANS_REBOOT), "libc6"]
+    assert files() == before
+
+
+def test_a_preview_fails_without_its_source(apt, tmp_path, capsys):
+    (tmp_path / "repository/Packages").unlink()
+    assert on_node.main("preview", []) == 1
+    assert "Failed to fetch" in capsys.readouterr().err
+
+
+def test_apt_leaves_pinned_and_held_packages(apt, tmp_path, capsys):
     (tmp_path / "REBOOT").write_text("linux-image-amd64")
     assert on_node.main("refresh", ["utopia-mesos", "not-installed"]) == 0
     assert json.loads(capsys.readouterr().out) == {

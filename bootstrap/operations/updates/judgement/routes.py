@@ -1,0 +1,73 @@
+"""Score the routes of applications at an edge: the instances that it reaches, and its answers to real requests."""
+
+from __future__ import annotations
+
+import http.client
+import re
+import ssl
+from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from http import HTTPStatus
+from typing import Any
+
+from bootstrap.health.net import UnansweredError, get, words
+from bootstrap.operations.updates.judgement.scores import Score
+from bootstrap.smoke.edge import Edge
+from bootstrap.ssh import tunnel
+
+_SECONDS, _AT_ONCE = 5.0, 16
+_PER_APPLICATION = 3  # some have thousands of host names
+_CALLABLE = re.compile(r"[a-z0-9-]{1,63}(\.[a-z0-9-]{1,63})*(/[!-~]*)?")  # no port, wildcard or free rule
+_HOST_RULE = re.compile(r"hdr\(host\) -i (\S+)")
+
+
+def at(edge: Edge, https_port: int, instances: Mapping[str, int]) -> Iterator[tuple[str, str, Score]]:
+    """Yield application, check and score. `instances`: how many each application should have."""
+    try:
+        listed, unreached = _listed(edge)
+    except UnansweredError as error:
+        yield from ((app, f"router of {edge.node}", (0, str(error))) for app in instances)
+        return
+    calls = []
+    for app in listed.keys() & instances.keys():
+        tasks = {server["task"] for servers in listed[app]["backends"].values() for server in servers}
+        reached = min(instances[app], len(tasks - {each["task"] for each in unreached.get(app, ())}))
+        yield app, f"router of {edge.node}", (1 + reached, f"reaches {reached} of {instances[app]} instances")
+        names = sorted(filter(_CALLABLE.fullmatch, listed[app]["routes"]))[:_PER_APPLICATION]
+        calls += [(app, name, scheme) for name in names for scheme in ("http", "https")]
+    ports = {"http": edge.port, "https": https_port}
+    with ThreadPoolExecutor(_AT_ONCE) as pool:
+        scores = pool.map(lambda call: _request(edge.address, ports[call[2]], call[1], call[2]), calls)
+        for (app, name, scheme), score in zip(calls, scores, strict=True):
+            yield app, f"{scheme}://{name} at {edge.node}", score
+
+
+def _listed(edge: Edge) -> tuple[dict[str, Any], dict[str, Any]]:
+    def read(path: str) -> dict[str, Any]:
+        answer = get(edge.address, edge.api_port, path, login=edge.login, ca=edge.api_ca, seconds=_SECONDS)
+        if answer.status != HTTPStatus.OK:
+            raise UnansweredError(f"answers {answer.status} to {path}")
+        return dict(answer.json() or {})
+
+    if edge.login:
+        return read("/api/routes"), read("/api/unreached")
+    rules = read("/api/services")  # Bamboo has no login, and lists only its rules
+    return {app: {"routes": _HOST_RULE.findall(rule.get("Acl", "")), "backends": {}} for app, rule in rules.items()}, {}
+
+
+def _request(address: str, port: int, route: str, scheme: str) -> Score:
+    host, _, path = route.partition("/")
+    try:
+        with closing(http.client.HTTPConnection(address, port)) as connection:
+            connection.sock = tunnel.connect((address, port), _SECONDS)
+            if scheme == "https":  # a team's certificate may be of any CA, and we send no secret
+                tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+                tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+                connection.sock = tls.wrap_socket(connection.sock, server_hostname=host)
+            connection.request("GET", f"/{path}", headers={"Host": host, "User-Agent": "utopia-upgrade"})
+            with connection.getresponse() as answer:  # its body may be endless
+                status = answer.status
+    except (OSError, http.client.HTTPException) as error:
+        return 0, words(error)
+    return (status < HTTPStatus.BAD_REQUEST) + (status < HTTPStatus.INTERNAL_SERVER_ERROR), f"status {status}"
