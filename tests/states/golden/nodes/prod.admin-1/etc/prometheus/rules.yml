@@ -86,6 +86,22 @@ groups:
       runbook: "bootstrap cluster --env prod continues the interrupted restarts"
     expr: >-
       utopia_restart_due_seconds > 0 unless on () last_over_time(utopia_operation_running[5m]) == 1
+  - alert: UpgradeStopped
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "the last scheduled upgrade failed or was killed"
+      runbook: "the log of its timer or pipeline has the reason; then bootstrap upgrade --env prod --judge"
+    expr: >-
+      max(utopia_upgrade_unfinished) == 1 unless on () last_over_time(utopia_operation_running[5m]) == 1
+  - alert: UpgradeLeftNode
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "the scheduled upgrade could not update or reboot {{ $labels.node }}"
+      runbook: "bootstrap upgrade --env prod --preview shows why; then bootstrap upgrade --env prod --judge, with the downtime that you accept"
+    expr: >-
+      max by (node) (label_replace(utopia_upgrade_left, "node", "$1", "left", "(.+)"))
   - alert: CertificateEnds
     for: 10m
     labels: {severity: warning}
