@@ -116,9 +116,16 @@ def _certificate(context: Context, node: str) -> dict[str, Any]:
     if not names:
         return {}
     own = next(each for each in context.cluster.nodes if each.name == node)
-    common = [edge_address.given(context.cluster.settings)] if edge_address.ROLE in own.roles else []
-    addresses = [str(own.address), *common]
+    addresses = [str(own.address)]
     # The admin node already has one with other names, for Salt's API and the artifact server.
     admin = context.cluster.with_role(ADMIN_ROLE)[0].name
     certificate, key = context.authority.issue(f"{node}-roles" if node == admin else node, names, addresses)
-    return {"certificate": certificate.decode() + context.authority.issuer_pem.decode(), "key": key.decode()}
+    issuer = context.authority.issuer_pem
+    found = {"certificate": (certificate + issuer).decode(), "key": key.decode()}
+    if edge_address.ROLE in own.roles:  # only for HAProxy, so that a new common address restarts no other service
+        common = edge_address.given(context.cluster.settings)
+        certificate, key = context.authority.issue(f"{node}.common", names, [*addresses, common])
+        found |= {"edge_certificate": (certificate + issuer).decode(), "edge_key": key.decode()}
+    else:
+        context.authority.forget(f"{node}.common")
+    return found

@@ -124,6 +124,11 @@ class Authority:
             self._renew(node, wanted)
         return crt.read_bytes(), key.read_bytes()
 
+    def forget(self, node: str) -> None:
+        """Delete a certificate that no run renews any more. `status` would warn of its end."""
+        for suffix in ("crt", "key"):
+            (self._folder / f"{node}.{suffix}").unlink(missing_ok=True)
+
     def _renew(self, node: str, names: list[GeneralName]) -> None:
         certificate, private = self._sign(node, name_constraints.usable(names, self.issuer_pem))
         atomic.write(self._folder / f"{node}.key", private)

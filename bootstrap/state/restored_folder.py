@@ -32,7 +32,7 @@ def for_new_machines(saved: Snapshot, names: Collection[str]) -> Snapshot:
     keys = (
         path
         for node in nodes_of(saved.files).keys() - {*names, "ca"}
-        for stem in (f"ca/{node}", f"ca/{node}-roles", f"salt/minions/{node}")
+        for stem in (f"ca/{node}", f"ca/{node}-roles", f"ca/{node}.common", f"salt/minions/{node}")
         for path in (f"{stem}.crt", f"{stem}.key", f"{stem}.pem", f"{stem}.pub")
     )
     dropped = {*_OF_OLD_MACHINES, *keys}

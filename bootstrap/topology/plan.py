@@ -358,6 +358,7 @@ def _units(cluster: Cluster) -> list[str]:
     """Return the units of the platform. Their journal is shipped together with the containers' logs."""
     silent = (_LOGS, _AGGREGATOR)  # a shipper does not ship its own log
     shipped = [role for role in _roles_in_use(cluster) if role.name not in silent]
+    shipped += [role for role in cluster.roles.values() if role.added]  # or their setting would restart each shipper
     services = {service for role in shipped for service in role.beside_roles(cluster.roles).restart}
     return [f"{service}.service" for service in sorted({*services, *_OWN_UNITS})]
 
@@ -366,6 +367,9 @@ def _certificates(cluster: Cluster, used: tuple[Role, ...]) -> Iterator[tuple[st
     for node in cluster.nodes:
         names = _once(name for role in used if role.name in node.roles for name in role.names)
         if names:
+            # A new certificate restarts all its services, so it has the names of roles that a setting can add.
+            later = (role for role in cluster.roles.values() if role.added.get("to") in (BASE_ROLE, *node.roles))
+            names += tuple(name for role in later for name in role.names)
             edge = sites.hosts(cluster) if sites.INGRESS in node.roles else ()
             own = (f"{node.name}.{cluster.domain}", node.name)
             yield node.name, _once((*(name.format(domain=cluster.domain) for name in names), *edge, *own))

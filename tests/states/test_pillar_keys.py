@@ -32,6 +32,7 @@ _BESIDE = {
     "role_units": {},  # only with a role of the site
     "formulas": {},  # only on nodes with a formula
     "site_secrets": [],  # only if a state of the site lists secrets
+    **dict.fromkeys(("edge_certificate", "edge_key"), ""),  # only with a common address
     "_errors": [],
     "roles": {},  # only with a role whose row has `health`
 }

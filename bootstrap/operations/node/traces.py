@@ -71,6 +71,7 @@ def _files(env: str, name: str) -> Iterator[Path]:
     folder = paths.state_path(env)
     if name != "ca":  # the name of the CA's own files
         yield from (folder / "ca" / f"{name}.{suffix}" for suffix in ("key", "crt"))
+    yield from (folder / "ca" / f"{name}.common.{suffix}" for suffix in ("key", "crt"))
     if (second := f"{name}-roles") not in with_keys(env):  # that of a former admin node, unless a node has this name
         yield from (folder / "ca" / f"{second}.{suffix}" for suffix in ("key", "crt"))
     yield from (folder / "salt" / "minions" / f"{name}.{suffix}" for suffix in ("pem", "pub"))
