@@ -25,6 +25,7 @@ from services.console.explain import (
     risks,
     serving,
     situation,
+    usage,
 )
 from services.console.explain.databases import documents as databases
 from services.console.logs import stream
@@ -44,7 +45,9 @@ _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most
 
 async def apps(request: web.Request) -> web.Response:
     """List all applications, or those of a team. `queued` has those that wait in a set, with its id."""
-    rows, team = await reports.applications(request.app[CONSOLE]), request.query.get("team")
+    rows, cores = await asyncio.gather(reports.applications(request.app[CONSOLE]), usage.cores(request.app[CONSOLE]))
+    rows = [row | {"cpu_used": cores[app]} if (app := f"{row['team']}/{row['name']}") in cores else row for row in rows]
+    team = request.query.get("team")
     ending = await waivers.ending(request.app[CONSOLE])
     waiting = drained.reminders(await drains.known(request.app[CONSOLE]))
     ending |= {name: {"reminders": [*ending.get(name, {}).get("reminders", ()), *waiting[name]]} for name in waiting}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
+from services.console.errors import AwayError
 from services.console.explain import traffic
 from services.console.platform import metrics
 from services.console.platform.context import Console
@@ -11,7 +12,11 @@ from services.console.platform.marathon import App
 from services.console.records import specs
 from utopia.model.definition import Application
 
-_CPU = 'sum(rate(utopia_app_cpu_seconds_total{{app="{app}"}}[5m]))'
+# One rate over 5 minutes would count the time before the start. The share of memory exists only while instances run.
+_CPU = (
+    "avg_over_time((sum by (app) "
+    "(irate(utopia_app_cpu_seconds_total{only}[150s]) and utopia_app_memory_share{only}))[5m:15s])"
+)
 _STARTS = 'sum(increase(utopia_app_started_total{{app="{app}"}}[1h]))'
 _MEMORY = 'max(utopia_app_memory_share{{app="{app}"}})'
 
@@ -21,7 +26,7 @@ async def measure(console: Console, app: App, settings: Application | None = Non
     settings = settings or specs.unrecorded(app).application
     requests, cpu, memory = await asyncio.gather(
         traffic.of_app(console, app.id),
-        metrics.value(console, _CPU.format(app=app.id)),
+        metrics.value(console, _CPU.format(only=f'{{app="{app.id}"}}')),
         metrics.value(console, _MEMORY.format(app=app.id)),
     )
     texts = {}
@@ -33,6 +38,15 @@ async def measure(console: Console, app: App, settings: Application | None = Non
     if memory is not None:
         texts["memory"] = f"{memory:.0%} of the limit (highest instance)"
     return texts or None
+
+
+async def cores(console: Console) -> dict[str, float]:
+    """Return the cores that each TEAM/NAME uses, as far as they are known."""
+    try:
+        found = await metrics.by_label(console, _CPU.format(only=""), "app")
+    except AwayError:
+        return {}
+    return {app[1:]: round(value, 3) for app, value in found.items()}
 
 
 def cpu_limit(app: App, settings: Application | None = None) -> float:

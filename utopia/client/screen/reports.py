@@ -17,8 +17,11 @@ def apps(documents: Sequence[Json]) -> list[str]:
     for team in dict.fromkeys(app["team"] for app in documents):
         own = [app for app in documents if app["team"] == team]
         number = max(len(str(app["release"] or "-")) for app in own)
-        rows = [(team, "healthy", "release", "age", "")]
+        rows: list[tuple[str, ...]] = [(team, "healthy", "release", "age", "")]
         rows += [(f"  {app['name']}", _health(app), _release(app, number), app["age"], _remark(app)) for app in own]
+        if any("cpu_used" in app for app in own):
+            cores = ["cpu", *(f"{app['cpu_used']:.1f}" if "cpu_used" in app else "-" for app in own)]
+            rows = [(*row[:-1], used, row[-1]) for row, used in zip(rows, cores, strict=True)]
         lines += ["", *layout.table(rows)]
     reminders = [f"warning: {app['team']}/{app['name']}: {t}" for app in documents for t in app.get("reminders", ())]
     return lines[1:] + (["", *reminders] if reminders else [])

@@ -22,6 +22,17 @@ transcripts:
 
       1 problem: shop/mail
 
+  - title: the cores of all applications
+    command: status -e prod
+    console:
+      - GET /v1/me: {name: dev1, teams: [shop], operator: false}
+      - GET /v1/apps?files=any:
+          apps: [{<<: *cart, cpu_used: 1.68}, {<<: *cart, name: mail}]
+    screen: |
+      shop     healthy   release                   age   cpu
+        cart   6 of 6    45   dev2: fix rounding   2 h   1.7
+        mail   6 of 6    45   dev2: fix rounding   2 h   -
+
   - title: one application
     command: status -e prod -a shop/cart
     console:
