@@ -57,7 +57,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         report.line()
         if found.metrics.line:
             report.line(found.metrics.line)
-        for notice in found.notices:
+        for notice in found.notices if every else found.brief_notices:
             step = (
                 notice.next_step and f"; {'next' if notice.kind != SET_ASIDE else 'to delete it'}: {notice.next_step}"
             )
@@ -78,7 +78,7 @@ def screen(found: Status, columns: int, lines: int, *, env: str = "") -> list[st
         remarks.append(f"warning: {amount(len(found.openings), 'opening')} of an older release: --all shows the remedy")
     steps = next_steps(group.first for group in groups.of(found.problems))
     # Set-aside data may be the only copy, so its deletion is never the step to take next.
-    steps = steps or [each.next_step for each in found.notices if each.next_step and each.kind != SET_ASIDE][:1]
+    steps = steps or [each.next_step for each in found.brief_notices if each.next_step and each.kind != SET_ASIDE][:1]
     ending = [*(f"next: {step}" for step in steps), overview.verdict(found)]
     return overview.Overview(found, columns, lines, lambda text: hints.with_env(text, env)).lines(remarks, ending)
 

@@ -28,6 +28,7 @@ def check(view: View) -> list[Health]:
     with ThreadPoolExecutor(1) as pool:
         ssh = pool.submit(open_ports, targets, greeting=b"SSH-2.0-", seconds=view.seconds)
         proofs = {} if view.cluster.upgrade_from in _WITHOUT_PROOF else self_check.last(view.cluster, view.seconds)
+    view.hosts.update({name: proof.host for name, proof in proofs.items() if proof.host})
     found = []
     for node in view.cluster.nodes:
         if why := not tunnel.is_linked(str(node.address)) and ssh.result().get((str(node.address), port)):

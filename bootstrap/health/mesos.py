@@ -14,6 +14,7 @@ from bootstrap.health.model import Health, State, View
 from bootstrap.health.net import Answer, Login, UnansweredError, gather, get, open_ports
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import Node
+from utopia.base.sizes import byte_size
 
 MASTER, AGENT = "mesos-master", "mesos-agent"
 
@@ -168,4 +169,5 @@ def _address(agent: dict[str, Any]) -> str:
 
 def _use(agent: dict[str, Any]) -> str:
     used, all_of_it = agent.get("used_resources", {}), agent.get("resources", {})
-    return f"active, {used.get('cpus', 0):g} of {all_of_it.get('cpus', 0):g} CPUs in use"
+    memory = f" and {byte_size(int(used['mem'] * 2**20))}" if used.get("mem") else ""
+    return f"active, {used.get('cpus', 0):g} of {all_of_it.get('cpus', 0):g} CPUs{memory} reserved"

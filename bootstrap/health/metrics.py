@@ -26,6 +26,12 @@ _QUERIES = {
     "fullest_disk_share": '1 - min(node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs"}'
     ' / node_filesystem_size_bytes{fstype!~"tmpfs|ramfs|squashfs"})',
 }
+_LABELS = {
+    "cpus_share": "cpus reserved",
+    "cpus_used_share": "cpus used",
+    "memory_share": "memory reserved",
+    "memory_used_share": "memory used",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +44,9 @@ class Metrics:
     @property
     def line(self) -> str:
         """Return the numbers as text."""
-        shown = [f"{name.replace('_', ' ')} {_short(name, value)}" for name, value in self.values.items()]
+        shown = [
+            f"{_LABELS.get(name, name).replace('_', ' ')} {_short(name, value)}" for name, value in self.values.items()
+        ]
         return f"{', '.join(shown)} (from {self.source})" if shown else ""
 
 

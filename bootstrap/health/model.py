@@ -11,6 +11,7 @@ from bootstrap.drivers import routes
 from bootstrap.health.net import SECONDS, Login
 from bootstrap.topology.config import env_option
 from bootstrap.topology.model import Cluster
+from services.common.host_report import HostReport
 
 # `unasked`: unknown, because it cannot be queried from outside. `firing`: an alert, or a warning.
 # `unknown`: it should be known, but this computer gets no answer.
@@ -40,12 +41,14 @@ class View:
     """The input of checks. `operator` is the login for Mesos, None if the environment was never set up.
 
     `logins`: name of a secret -> the operator's login with it, if the secret exists.
+    `hosts`: what the nodes report about themselves. The check of `base` fills it, so each node is queried once.
     """
 
     cluster: Cluster
     operator: Login | None = None
     seconds: float = SECONDS
     logins: Mapping[str, Login] = field(default_factory=dict)
+    hosts: dict[str, HostReport] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:
         routes.use(self.cluster)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
@@ -24,7 +24,7 @@ from utopia.model.names import some
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """`kind`: drain, lock, rotation, unhealthy, database, unit, backup, expiry or set-aside. `node` may be ""."""
+    """`kind`: one word, such as drain, lock, expiry or reboot. `node` may be ""."""
 
     kind: str
     node: str
@@ -35,6 +35,19 @@ class Notice:
     def text(self) -> str:
         """Return the node and the detail."""
         return f"{self.node}: {self.detail}" if self.node else self.detail
+
+
+def folded(notices: Sequence[Notice], kinds: Collection[str]) -> list[Notice]:
+    """Return the other notices, then one for each of these kinds, which names its nodes."""
+    found = [each for each in notices if each.kind not in kinds]
+    for kind in kinds:
+        if own := [each for each in notices if each.kind == kind]:
+            first, nodes = own[0], list(dict.fromkeys(each.node for each in own))
+            if all(each.detail == first.detail for each in own):
+                found.append(replace(first, node=some(nodes)))
+            else:
+                found.append(replace(first, detail=f"{first.detail}; --all also shows {some(nodes[1:]) or 'more'}"))
+    return found
 
 
 def drains(view: View) -> list[Notice]:

@@ -28,7 +28,12 @@ class Overview:
         """Return the screen. `remarks` follow the roles. `ending` is never cut, because it has commands to copy."""
         last = [self._plain(line) for line in ending]
         room = self._height - sum(-(-len(line) // self._width) for line in last)
-        below = [*self._notices(), *(line for remark in remarks for line in self._wrapped("", remark, 2))]
+        after = [line for remark in remarks for line in self._wrapped("", remark, 2)]
+        below = [*self._notices(2), *after]
+        if len(below) > room // 3:  # texts are cut before a notice is left out
+            below = [*self._notices(1), *after]
+        if len(below) > room // 3 > 1:
+            below[room // 3 - 1 :] = [f"{'':{_INDENT}}and more: --all shows them"]
         below = below[: room // 3]
         room -= len(below)
         rows = self._healthy()
@@ -74,15 +79,15 @@ class Overview:
         cells = [("ROLE", "NODES", "STATE"), *rows]
         return [self._cut(self._plain(f"{role:{width}}  {nodes:>5}  {detail}")) for role, nodes, detail in cells]
 
-    def _notices(self) -> list[str]:
+    def _notices(self, most: int) -> list[str]:
         drains = [notice for notice in self._found.notices if notice.kind == "drain"]
-        shown = [notice for notice in self._found.notices if notice.kind not in ("drain", SET_ASIDE)]
+        shown = [notice for notice in self._found.brief_notices if notice.kind not in ("drain", SET_ASIDE)]
         if aside := [notice.text for notice in self._found.notices if notice.kind == SET_ASIDE]:
             shown.append(Notice(SET_ASIDE, "", f"{some(aside, 1)}; --all shows the commands"))
         if len(drains) > 2:
             names = groups.some([notice.node for notice in drains])
             drains = [Notice("drain", names, "no new instances start there; --all shows why")]
-        return [line for notice in (*shown, *drains) for line in self._wrapped(notice.kind, notice.text, 2)]
+        return [line for notice in (*shown, *drains) for line in self._wrapped(notice.kind, notice.text, most)]
 
     def _wrapped(self, label: str, text: str, most: int) -> list[str]:
         first, others = (f"{label:{_INDENT}}", " " * _INDENT) if label else ("", "")

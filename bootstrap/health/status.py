@@ -15,8 +15,21 @@ from typing import Any, NamedTuple
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
 from bootstrap.base.events import amount
-from bootstrap.health import STOPPED, Health, View, backup, notices, own_roles, reminders, removed, unknown
+from bootstrap.health import (
+    STOPPED,
+    Health,
+    View,
+    backup,
+    load,
+    notices,
+    own_roles,
+    pending,
+    reminders,
+    removed,
+    unknown,
+)
 from bootstrap.health import metrics as health_metrics
+from bootstrap.health.mesos import AGENT
 from bootstrap.health.metrics import Metrics
 from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
 from bootstrap.health.notices import Notice
@@ -29,6 +42,7 @@ from bootstrap.topology.model import Cluster, Opening
 from bootstrap.topology.older import defaults as older_defaults
 from bootstrap.topology.older import names as older_names
 from bootstrap.topology.release_record import Record
+from services.common.host_report import HostReport
 
 DEADLINE = 2.3  # seconds; with the start of the program, the answer arrives within three
 _SECOND_LOOK = 3  # times the limits of the first one
@@ -58,6 +72,12 @@ class Status:
     openings: tuple[Opening, ...] = ()
     notices: tuple[Notice, ...] = ()
     uninstalled: Removal | None = None
+    hosts: Mapping[str, HostReport] = field(default_factory=dict)
+
+    @property
+    def brief_notices(self) -> list[Notice]:
+        """Return the notices, with only one of each kind that all hosts can have."""
+        return notices.folded(self.notices, (*pending.KINDS, load.KIND))
 
     @property
     def problems(self) -> tuple[Health, ...]:
@@ -70,6 +90,7 @@ class Status:
         problems = len(self.problems)
         warnings = sum(entry.state == "firing" and not entry.wrong for entry in self.found)
         warnings += sum(notice.kind in _WARNING_NOTICES for notice in self.notices)
+        warnings += len({notice.kind for notice in self.notices}.intersection(pending.KINDS))
         warnings += len(self.openings) + bool(self.release and self.release.upgrade_from)
         text = amount(problems, "problem") if problems else "healthy"
         text += f", {amount(warnings, 'warning')}" if warnings else ""
@@ -99,6 +120,7 @@ class Status:
             "notices": [
                 {"kind": n.kind, "node": n.node, "detail": n.detail, "next": n.next_step} for n in self.notices
             ],
+            "hosts": {name: asdict(report) for name, report in self.hosts.items()},
             "release": asdict(self.release) if self.release else None,
             "openings": [asdict(opening) for opening in self.openings],
         }
@@ -153,13 +175,17 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         found = [Health("base", "", "failed", f"none of its {len(stopped)} machines runs", view.converge)]
     order = role_order(cluster)
     found.sort(key=lambda entry: order.get(entry.role, len(order)))
-    metrics = numbers[0] if numbers else Metrics()
+    hosts = dict(view.hosts)
+    found = [load.in_row(entry, hosts.get(entry.node)) for entry in found]
+    agents = (hosts[node.name] for node in cluster.with_role(AGENT) if node.name in hosts)
+    metrics = load.in_metrics(numbers[0] if numbers else Metrics(), agents)
+    noticed += [*pending.notices(view, hosts), *load.notices(hosts)]
     release = release_record.read(cluster.env)
     under_way = tuple(sorted(noticed, key=lambda notice: notice.kind))
     if removal := removed.find(cluster, found):
         found = removed.explained(view, removal, found)
     spent = time.monotonic() - started
-    return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal)
+    return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal, hosts)
 
 
 def _busy(answers: Mapping[str, list[Health] | None], away: set[str]) -> list[str]:

@@ -37,6 +37,7 @@ _PROGRAMS = {
     "node-proof": "self_check",
     "wireguard": "wireguard",
 }
+_UPDATES = "operations/updates/on_node.py"  # nodes count their updates with the code that installs them
 API_USER = "bootstrap"
 _USERS = "/etc/salt/api-users"
 _PLUGINS = "/usr/lib/utopia/salt"
@@ -98,6 +99,9 @@ def states(folder: Path) -> dict[str, tuple[bytes, int]]:
         if (folder / component).is_dir()
         for path in sorted((paths.NODE_PROGRAMS / program).glob("*.py"))
     }
+    if (folder / "node-proof").is_dir():
+        program = f"# managed by Salt - edit bootstrap/{_UPDATES}\n".encode() + (paths.PACKAGE / _UPDATES).read_bytes()
+        files[f"{STATES}/node-proof/files/on_node.py"] = (program, 0o644)
     for path in sorted(folder.rglob("*")):
         relative = path.relative_to(folder)
         hidden = any(part.startswith((".", "__pycache__")) for part in relative.parts)

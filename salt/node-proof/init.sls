@@ -1,5 +1,5 @@
-{%- set programs = ['node_proof.py', 'node_steps.py', 'agent_steps.py'] %}
-{%- for program in programs %}
+{%- set programs = ['node_proof.py', 'node_steps.py', 'agent_steps.py', 'node_load.py', 'node_pending.py'] %}
+{%- for program in programs + ['node_updates.py', 'on_node.py'] %}
 
 install {{ program }} of node-proof:
   file.managed:
@@ -20,11 +20,27 @@ write the node-proof unit:
     - name: /etc/systemd/system/node-proof.service
     - source: salt://node-proof/files/node-proof.service
     - template: jinja
+{%- for unit in ['utopia-pending.service', 'utopia-pending.timer'] %}
+
+write {{ unit }}:
+  file.managed:
+    - name: /etc/systemd/system/{{ unit }}
+    - source: salt://node-proof/files/{{ unit }}
+    - template: jinja
+{%- endfor %}
 
 let systemd know the unit of node-proof:
   units.reread:
     - name: node-proof
-    - units: [node-proof.service]
+    - units: [node-proof.service, utopia-pending.service, utopia-pending.timer]
+
+count security updates regularly:
+  units.running:
+    - name: utopia-pending.timer
+    - require:
+      - units: let systemd know the unit of node-proof
+    - watch:
+      - file: write utopia-pending.timer
 
 start node-proof:
   units.running:

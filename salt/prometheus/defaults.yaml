@@ -10,6 +10,7 @@ lab_alert_after: ''
 limits:
   disk_free_share: 0.15  # free share of a file system
   certificate_days: 21  # days until a certificate expires
+  update_days: 8  # days that a security update has waited; a weekly upgrade stays below
   memory_free_share: 0.05  # available share of a node's memory
   app_memory_share: 0.95  # used share of an instance's memory limit
   app_throttled_share: 0.5  # share of time in which the CPU limit slows an application

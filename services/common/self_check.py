@@ -5,7 +5,9 @@ from __future__ import annotations
 import asyncio
 import json
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+
+from services.common import host_report
 
 _CONNECT_SECONDS = 10
 _LONGEST = 32_768  # bytes of an answer
@@ -23,6 +25,7 @@ class Proof:
     unproven: Mapping[str, str]
     failing: Mapping[str, str] | None
     encrypted: bool = False
+    host: host_report.HostReport | None = field(default=None, compare=False)
 
 
 def parse(body: bytes) -> Proof:
@@ -34,7 +37,10 @@ def parse(body: bytes) -> Proof:
     match document:
         case {"problems": dict(problems), "unproven": dict(unproven), "failing": dict() | None as failing}:
             encrypted = document.get("encrypted") is True
-            return Proof(_plain(problems), _plain(unproven), None if failing is None else _plain(failing), encrypted)
+            harmful = None if failing is None else _plain(failing)
+            return Proof(
+                _plain(problems), _plain(unproven), harmful, encrypted, host_report.parse(document.get("host"))
+            )
     raise ValueError("the answer is no proof")
 
 

@@ -207,7 +207,8 @@ def test_rendered_files_say_where_to_edit_them(rendered):
             head = "\n".join(text.splitlines()[:2])
             source = paths.SALT / name
             if not source.exists():
-                (source,) = paths.NODE_PROGRAMS.glob(f"*/{source.name}")
+                folders = (*paths.NODE_PROGRAMS.iterdir(), paths.CHECKOUT / "bootstrap/operations/updates")
+                (source,) = (each / source.name for each in folders if (each / source.name).exists())
             assert f" managed by Salt - edit {source.relative_to(paths.CHECKOUT)}" in head, f"{node}: {path}"
 
 

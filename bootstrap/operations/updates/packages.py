@@ -21,7 +21,7 @@ PLAIN = frozenset(
         *("systemd-journald", "systemd-timesyncd", "systemd-udevd", "unattended-upgrades"),
         "utopia-wireguard",  # its tunnel stays
         *("access-log", "access-log-sender", "log-canary"),  # lines wait in the socket, or on disk
-        "node-proof",
+        *("node-proof", "utopia-pending"),
         "edge-address-watch",  # another edge takes the address
     }
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from pathlib import Path
+from typing import Any
 
 import pytest
 from labs.lab import SPEC, bootstrap, events, healthy, in_phase, on_node, say, start, wait_for
@@ -78,6 +79,38 @@ def test_what_a_former_role_left_running_is_reported(local: Cluster) -> None:
 def test_a_shell_on_a_node_is_one_command_away(local: Cluster) -> None:
     run = bootstrap("ssh", "--env", SPEC, "control-2", "--", "hostname; exit 7")
     assert (run.out.strip(), run.status) == ("control-2", 7), run.err
+
+
+def test_an_agent_finds_the_processes_of_an_application(local: Cluster) -> None:
+    """A busy host names its applications this way, without the right to trace them."""
+    program = (
+        "from node_load import *; meter = Meter(Path('/')); "
+        "print(*meter._by_task(Path('/var/lib/mesos/agent'), list(meter._processes()))[1])"
+    )
+    command = f'cd /usr/lib/utopia/node-proof && setpriv --bounding-set=-all python3 -Bc "{program}"'
+    assert "hello." in "".join(on_node(node.name, command) for node in local.with_role("mesos-agent"))
+
+
+def test_status_shows_pending_work_and_load_and_stays_healthy(local: Cluster) -> None:
+    """The count runs in its real sandbox. The next test shows that it leaves apt's own lists alone."""
+    registry = local.with_role("registry")[0].name
+    on_node(registry, "systemctl is-active utopia-pending.timer && systemctl start --no-block utopia-pending")
+    on_node("edge-1", "touch /run/reboot-required")
+    found: dict[str, Any] = {}
+
+    def has_counted() -> bool:
+        run = bootstrap("status", "--env", SPEC, "--json")
+        found.update(run.document)
+        return not run.status and "image" in found["hosts"][registry]["updates"]
+
+    try:
+        wait_for("a healthy status with the count", has_counted, within=400, every=5)
+    finally:
+        on_node("edge-1", "rm /run/reboot-required")
+    assert "edge-1" in [each["node"] for each in found["notices"] if each["kind"] == "reboot"]
+    counts = found["hosts"][registry]["updates"].values()
+    assert [(each["error"], type(each["count"])) for each in counts] == [("", int)] * 2
+    assert all(" reserved; the host uses " in row["detail"] for row in found["found"] if row["role"] == "mesos-agent")
 
 
 def test_the_nodes_fetched_no_package_since_they_were_made(local: Cluster) -> None:

@@ -30,6 +30,10 @@ def gauge(name: str) -> tuple[Series, Series]:
     return {name: "1x120"}, {name: "0x120"}
 
 
+def days(name: str, limit: int) -> tuple[Series, Series]:
+    return {name: f"{limit * 86400 + 1}x120"}, {name: f"{limit * 86400}x120"}
+
+
 # Alert -> (metrics of the failure, those of a healthy cluster). `local` has 3 masters, 3 members and 2 agents.
 CASES: dict[str, tuple[Series, Series]] = {
     "NodeDown": ({f'up{{job="utopia",{NODE}}}': "0x120"}, {f'up{{job="utopia",{NODE}}}': "1x120"}),
@@ -38,6 +42,14 @@ CASES: dict[str, tuple[Series, Series]] = {
     "DiskFilling": (
         {'node_filesystem_avail_bytes{device="d"}': "14x120", 'node_filesystem_size_bytes{device="d"}': "100x120"},
         {'node_filesystem_avail_bytes{device="d"}': "16x120", 'node_filesystem_size_bytes{device="d"}': "100x120"},
+    ),
+    "SecurityUpdatesDue": days('utopia_security_updates_seconds{of="host"}', 8),
+    "BaseImageOld": days('utopia_security_updates_seconds{of="image"}', 8),
+    "UpdatesUnknown": days('utopia_updates_unchecked_seconds{of="host"}', 2),
+    "RebootDue": days("utopia_reboot_due_seconds", 2),
+    "RaidDegraded": (
+        {'node_md_disks_required{device="md0"}': "2x120", 'node_md_disks{device="md0",state="active"}': "1x120"},
+        {'node_md_disks_required{device="md0"}': "2x120", 'node_md_disks{device="md0",state="active"}': "2x120"},
     ),
     "MemoryLow": (
         {"node_memory_MemAvailable_bytes": "4x120", "node_memory_MemTotal_bytes": "100x120"},

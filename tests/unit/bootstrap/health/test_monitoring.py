@@ -121,7 +121,7 @@ def test_metrics(view, services):
     services["/api/v1/query"] = {"data": {"result": answer}}
     found = metrics.ask(view)
     assert found.source == "prometheus"
-    assert found.line == "agents 2, cpus share 50%, applications 3 (from prometheus)"
+    assert found.line == "agents 2, cpus reserved 50%, applications 3 (from prometheus)"
 
 
 def test_metrics_of_the_services_themselves(view, services):

@@ -198,7 +198,7 @@ def test_masters_and_agents_that_are_well(tmp_path: Path, serve: Any) -> None:
     found = mesos.check(view(make_cluster(tmp_path, http=port)))
     assert not [entry for entry in found if entry.wrong]
     assert of(found, "mesos-master").detail == "leader control-2, 3 of 3 masters answer"
-    assert of(found, "mesos-agent", "agent-2").detail == "active, 0.5 of 2 CPUs in use"
+    assert of(found, "mesos-agent", "agent-2").detail == "active, 0.5 of 2 CPUs reserved"
     assert SECRET not in repr(found) + repr(view(make_cluster(tmp_path)))
 
 

@@ -1,7 +1,6 @@
 """The service node-proof on loopback, with its readers. tests/e2e/faults/test_damage.py has the real engine."""
 
 import asyncio
-import importlib
 import json
 import socket
 import threading
@@ -12,20 +11,19 @@ from ipaddress import IPv4Address
 from types import SimpleNamespace
 
 import pytest
+from harness.node_programs import imported
+from samples.mdstat import ARRAYS
 
-from bootstrap.base import paths
 from bootstrap.base.errors import NotReadyError
-from bootstrap.health import View, base, self_check
+from bootstrap.cli.status import screen
+from bootstrap.health import View, base, self_check, status
 from bootstrap.phases.live import reboot
 from bootstrap.topology import config
 from services.common import self_check as common_self_check
 from services.exporter.metrics import Metrics
 from services.exporter.sources import self_check as exported
 
-with pytest.MonkeyPatch.context() as patch:
-    patch.syspath_prepend(paths.NODE_PROGRAMS / "self_check")
-    patch.setattr("sys.dont_write_bytecode", True)  # the folder is served to the nodes
-    service, node_steps, agent_steps = map(importlib.import_module, ("node_proof", "node_steps", "agent_steps"))
+service, node_steps, agent_steps = map(imported, ("node_proof", "node_steps", "agent_steps"))
 
 
 @pytest.fixture
@@ -181,3 +179,29 @@ def test_a_slow_machine_rests_longer_and_is_not_stale_for_that(monkeypatch, slow
     assert prover.result()["problems"] == {}
     clock.now += 25 * slowness - length
     assert list(prover.result()["problems"]) == ["proof"]
+
+
+def test_pending_work_reaches_status_and_metrics_and_fails_nothing(lab, tmp_path, monkeypatch):
+    monkeypatch.setattr(status.health, "checks", lambda: {"base": base.check})
+    for name in ("_machines", "_whose", "_metrics", "_notices"):
+        monkeypatch.setattr(status, name, lambda *_: [])
+    for folder in ("etc/systemd/system", "run", "proc", "var/lib/utopia-pending"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "etc/systemd/system/utopia-pending.timer").touch()
+    assert status.ask(lab.cluster, seconds=30).verdict == ("healthy", 0)
+    (tmp_path / "run/reboot-required").touch()
+    (tmp_path / "proc/mdstat").write_text(ARRAYS["md0 has 1 of 2 disks"])
+    (tmp_path / "var/lib/utopia-pending/host.json").write_text('{"packages": {}, "error": "no route"}')
+    found = status.ask(lab.cluster, seconds=30)
+    assert found.verdict == ("healthy, 3 warnings", 0)
+    assert [each.text for each in found.brief_notices] == [
+        "agent-1, edge-1: degraded software RAID: md0 has 1 of 2 disks",
+        "agent-1, edge-1: a reboot is due for /run/reboot-required",
+        "agent-1, edge-1: security updates of the host are unknown: no route",
+    ]
+    assert json.loads(json.dumps(found.as_json()))["hosts"]["edge-1"]["reboot"] == ["/run/reboot-required"]
+    assert "reboot    agent-1, edge-1: a reboot is due for /run/reboot-required" in screen(found, 80, 24)
+    asyncio.run(exported.collect(metrics := Metrics(), f"127.0.0.1:{lab.port}"))
+    assert b"\nutopia_reboot_due_seconds " in metrics.text()
+    assert b'utopia_updates_unchecked_seconds{of="host"}' in metrics.text()
+    assert b"utopia_security_updates" not in metrics.text()
