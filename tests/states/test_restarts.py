@@ -5,6 +5,8 @@ from operator import getitem
 from types import SimpleNamespace
 
 import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from samples.more_topologies import one_host
 
 from bootstrap.base import paths
@@ -42,7 +44,7 @@ QUICK = ("utopia-backup.destination", "edge-address.address", "wireguard.enabled
 
 @pytest.fixture(scope="module")
 def inputs(render, minions, tmp_path_factory):
-    """Return a function of the settings: service -> the contents whose change restarts it. Certificates are real."""
+    """Return a function of the settings: all files, and the contents that each service watches. Certificates are real."""
     folder = tmp_path_factory.mktemp("restarts")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(paths, "state_dir", lambda _env: folder)
@@ -55,7 +57,7 @@ def inputs(render, minions, tmp_path_factory):
         pillar = minions(env)["one/admin-1"]["pillar"] | salt_wanted._certificate(context, "admin-1")
         answer = render(paths.SALT, {"one": {"pillar": pillar}})["one"]
         assert not answer["errors"]
-        return watched(answer, pillar)
+        return {"files": answer["files"], "services": watched(answer, pillar)}
 
     return of
 
@@ -78,7 +80,7 @@ def watched(answer, pillar):
 
 @pytest.fixture(scope="module")
 def before(inputs):
-    return inputs({})
+    return inputs({})["services"]
 
 
 @pytest.mark.parametrize(
@@ -86,10 +88,18 @@ def before(inputs):
 )
 def test_a_setting_restarts_only_its_services(inputs, before, setting):
     value, expected = CASES[setting]
-    after = inputs(reduce(lambda inner, key: {key: inner}, reversed(setting.split(".")), value))
+    after = inputs(reduce(lambda inner, key: {key: inner}, reversed(setting.split(".")), value))["services"]
     changed = {
         name: [file for file in files | after[name] if files.get(file) != after[name].get(file)]
         for name, files in before.items()
         if files != after[name]
     }
     assert sorted(changed) == expected.split(), changed
+
+
+def test_haproxy_has_the_common_address_in_its_certificate(inputs):
+    pem = inputs({"edge-address": {"address": "172.30.10.99"}})["files"]["/etc/haproxy/tls/edge.pem"].encode()
+    certificate = x509.load_pem_x509_certificate(pem)
+    names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+    assert list(map(str, names.get_values_for_type(x509.IPAddress))) == ["172.30.10.21", "172.30.10.99"]
+    assert load_pem_private_key(pem, None).public_key() == certificate.public_key()

@@ -153,6 +153,49 @@ groups:
       (utopia_certificate_valid == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
       or (utopia_certificate_valid == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="CertificateInvalid",alertstate="firing"}
       or count_over_time((0 * (utopia_certificate_valid == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+- name: hosts
+  rules:
+  - alert: SecurityUpdatesDue
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "security updates have waited on {{ $labels.node }} for {{ humanizeDuration $value }}"
+      runbook: "bootstrap status --env local names them; bootstrap upgrade --env local installs them"
+    expr: >-
+      utopia_security_updates_seconds{of="host"} > 8 * 86400
+  - alert: BaseImageOld
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the image base/debian has lacked security updates for {{ humanizeDuration $value }}"
+      runbook: "bootstrap upgrade --env local builds it again; applications get the fixes with their next build"
+    expr: >-
+      utopia_security_updates_seconds{of="image"} > 8 * 86400
+  - alert: UpdatesUnknown
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.node }} could not count the security updates of its {{ $labels.of }} for {{ humanizeDuration $value }}"
+      runbook: "bootstrap status --env local has the reason; then bootstrap ssh --env local {{ $labels.node }} -- systemctl start utopia-pending"
+    expr: >-
+      utopia_updates_unchecked_seconds > 2 * 86400
+  - alert: RebootDue
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "a reboot of {{ $labels.node }} has been due for {{ humanizeDuration $value }}"
+      runbook: "bootstrap status --env local has the reason and the command"
+    expr: >-
+      utopia_reboot_due_seconds > 2 * 86400
+  - alert: RaidDegraded
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the software RAID {{ $labels.device }} of {{ $labels.node }} has a missing or failed disk"
+      runbook: "bootstrap ssh --env local {{ $labels.node }} -- cat /proc/mdstat; replace the disk, and add the new one with mdadm"
+    expr: >-
+      max by (node, device) (node_md_disks{state="failed"} > 0
+      or (node_md_disks_required > ignoring (state) node_md_disks{state="active"} unless ignoring (state) node_md_state{state="recovering"} == 1))
 - name: coordination
   rules:
   - alert: ZooKeeperNoLeader

@@ -1,7 +1,9 @@
 # managed by Salt - edit services/node/self_check/node_proof.py
-"""Prove regularly that this node works, and publish the result. The argument is the file with the settings.
+"""Prove regularly that this node works, and publish the result.
 
-GET /proof              the last result
+The arguments are the file with the settings and, on agents, the work folder of Mesos.
+
+GET /proof              the last result, with the host's pending work and load
 POST /proof             the result of a round that starts after the request
 GET /witness/container  on edges: call the test container of the agent that sends the request
 GET /witness/registry   on edges: call the registry
@@ -21,9 +23,12 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from http.server import BaseHTTPRequestHandler
+from pathlib import Path
 from typing import Any
 
 import agent_steps
+import node_load
+import node_pending
 import node_steps
 from node_steps import ERRORS, SLOWNESS, Findings, Settings
 
@@ -117,9 +122,10 @@ class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
     request_queue_size = 128
 
-    def __init__(self, file: str, prover: Prover) -> None:
+    def __init__(self, file: str, prover: Prover, work_dir: str = "") -> None:
         self.file, self.prover = file, prover
         settings = Settings.read(file)
+        self.meter = node_load.Meter(Path(settings.root), Path(work_dir) if work_dir else None)
         super().__init__((settings.address, settings.port), _Handler)
 
 
@@ -139,7 +145,12 @@ class _Handler(BaseHTTPRequestHandler):
 
     def _with_feed(self, result: dict[str, Any]) -> dict[str, Any]:
         """Add the present state: after an outage of the schedulers, that of the last round would be wrong."""
-        return result | {"unproven": result["unproven"] | agent_steps.stale_feed(Settings.read(self.server.file))}
+        settings = Settings.read(self.server.file)
+        try:
+            host = node_pending.report(Path(settings.root)) | {"load": self.server.meter.result}
+        except OSError as error:  # only a warning: the node still works
+            host = {"error": str(error)}
+        return result | {"unproven": result["unproven"] | agent_steps.stale_feed(settings), "host": host}
 
     def _witness(self) -> dict[str, Any] | None:
         """The request names no target, so no client can send an edge to another place."""
@@ -172,10 +183,12 @@ class _Handler(BaseHTTPRequestHandler):
         """Log no requests: the scheduler sends one every few seconds."""
 
 
-def main(file: str) -> None:
+def main(file: str, work_dir: str = "") -> None:
     """Prove in the main thread, so that an unexpected error ends the service."""
     prover = Prover(partial(one_round, file))
-    threading.Thread(target=Server(file, prover).serve_forever, args=(60,), daemon=True).start()
+    server = Server(file, prover, work_dir)
+    threading.Thread(target=server.meter.run, args=(node_load.SECONDS * SLOWNESS,), daemon=True).start()
+    threading.Thread(target=server.serve_forever, args=(60,), daemon=True).start()
     if systemd := os.environ.pop("NOTIFY_SOCKET", ""):  # its start ends when the port is open
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
             connection.sendto(b"READY=1", systemd)
@@ -183,4 +196,4 @@ def main(file: str) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(*sys.argv[1:])
