@@ -44,7 +44,7 @@ QUICK = ("utopia-backup.destination", "edge-address.address", "wireguard.enabled
 
 @pytest.fixture(scope="module")
 def inputs(render, minions, tmp_path_factory):
-    """Return a function of the settings: all files, and the contents that each service watches. Certificates are real."""
+    """Return a function of the settings: all files, and what each service watches. Certificates are real."""
     folder = tmp_path_factory.mktemp("restarts")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(paths, "state_dir", lambda _env: folder)

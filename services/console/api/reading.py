@@ -46,7 +46,7 @@ _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most
 async def apps(request: web.Request) -> web.Response:
     """List all applications, or those of a team. `queued` has those that wait in a set, with its id."""
     rows, cores = await asyncio.gather(reports.applications(request.app[CONSOLE]), usage.cores(request.app[CONSOLE]))
-    rows = [row | {"cpu_used": cores[app]} if (app := f"{row['team']}/{row['name']}") in cores else row for row in rows]
+    rows = [row | {"cpu_used": cores[key]} if (key := f"{row['team']}/{row['name']}") in cores else row for row in rows]
     team = request.query.get("team")
     ending = await waivers.ending(request.app[CONSOLE])
     waiting = drained.reminders(await drains.known(request.app[CONSOLE]))

@@ -43,14 +43,6 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'node_filesystem_avail_bytes{device="d"}': "14x120", 'node_filesystem_size_bytes{device="d"}': "100x120"},
         {'node_filesystem_avail_bytes{device="d"}': "16x120", 'node_filesystem_size_bytes{device="d"}': "100x120"},
     ),
-    "SecurityUpdatesDue": days('utopia_security_updates_seconds{of="host"}', 8),
-    "BaseImageOld": days('utopia_security_updates_seconds{of="image"}', 8),
-    "UpdatesUnknown": days('utopia_updates_unchecked_seconds{of="host"}', 2),
-    "RebootDue": days("utopia_reboot_due_seconds", 2),
-    "RaidDegraded": (
-        {'node_md_disks_required{device="md0"}': "2x120", 'node_md_disks{device="md0",state="active"}': "1x120"},
-        {'node_md_disks_required{device="md0"}': "2x120", 'node_md_disks{device="md0",state="active"}': "2x120"},
-    ),
     "MemoryLow": (
         {"node_memory_MemAvailable_bytes": "4x120", "node_memory_MemTotal_bytes": "100x120"},
         {"node_memory_MemAvailable_bytes": "6x120", "node_memory_MemTotal_bytes": "100x120"},
@@ -86,6 +78,14 @@ CASES: dict[str, tuple[Series, Series]] = {
     "CertificateInvalid": (
         {'utopia_certificate_valid{port="1"}': "0x120"},
         {'utopia_certificate_valid{port="1"}': "1x120"},
+    ),
+    "SecurityUpdatesDue": days('utopia_security_updates_seconds{of="host"}', 8),
+    "BaseImageOld": days('utopia_security_updates_seconds{of="image"}', 8),
+    "UpdatesUnknown": days('utopia_updates_unchecked_seconds{of="host"}', 2),
+    "RebootDue": days("utopia_reboot_due_seconds", 2),
+    "RaidDegraded": (
+        {'node_md_disks_required{device="md0"}': "2x120", 'node_md_disks{device="md0",state="active"}': "1x120"},
+        {'node_md_disks_required{device="md0"}': "2x120", 'node_md_disks{device="md0",state="active"}': "2x120"},
     ),
     "ZooKeeperNoLeader": (
         {'zookeeper_server_state{node="a",state="leader"}': "0x120"},

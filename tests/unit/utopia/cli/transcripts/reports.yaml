@@ -28,6 +28,7 @@ transcripts:
       - GET /v1/me: {name: dev1, teams: [shop], operator: false}
       - GET /v1/apps?files=any:
           apps: [{<<: *cart, cpu_used: 1.68}, {<<: *cart, name: mail}]
+    status: 0
     screen: |
       shop     healthy   release                   age   cpu
         cart   6 of 6    45   dev2: fix rounding   2 h   1.7

@@ -65,15 +65,16 @@ def _reboots(root: Path) -> Iterator[tuple[str, float]]:
     """Yield each reason with its time. `bootstrap upgrade` reboots for the same two files."""
     for mark, names in (("reboot-required", "reboot-required.pkgs"), ("utopia-updates.reboot",) * 2):
         if (since := _written(root / "run" / mark)) is not None:
-            yield from ((name[:80], since) for name in _text(root / "run" / names).split() or [f"/run/{mark}"])
+            for name in _text(root / "run" / names).split() or [f"/run/{mark}"]:
+                yield name[:80], since
     # Without unattended-upgrades, Debian leaves no file for a kernel that the host's owner has installed.
     running = _text(root / "proc/sys/kernel/osrelease").strip()
     if (root / f"boot/vmlinuz-{running}").exists():
         booted = time.time() - float(_text(root / "proc/uptime").split()[0])
         for kernel in root.glob("boot/vmlinuz-*"):
             with suppress(FileNotFoundError):  # dpkg is at work
-                if _numbers(kernel.name) > _numbers(running) and (since := kernel.stat().st_ctime) > booted:
-                    yield kernel.name.replace("vmlinuz", "linux-image"), since
+                if _numbers(kernel.name) > _numbers(running) and (installed := kernel.stat().st_ctime) > booted:
+                    yield kernel.name.replace("vmlinuz", "linux-image"), installed
 
 
 def _degraded(mdstat: str) -> Iterator[str]:

@@ -15,12 +15,9 @@ import zlib
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, Any
+from typing import IO, Any
 
-if TYPE_CHECKING:
-    from bootstrap.operations.updates import on_node
-else:
-    import on_node  # Salt installs it beside this file
+import on_node  # of bootstrap/operations/updates; Salt installs it beside this file
 
 Json = dict[str, Any]
 OS_RELEASE = Path("/usr/lib/os-release")

@@ -1,7 +1,7 @@
 # managed by Salt - edit bootstrap/operations/updates/on_node.py
 """Find and install the updates of this machine. This program runs on a node as root, with the standard library only.
 
-    python3 on_node.py refresh|look|prepare|install|finish [PINNED PACKAGE...]
+    python3 on_node.py preview|refresh|look|prepare|install|finish [PINNED PACKAGE...]
 
 It prints the state of the machine as JSON, in its last line. Lines before it say what it waits for.
 """
@@ -17,7 +17,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -69,7 +69,7 @@ def main(action: str, pinned: Sequence[str]) -> int:
         apt = ["apt-get", "--quiet", "--yes", "-oDPkg::Lock::Timeout=300", f"-oDir::Etc::Preferences={pins.name}"]
         try:
             _act(action, apt)
-            sys.stdout.write(json.dumps(look(apt)))
+            sys.stdout.write(json.dumps(preview(apt) if action == "preview" else look(apt)))
         except FailedError as error:
             sys.stderr.write(f"{error}\n")
             return 1
@@ -138,6 +138,31 @@ def look(apt: Sequence[str]) -> dict[str, object]:
     }
 
 
+def preview(apt: Sequence[str]) -> dict[str, object]:
+    """Return `look` with fresh lists of its own, and with the services whose files the updates would replace."""
+    with tempfile.TemporaryDirectory(prefix="utopia-preview-") as folder:
+        Path(folder).chmod(0o755)  # apt downloads as the user _apt
+        Path(folder, "lists/partial").mkdir(parents=True)
+        hooks = "".join(
+            f"#clear APT::Update::{name};\n" for name in ("Pre-Invoke", "Post-Invoke", "Post-Invoke-Success")
+        )
+        Path(folder, "conf").write_text(
+            f'{hooks}Dir::State::Lists "{folder}/lists"; Dir::Cache "{folder}"; Dir::Log "{folder}";\n'
+            'Acquire::Languages "none";\n'
+        )
+        own = [*apt, f"--config-file={folder}/conf"]
+        _run(*own, "update", "--error-on=any")
+        return look(own) | {"stale": sorted(set(stale(_files(pending(own)[0]))))}
+
+
+def _files(packages: Collection[str]) -> set[str]:
+    """Return the installed files of packages as /proc names them: dpkg may list /lib, which is a link."""
+    installed = _run("dpkg-query", "--show", "--showformat=${binary:Package}\n").split()
+    names = [name for name in installed if name.partition(":")[0] in packages]
+    lines = _run("dpkg-query", "--listfiles", *names).splitlines() if names else []
+    return {str(path.parent.resolve() / path.name) for path in map(Path, lines) if path.is_absolute()}
+
+
 def pending(apt: Sequence[str]) -> tuple[dict[str, tuple[str, str]], list[str]]:
     """Return package -> old and new version, and the packages whose updates apt keeps back."""
     # Packages of an interrupted installation may lack their dependencies. `install` completes them first.
@@ -163,13 +188,17 @@ def install(apt: Sequence[str]) -> None:
     _run(*_SYSTEMCTL, "daemon-reload")
 
 
-def stale() -> Iterator[str]:
-    """Yield the services with a process that uses a replaced program, library or jar. `init` is systemd itself."""
+def stale(soon: Collection[str] = ()) -> Iterator[str]:
+    """Yield the services with a process that uses a replaced program, library or jar. `init` is systemd itself.
+
+    `soon`: files that count as replaced.
+    """
     ours = (PROC / "self/ns/pid").readlink()
     for process in PROC.glob("[0-9]*"):
         try:
             unit = _UNIT.search((process / "cgroup").read_text())
-            if unit and (process / "ns/pid").readlink() == ours and any(map(_REPLACED.match, _code(process))):
+            code = (f"{path} (deleted)" if path in soon else path for path in _code(process))
+            if unit and (process / "ns/pid").readlink() == ours and any(map(_REPLACED.match, code)):
                 name = unit[1] or unit[2]
                 if name not in _WITH_SESSIONS or process.name == _main_process(name):
                     yield name
