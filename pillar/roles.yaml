@@ -4,7 +4,7 @@
 roles:
   base:
     summary: Host baseline under every other role
-    components: [base, firewall, node-proof]
+    components: [base, firewall, node-proof, store-check]
     ports: {ssh: 22/tcp}
     callers: {ssh: [operator]}
     requires: {memory: 512, compact: 250, disk: {/var: 2, /opt: 1}, run: [/opt]}

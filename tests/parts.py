@@ -90,6 +90,7 @@ PARTS = {
     "nightly-others-data": _e2e("data/backup", "data/databases", local=False),
     "nightly-others-rows": _e2e("data/only_copy", "power/cut", local=False),
     "nightly-others-files": _e2e("faults/damaged_files", local=False),
+    "nightly-others-stores": _e2e("faults/damaged_stores", local=False),
     "nightly-others-power": _e2e("power/loss", local=False),
     "nightly-others-blackout": _e2e("power/loss_at_work", local=False),
     "nightly-others-loss": _e2e("production/loss", local=False),

@@ -48,6 +48,7 @@ jobs:
           - nightly-others-data
           - nightly-others-rows
           - nightly-others-files
+          - nightly-others-stores
           - nightly-others-power
           - nightly-others-blackout
           - nightly-others-loss

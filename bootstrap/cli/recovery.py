@@ -1,9 +1,9 @@
-"""`bootstrap recovery`: show what a loss of ZooKeeper's data has left, and decide on it."""
+"""`bootstrap recovery`: repair a damaged store, or decide on what a loss of ZooKeeper's data has left."""
 
 from __future__ import annotations
 
 import argparse
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import TYPE_CHECKING
 
 from bootstrap.base.errors import ExitStatus, UsageError
@@ -14,8 +14,10 @@ from bootstrap.cli.shared import guard, operation
 if TYPE_CHECKING:
     from bootstrap.health.recovery import Recovery
     from bootstrap.operations.recovery.steps import Order
+    from bootstrap.topology.plan import Plan
 
-HELP = "Show a loss of ZooKeeper's data, and the tasks that are newer than a restored backup"
+HELP = "Repair a damaged store, or show a loss of ZooKeeper's data and the tasks that are newer than a backup"
+STORES = ("zookeeper", "mesos-master", "elasticsearch", "prometheus", "registry")  # topology.stores loads slowly
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -25,6 +27,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "--end-newer", nargs="*", action="extend", metavar="APP", help="end the newer tasks; with TEAM/NAME only those"
     )
     what.add_argument("--anew", action="store_true", help="give the lost data up, and go on without a backup")
+    what.add_argument("--store", choices=STORES, help="read all files of this store, and repair it; a loss needs a yes")
     operation.add_arguments(parser)
     guard.add_argument(parser)
 
@@ -38,6 +41,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     from bootstrap.topology import config, plan
 
     made = plan.make(config.load(args.env))
+    if getattr(args, "store", None):
+        return _repair(args, made, report)
     if not scheduler.can_drain(made.cluster):
         cause = "only the provider utopia-scheduler of the role marathon compares its store with Mesos"
         raise UsageError(
@@ -70,6 +75,33 @@ def show_decisions(found: Recovery, report: Report) -> None:
         report.line(f"Deploy these again, because their deployment was not resumed: {', '.join(found.interrupted)}")
     if found.unreadable_secrets:
         report.line(f"No key opens these secrets, so set them again: {', '.join(found.unreadable_secrets)}")
+
+
+def _repair(args: argparse.Namespace, made: Plan, report: Report) -> ExitStatus:
+    from bootstrap.operations.stores import conducting
+    from bootstrap.phases.execute import Outcome
+
+    env, production = made.env, made.cluster.production
+    guard.confirm(env, production=False, action="", given=args.yes)  # a wrong name also stops what loses nothing
+    total = Outcome(env, 0.0, (), ())
+    facts: dict[str, list[str]] = {"damage": [], "losses": []}
+    for turn in conducting.turns(made, args.store, report):
+        damage, way = [line for line in turn.damage if line not in facts["damage"]], turn.way
+        facts = {"damage": [*facts["damage"], *damage], "losses": [*facts["losses"], *way.losses]}
+        for line in (*damage, *(way.losses if args.plan or args.yes else ())):
+            report.line(line)
+        if args.plan:
+            return operation.show_plan(env, way.phases, report, **facts)
+        if way.losses:
+            guard.ask(env, production=production, action=way.action, lines=way.losses, given=args.yes)
+        last = turn.run()
+        total = replace(last, seconds=total.seconds + last.seconds, phases=(*total.phases, *last.phases))
+        if total.errors:
+            break
+    done = f"the store of {args.store} is intact"
+    if total.phases:
+        done += ", with the stated loss" if facts["losses"] else ", and nothing was lost"
+    return operation.show(total, report, done=done, failed=f"the store of {args.store} is not repaired", **facts)
 
 
 def _decide(args: argparse.Namespace, order: Order, found: Recovery, report: Report) -> ExitStatus:

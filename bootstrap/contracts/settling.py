@@ -53,6 +53,10 @@ class Patience:
     def __init__(self, seconds: float) -> None:
         self._left = seconds
 
+    def end(self) -> None:
+        """Let no check wait any longer."""
+        self._left = 0.0
+
     def settles(self, check: Callable[Fixtures, None]) -> Callable[Fixtures, None]:
         """Decorate a check: repeat it until it passes. When the time is used up, raise its last failure."""
 
@@ -76,4 +80,5 @@ class Patience:
         return repeated
 
 
-settles = Patience(SECONDS).settles
+PATIENCE = Patience(SECONDS)
+settles = PATIENCE.settles

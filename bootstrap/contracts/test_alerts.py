@@ -8,15 +8,19 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from testinfra.host import Host
 
 from bootstrap.base import pace, paths
 from bootstrap.base.events import brief
+from bootstrap.contracts import store_files
 from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.settling import settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.health.net import Login, get
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology.model import Cluster
+from bootstrap.topology import stores
+from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
 
 ROLE = "alerts"
@@ -79,3 +83,9 @@ def test_alertmanager(ask: Callable[..., Any]) -> None:
     found = ask("prometheus", "/api/v1/alertmanagers").json()["data"]
     assert (len(found["activeAlertmanagers"]), found["droppedAlertmanagers"]) == (1, [])
     assert ask("alertmanager", "/api/v2/status").json()["config"]["original"]
+
+
+@early
+def test_store(node: Node, cluster: Cluster, hosts: Callable[[str], Host]) -> None:
+    """The files of the metrics are intact"""
+    store_files.check(cluster, stores.PROMETHEUS, hosts(node.name))

@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
+from testinfra.host import Host
 
 from bootstrap.base import paths
+from bootstrap.contracts import store_files
 from bootstrap.contracts.node_facts import SECONDS, Facts, not_running
 from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
-from bootstrap.health import elasticsearch
+from bootstrap.health import View, elasticsearch
 from bootstrap.health.elasticsearch import Member
 from bootstrap.health.net import Login, UnansweredError, get, send
+from bootstrap.health.stores import of_index
 from bootstrap.state.secrets import Secrets, user_of
+from bootstrap.topology import stores
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
 
@@ -124,3 +129,11 @@ def test_old_indices_are_looked_for(facts: Facts) -> None:
     """The timer that deletes old indices is active"""
     wrong = not_running(facts, ["elasticsearch-retention.timer"])
     assert not wrong, "; ".join(wrong)
+
+
+@early
+def test_store(node: Node, cluster: Cluster, hosts: Callable[[str], Host], login: Login) -> None:
+    """The files of its state and its shards are intact"""
+    store_files.check(cluster, stores.INDEX, hosts(node.name))
+    for row in of_index(View(cluster, seconds=SECONDS, logins={elasticsearch.SECRET: login})):
+        store_files.fail_for(row.detail)

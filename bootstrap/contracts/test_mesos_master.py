@@ -7,15 +7,18 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
+from testinfra.host import Host
 
 from bootstrap.base import pace
-from bootstrap.contracts import mesos_message
+from bootstrap.contracts import mesos_message, store_files
 from bootstrap.contracts.node_facts import SECONDS, Facts
 from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
+from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.under_way import answered, at_once
 from bootstrap.health import mesos
 from bootstrap.health.net import Login, get
+from bootstrap.topology import stores
 from bootstrap.topology.catalogue import Entry
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
@@ -110,3 +113,9 @@ def test_registry(cluster: Cluster, made: Plan, metrics: Sample[dict[str, dict[s
     assert not wrong, f"not recovered on {', '.join(wrong)}"
     sizes = {v["registrar/log/ensemble_size"] for v in metrics().values() if v["master/elected"] == 1}
     assert sizes in ({len(cluster.with_role(ROLE))}, {len(made.cluster.with_role(ROLE))})
+
+
+@early
+def test_store(node: Node, cluster: Cluster, hosts: Callable[[str], Host]) -> None:
+    """The files of its replicated log are intact"""
+    store_files.check(cluster, stores.MASTER, hosts(node.name))

@@ -8,12 +8,13 @@ from concurrent.futures import ThreadPoolExecutor
 from testinfra.host import Host
 
 from bootstrap.base import paths
-from bootstrap.contracts import sites
+from bootstrap.contracts import sites, store_files
 from bootstrap.contracts.node_facts import SECONDS
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health.net import Login, get
 from bootstrap.state.secrets import Secrets
+from bootstrap.topology import stores
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
 
@@ -57,3 +58,9 @@ def test_agents(cluster: Cluster, made: Plan, hosts: Callable[[str], Host]) -> N
         done = dict(zip(chosen, pool.map(lambda name: hosts(name).run(command), chosen), strict=True))
     wrong = [f"{name}: {result.stderr.strip()[-300:]}" for name, result in done.items() if result.rc]
     assert not wrong, "; ".join(wrong)
+
+
+@early
+def test_store(node: Node, cluster: Cluster, hosts: Callable[[str], Host]) -> None:
+    """The files of the images are intact"""
+    store_files.check(cluster, stores.REGISTRY, hosts(node.name))

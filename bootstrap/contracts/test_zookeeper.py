@@ -10,7 +10,9 @@ from typing import Any
 import pytest
 from kazoo.exceptions import NoAuthError, NodeExistsError
 from kazoo.security import make_digest_acl
+from testinfra.host import Host
 
+from bootstrap.contracts import store_files
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
@@ -18,6 +20,7 @@ from bootstrap.contracts.zookeeper_session import ROLE, may_write, session
 from bootstrap.health import zookeeper
 from bootstrap.health.net import ask
 from bootstrap.state.secrets import Secrets
+from bootstrap.topology import stores
 from bootstrap.topology.model import Cluster, Node, Port
 from bootstrap.topology.plan import Plan
 
@@ -146,3 +149,9 @@ def test_closed_trees(cluster: Cluster, made: Plan, repair: str) -> None:
             assert not node["owner"] or not may_write(client, node["path"]), f"everyone may write into {node['path']}"
         client.add_auth("digest", repair)
         assert may_write(client, "/"), "the repair login may not write"
+
+
+@early
+def test_store(node: Node, cluster: Cluster, hosts: Callable[[str], Host]) -> None:
+    """Its snapshot and its transaction logs are intact"""
+    store_files.check(cluster, stores.ZOOKEEPER, hosts(node.name))

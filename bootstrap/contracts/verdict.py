@@ -7,6 +7,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from bootstrap.base.errors import VerifyError
+from bootstrap.health.stores import damaged, way_back
+from bootstrap.topology import stores
+from utopia.model.names import some
 
 MARKED = "marked for a restart"
 ALIKE = 3  # up to this number, failures of a node for the same reason get a line each
@@ -54,6 +57,11 @@ class Verdict:
         """Return whether every check was executed and passed."""
         return bool(self.checks) and not self.failed and not self.broken
 
+    @property
+    def damaged_store(self) -> str:
+        """Return the damaged store to repair first, or ""."""
+        return next((name for name in stores.NAMES for check in self.failed if check.why.startswith(damaged(name))), "")
+
     def error(self) -> VerifyError | None:
         """Return the error to report, None if every check passed."""
         if self.ok:
@@ -74,6 +82,10 @@ class Verdict:
         if self.failed and not self.broken and all(check.why.startswith(MARKED) for check in self.failed):
             error.cause = "a service still runs with its previous files"  # so `status` finds it healthy
             error.next_step = f"to restart it: bootstrap cluster --env {self.argument}"
+        if store := self.damaged_store:
+            places = dict.fromkeys(check.node for check in self.failed if check.why.startswith(damaged(store)))
+            error.cause = f"{damaged(store)} on {some(places)}"
+            error.next_step = way_back(store).replace(" --store", f" --env {self.argument} --store")
         return error
 
     def raise_if_failed(self) -> None:

@@ -7,7 +7,7 @@ from http import HTTPStatus
 from typing import Any
 
 from bootstrap.base import paths
-from bootstrap.health import marathon, sites
+from bootstrap.health import marathon, sites, stores
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import Login, UnansweredError, send
 from bootstrap.state.secrets import Secrets
@@ -25,7 +25,10 @@ _PATIENT_SECONDS = 30.0
 def check(view: View) -> list[Health]:
     """Return the row of the service, or what it lacks."""
     rows = sites.check_of(ROLE)(view)
-    return rows if any(row.wrong for row in rows) else problems(view) or rows
+    if any(row.wrong for row in rows) or not (found := problems(view)):
+        return rows
+    # Neither a restore nor a push replaces a file that exists.
+    return stores.first(stores.now(view, ROLE, found[0].node), found)
 
 
 def lost(cluster: Cluster) -> list[str]:

@@ -140,9 +140,9 @@ def _of_applications(answer: Mapping[str, Any]) -> Iterator[Notice]:
 
 
 def _patterns(cluster: Cluster, node: Node) -> Iterator[str]:
-    """Yield the shell's patterns for the names of operations/recovery, phases/stores.py and ssh/folder_copy.py."""
-    for role in filter(stores.ROLES.__contains__, node.roles):
-        yield from (f"{shlex.quote(folder)}/set-aside-[0-9]*" for folder in stores.folders(cluster, role))
+    """Yield the shell's patterns for the names of operations/recovery, store_check and ssh/folder_copy.py."""
+    for store in (name for name in stores.NAMES if stores.role(name) in node.roles):
+        yield from (f"{shlex.quote(folder)}/set-aside-[0-9]*" for folder in stores.folders(cluster, store))
     for role in node.roles:
         for component, listed in cluster.roles[role].carry.items():
             settings = {component: component_settings.of(cluster, component)}

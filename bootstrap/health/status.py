@@ -26,6 +26,7 @@ from bootstrap.health import (
     pending,
     reminders,
     removed,
+    stores,
     unknown,
 )
 from bootstrap.health import metrics as health_metrics
@@ -145,7 +146,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     jobs: dict[str, Callable[[], list[Health]]] = {role: partial(check, view) for role, check in checks.items()}
     stopped: set[str] = set()
     numbers: list[Metrics] = []
-    jobs["machines"] = partial(_machines, cluster, stopped)
+    jobs |= {"machines": partial(_machines, cluster, stopped), "stores": partial(stores.check, view)}
     jobs["metrics"] = partial(_metrics, view, numbers)
     strange: list[OperatorError] = []
     jobs["whose"] = partial(_whose, cluster, strange)
@@ -159,6 +160,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         raise strange[0]
     for name in ("machines", "metrics", "whose", *sources):
         del answers[name]
+    damage = answers.pop("stores") or []
     if busy := _busy(answers, stopped | set(unknown.unreachable(cluster))):
         patient = replace(view, seconds=view.seconds * _SECOND_LOOK)
         again = gather({role: partial(checks[role], patient) for role in busy}, seconds * _SECOND_LOOK)
@@ -170,7 +172,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     asked = {(entry.role, entry.node) for entry in found}
     found += [entry for entry in _unasked(cluster) if (entry.role, entry.node) not in asked]
     found = unknown.correct(view, found, lost | unknown.unreachable(cluster))
-    found = [_explain(entry, stopped, view) for entry in found]
+    found = [_explain(entry, stopped, view) for entry in stores.first(damage, found)]
     if len(stopped) == len(cluster.nodes):
         found = [Health("base", "", "failed", f"none of its {len(stopped)} machines runs", view.converge)]
     order = role_order(cluster)

@@ -10,7 +10,7 @@ from bootstrap.health.net import UnansweredError, ask, gather
 from bootstrap.topology.model import Node
 
 ROLE = "zookeeper"
-WAY_OUT = "If a member's disk is full, free space. The next run repairs its log and starts it"
+WAY_OUT = "If a member's disk is full, free space. It then starts by itself"
 
 
 def monitor(address: str, port: int, *, seconds: float) -> dict[str, str]:

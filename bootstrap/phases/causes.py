@@ -60,6 +60,8 @@ def of_states(failed: Mapping[str, Sequence[FailedState]], cluster: Cluster | No
 
 def explain_checks(context: Context, verdict: Verdict, error: OperatorError) -> None:
     """Correct the error of a `verify` inside a run. Alone, `verify` advises that very run."""
+    if verdict.damaged_store:
+        return
     nodes = [check.node for check in verdict.failed if check.node]
     nodes += [node.name for check in verdict.failed if not check.node for node in context.cluster.with_role(check.role)]
     reasons = [check.why for check in verdict.failed] or ["\n".join(verdict.broken)]

@@ -35,6 +35,7 @@ _PROGRAMS = {
     "access-log": "access_log",
     "log-canary": "log_watch",
     "node-proof": "self_check",
+    "store-check": "store_check",
     "wireguard": "wireguard",
 }
 _UPDATES = "operations/updates/on_node.py"  # nodes count their updates with the code that installs them

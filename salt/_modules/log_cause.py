@@ -25,6 +25,7 @@ _CAUSES = [
     re.compile(pattern)
     for pattern in (
         r"No space left on device|Address already in use|OutOfMemoryError|Unrecognized (VM )?option|Invalid \w+ heap",
+        r"^damaged store: ",
         r"^Caused by: |^F\d{4} |EXIT with status|\[ALERT\]|^panic: |(?i:\bfatal\b|\bcritical\b)",
         r"^[\w.$]+(Error|Exception)\b",
         r"^E\d{4} |(?i:\berror\b)",
@@ -32,7 +33,13 @@ _CAUSES = [
     )
 ]
 # bootstrap/phases/stores.py looks for the lines of `_of_store`. Often, only the frames of a trace show what was read.
-_LAST_WORDS = re.compile(r"Unexpected exception, exiting abnormally|fatal exception while booting Elasticsearch")
+# A member of an ensemble logs only the first, because our options of Java end it before the second.
+_LAST_WORDS = re.compile(
+    r"Unable to load database on disk|Unexpected exception, exiting abnormally"
+    r"|fatal exception while booting Elasticsearch"
+)
+_CHECKED = "damaged store: "  # of services/node/store_check
+_DAMAGED_METRICS = re.compile(r"opening storage failed: .*(corrupt|sequential|invalid (magic|checksum)).*")
 _DAMAGE = re.compile(r"\.loadDataBase\(|\.(CorruptIndex|CorruptState|IndexFormatTooOld)Exception\b")
 _NO_DAMAGE = re.compile(
     r"No space left|quota exceeded|Permission denied|AccessDenied|Read-only file system|Too many open|OutOfMemoryError"
@@ -162,8 +169,11 @@ def masked(text):
 
 
 def _of_store(lines):
-    """Return a line if ZooKeeper, a Mesos master or Elasticsearch has failed on the content of its store."""
+    """Return a line if a service has failed on the content of its store, or was held back because of it."""
     _, *fatal = _LAST_WORDS.split(text := "\n".join(lines))
+    is_held_back = lines and lines[-1].startswith(_CHECKED)
+    if is_held_back or ((metrics := _DAMAGED_METRICS.search(text)) and not _NO_DAMAGE.search(metrics[0])):
+        return ["its store is damaged"]
     if (fatal and _DAMAGE.search(fatal[-1]) and not _NO_DAMAGE.search(fatal[-1])) or _DAMAGED_REGISTRY.search(text):
         return ["its store is damaged"]
     if indices := sorted(set(_DAMAGED_SHARD.findall(text))):  # its API only reports that it waits for them

@@ -45,13 +45,14 @@ async def put(client: aiohttp.ClientSession, name: str, tag: str, file: str, pus
         (entry,) = orjson.loads(_read(archive, "index.json"))["manifests"]
         place = f"/v2/{name}/manifests/{tag}"
         async with client.head(place, headers={"Accept": entry["mediaType"]}) as answer:
-            if answer.headers.get("Docker-Content-Digest") == entry["digest"]:
-                return False
+            is_tagged = answer.headers.get("Docker-Content-Digest") == entry["digest"]
         manifest = _read(archive, _path(entry["digest"]))
         document = orjson.loads(manifest)
         async with pushes.request():
             for blob in (document["config"], *document["layers"]):
-                await _put_blob(client, name, blob["digest"], archive)
+                await _put_blob(client, name, blob["digest"], archive)  # a tag does not prove that it exists
+            if is_tagged:
+                return False
             async with client.put(place, data=manifest, headers={"Content-Type": entry["mediaType"]}) as answer:
                 answer.raise_for_status()
     return True

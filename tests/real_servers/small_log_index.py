@@ -36,6 +36,12 @@ class SmallLogIndex:
 
     def start(self) -> None:
         """Return when it answers and has the template."""
+        self.unpack()
+        self.launch()
+        eventually(self._answers, 300, lambda: self.log()[-3000:])
+        self.install_template()
+
+    def unpack(self) -> None:
         packages = {"java": "default-jre-headless", "unzip": "unzip"}
         engine.install(packages, lambda _node, _text: None, why="the log index is tested with the real program")
         archive = store.ensure(["elasticsearch-small"], lambda _node, _text: None)["elasticsearch-small"]
@@ -44,9 +50,6 @@ class SmallLogIndex:
         (self._folder / "tmp").mkdir()
         for path in (self._folder, *self._folder.rglob("*")):
             os.chown(path, USER, USER)
-        self.launch()
-        eventually(self._answers, 300, lambda: self.log()[-3000:])
-        self.install_template()
 
     def install_template(self) -> None:
         settings = yaml.safe_load((COMPONENT / "defaults.yaml").read_text())["index"]

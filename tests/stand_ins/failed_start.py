@@ -11,6 +11,7 @@ from harness import salt_module
 from bootstrap.base.errors import StateFailedError
 from bootstrap.phases import role_states
 from bootstrap.salt.returns import FailedState, NodeReturn
+from bootstrap.topology import stores
 
 
 def quote(unit, lines, *, exits=True):
@@ -22,10 +23,11 @@ def quote(unit, lines, *, exits=True):
 
 
 def error_of(cluster, unit, lines=(), *, members=1, exits=True, detail="refused"):
-    """Return the error if the first `members` with the role `unit` are not ready."""
+    """Return the error if the first `members` with the store of `unit` are not ready."""
     comment = f"{unit} was not ready within 300 s: {detail}\n{quote(unit, lines, exits=exits)}"
     failed = (FailedState("wait", f"{unit}.service", "readiness.wait", comment),)
-    returns = {node.name: NodeReturn(node.name, 0, failed, (), 1) for node in cluster.with_role(unit)[:members]}
+    role = stores.role(unit.removeprefix("utopia-"))
+    returns = {node.name: NodeReturn(node.name, 0, failed, (), 1) for node in cluster.with_role(role)[:members]}
     with pytest.raises(StateFailedError) as caught:
         role_states.require_success(SimpleNamespace(name=unit), returns, cluster)
     return caught.value

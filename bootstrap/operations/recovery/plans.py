@@ -44,6 +44,20 @@ def anew(plan: Plan) -> tuple[Phase, ...]:
     )
 
 
+def rewind(plan: Plan, files: Phase, mark: Phase) -> tuple[Phase, ...]:
+    """Return the phases of a restore in which `files` gives the members an earlier state of their own."""
+    return in_turn(
+        _on(plan, steps.STOP, *WRITERS),
+        files,
+        _trees(plan),
+        mark,
+        _on(plan, steps.START, *WRITERS),
+        _on(plan, steps.SETTLE, marathon.ROLE),
+        _on(plan, steps.INDEX, elasticsearch.ROLE),
+        _on(plan, steps.REJOIN, *CLIENTS),
+    )
+
+
 def end(plan: Plan) -> tuple[Phase, ...]:
     """Return the phase that ends newer tasks."""
     return _on(plan, steps.END, marathon.ROLE)

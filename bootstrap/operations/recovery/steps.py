@@ -17,7 +17,7 @@ from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import marks, members, scheduler, waiting
 from bootstrap.phases.live.scheduler import ADOPT_SECONDS
 from bootstrap.state import secrets_key
-from bootstrap.topology import component_settings, role_table
+from bootstrap.topology import component_settings, role_table, stores
 from bootstrap.topology.plan import Phase, Plan
 
 WRITERS = tuple(role_table.stopping(role_table.having(lambda role: "stop" in role.recovery)))
@@ -119,13 +119,21 @@ def _anew(context: Order, phase: Phase) -> PhaseResult:
     return PhaseResult(changes={phase.nodes[0]: 1})
 
 
-def _adopt(context: Order, phase: Phase) -> None:
+def _settle(context: Order, phase: Phase) -> None:
+    """Adopt the tasks, also if the data is from before the scheduler's first start. The operator has confirmed that."""
+    _adopt(context, phase, recovery.LOST)
+    if scheduler.read(context).state == recovery.LOST:
+        _anew(context, phase)
+        _adopt(context, phase)
+
+
+def _adopt(context: Order, phase: Phase, *also: str) -> None:
     def missing() -> list[str]:
         try:
             found = scheduler.read(context)
         except NotReadyError as error:
             return [error.what, *error.lines]
-        return [] if found.state == recovery.WHOLE else [found.message]
+        return [] if found.state in (recovery.WHOLE, *also) else [found.message]
 
     waiting.until_nothing(
         missing,
@@ -134,6 +142,7 @@ def _adopt(context: Order, phase: Phase) -> None:
         what="the scheduler has not adopted the running tasks",
         next_step=f"bootstrap status; then {_AGAIN}",
     )
+    _end_repair(context)
 
 
 def _index(context: Order, _phase: Phase) -> PhaseResult:
@@ -150,6 +159,13 @@ def _old_key(context: Order, _phase: Phase) -> None:
     env = context.cluster.env
     ring = secrets_key.read(env)
     secrets_key.write(env, replace(ring, keys=tuple(dict.fromkeys((*ring.keys, *context.keys)))))
+
+
+def _end_repair(context: Order) -> None:
+    """End an interrupted `recovery --store`, whose continuation would now give up new data."""
+    command = stores.command(context.cluster, stores.ZOOKEEPER, "note")
+    # No error: `status` keeps naming a member that has missed this.
+    context.hosts.run_all(command, stores.nodes(context.cluster, stores.ZOOKEEPER), sudo=True, timeout=120)
 
 
 def _rejoin(context: Order, phase: Phase) -> PhaseResult:
@@ -200,6 +216,7 @@ LOAD = Step("load", _load, "ZooKeeper gets the backup's applications, releases, 
 START = Step("start", _start, "schedulers and consoles start")
 ANEW = Step("anew", _anew, "the scheduler starts without applications; their tasks keep running")
 ADOPT = Step("adopt", _adopt, "wait until the scheduler knows all running tasks")
+SETTLE = replace(ADOPT, function=_settle)
 INDEX = Step("index", _index, "ZooKeeper records that the log index exists")
 OLD_KEY = Step("old-key", _old_key, "the state folder gets the key with which the backup's secrets are encrypted")
 REJOIN = Step("rejoin", _rejoin, "wait until edges, consoles and the registry use the new data")

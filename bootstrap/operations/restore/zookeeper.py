@@ -42,19 +42,19 @@ class ZooKeeper(Proposal):
         with closing(Context(made, report.progress)) as context:
             manifest = _checked(context, name, report)
             keys, self.effects = _other_keys(context, manifest.name), _what_is_lost(context, manifest)
-        self._order, self._report = Order(made, report.progress, backup=manifest.name, keys=keys), report
+        self.order, self._report = Order(made, report.progress, backup=manifest.name, keys=keys), report
         self.cluster, self.backup, self.lacks = made.cluster, manifest.name, _gaps(manifest)
         self.done = f"ZooKeeper is restored from the backup {manifest.name}"
 
     def phases(self) -> tuple[Phase, ...]:
         """Return the phases, with a rotation if the backup has another key of secrets."""
-        return plans.restore(self._order.plan, other_key=bool(self._order.keys))
+        return plans.restore(self.order.plan, other_key=bool(self.order.keys))
 
     def run(self) -> Outcome:
         """Run the phases, and query the scheduler."""
-        outcome = run_operation(self._order, self.phases(), self._report)
+        outcome = run_operation(self.order, self.phases(), self._report)
         if self.cluster.with_role("marathon") and not outcome.errors:
-            self.found = scheduler.read(self._order)
+            self.found = scheduler.read(self.order)
         return outcome
 
 

@@ -29,7 +29,7 @@ def among(context: Context, nodes: Collection[str]) -> list[str]:
 
 def shards(context: Context) -> list[dict[str, Any]]:
     """Return every copy of every shard."""
-    return list(_ask(context, "GET", "/_cat/shards?format=json&h=index,shard,state,node"))
+    return list(ask(context, "GET", "/_cat/shards?format=json&h=index,shard,state,node"))
 
 
 def only_on(copies: Iterable[Mapping[str, Any]], nodes: Collection[str]) -> list[str]:
@@ -60,13 +60,13 @@ def vacate(context: Context, phase: str, nodes: Sequence[str]) -> None:
 
 def take_votes(context: Context, nodes: Sequence[str]) -> None:
     """Take members out of the voting configuration. One that leads hands over first."""
-    _ask(context, "POST", f"{_VOTES}?node_names={','.join(nodes)}")
+    ask(context, "POST", f"{_VOTES}?node_names={','.join(nodes)}")
 
 
 def forget(context: Context, nodes: Sequence[str]) -> None:
     """Remove the exclusions of members that have stopped, so that new ones can have their names."""
     _exclude(context, _excluded(context) - set(nodes))
-    _ask(context, "DELETE", f"{_VOTES}?wait_for_removal=false")
+    ask(context, "DELETE", f"{_VOTES}?wait_for_removal=false")
 
 
 def await_copies(context: Context, phase: str) -> None:
@@ -75,7 +75,7 @@ def await_copies(context: Context, phase: str) -> None:
 
     def missing() -> list[str]:
         nonlocal quiet
-        health = _ask(context, "GET", "/_cluster/health")
+        health = ask(context, "GET", "/_cluster/health")
         quiet = 0 if any(health[key] for key in _UNDER_WAY) else quiet + 1
         lacking = health["unassigned_shards"] + health["initializing_shards"]
         done = health["status"] == "green" or quiet > 10  # a member that has just joined starts its work soon
@@ -100,22 +100,22 @@ def _holders(copies: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str], set[s
 
 
 def _excluded(context: Context) -> set[str]:
-    settings = _ask(context, "GET", "/_cluster/settings?flat_settings=true")["persistent"]
+    settings = ask(context, "GET", "/_cluster/settings?flat_settings=true")["persistent"]
     return set(settings.get(_EXCLUDED, "").split(",")) - {""}
 
 
 def _exclude(context: Context, names: set[str]) -> None:
-    _ask(context, "PUT", "/_cluster/settings", {"persistent": {_EXCLUDED: ",".join(sorted(names)) or None}})
+    ask(context, "PUT", "/_cluster/settings", {"persistent": {_EXCLUDED: ",".join(sorted(names)) or None}})
 
 
-def _ask(context: Context, method: str, path: str, body: Any = None) -> Any:
+def ask(context: Context, method: str, path: str, body: Any = None) -> Any:
     """Return the answer of the first member that has one. Raise NotReadyError."""
     port, login, lines = context.cluster.port(ROLE, "http"), members.operator(context, elasticsearch.SECRET), []
     ca = context.authority.ca_path
     for node in members.living_first(context, ROLE):
         try:
             answer = send(method, str(node.address), port, path, body=body, login=login, ca=ca, seconds=_SECONDS)
-            if answer.status == 200:
+            if answer.status in (200, 202):
                 return answer.json() if answer.body else None
             lines.append(f"{node.name}: status {answer.status}: {answer.text[:300]}")
         except UnansweredError as error:

@@ -41,12 +41,27 @@ def declare_loss(context: Context) -> None:
 def hold(client: Any, tree: str) -> None:
     """Mark a tree as half loaded. The scheduler then starts nothing until it is restored or starts anew."""
     now = time.time()
-    mark = restore_mark.Mark(uuid.uuid4().hex, "", now, now, complete=False)
+    _write(client, tree, restore_mark.Mark(uuid.uuid4().hex, "", now, now, complete=False))
+
+
+def rewound(context: Context, until: float) -> None:
+    """Mark the trees as restored to that time, so that no client removes the tasks and images that are newer."""
+    name = time.strftime("of ZooKeeper's own files, %Y-%m-%d %H:%M UTC", time.gmtime(until))
+    mark = restore_mark.Mark(uuid.uuid4().hex, name, until, time.time(), complete=True)
+    for tree in map(trees.path, filter(context.cluster.with_role, (marathon.ROLE, "console", ingress.ROLE))):
+        with session_of(context, tree) as client:
+            path = restore_mark.path(tree)
+            former = restore_mark.decode(client.get(path)[0]) if client.exists(path) else None
+            if not former or former.complete:  # half a restore stays one
+                _write(client, tree, mark)
+
+
+def _write(client: Any, tree: str, mark: restore_mark.Mark) -> None:
     if client.exists(restore_mark.path(tree)):
         client.set(restore_mark.path(tree), mark.encode())
     else:
         owners = [entry for entry in client.get_acls(tree)[0] if entry.id.scheme == "digest"]
-        client.create(restore_mark.path(tree), mark.encode(), acl=owners)
+        client.create(restore_mark.path(tree), mark.encode(), acl=owners or None)
 
 
 def complete(context: Context) -> None:

@@ -5,6 +5,7 @@ The arguments are the file with the settings and, on agents, the work folder of 
 
 GET /proof              the last result, with the host's pending work and load
 POST /proof             the result of a round that starts after the request
+GET /stores             what store-check has found last, by unit
 GET /witness/container  on edges: call the test container of the agent that sends the request
 GET /witness/registry   on edges: call the registry
 """
@@ -138,6 +139,9 @@ class _Handler(BaseHTTPRequestHandler):
             super().handle()
 
     def do_GET(self) -> None:
+        if self.path == "/stores":
+            self._send(node_steps.stores(Settings.read(self.server.file)))
+            return
         self._send(self._with_feed(self.server.prover.result()) if self.path == "/proof" else self._witness())
 
     def do_POST(self) -> None:

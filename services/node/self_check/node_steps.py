@@ -82,6 +82,16 @@ def run(settings: Settings, found: Findings) -> None:
         _resolver(settings)
 
 
+def stores(settings: Settings) -> dict[str, object]:
+    """Return the findings in the records of services/node/store_check."""
+    found: dict[str, object] = {}
+    for file in settings.path("/var/lib/utopia/stores").glob("*.json"):
+        with suppress(ValueError, LookupError, TypeError):  # the next reading writes it again
+            record = json.loads(file.read_bytes())
+            found[file.stem] = {"damage": record["damage"], "repair": record["repair"]}
+    return found
+
+
 def call(program: Path, *words: str) -> None:
     """Run a program. Raise OSError with its output if it fails."""
     done = subprocess.run([program, *words], capture_output=True, text=True, timeout=20 * SLOWNESS, check=False)

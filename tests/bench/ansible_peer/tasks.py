@@ -24,6 +24,7 @@ PLAYS = (
         "base",
         "firewall",
         "node-proof",
+        "store-check",
         "artifact-server",
         "java",
         "zookeeper",

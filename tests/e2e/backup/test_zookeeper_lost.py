@@ -105,6 +105,18 @@ def undisturbed(env: BackupLab, *hosts: str) -> Iterator[None]:
     assert containers(env) == before
 
 
+def test_one_damaged_member_copies_the_others(env: BackupLab) -> None:
+    file = "$(ls -t /var/lib/zookeeper-log/version-2/log.* | head -1)"
+    damage = f"printf 0123456789abcdef | dd of={file} bs=1 seek=40 conv=notrunc"
+    with undisturbed(env, BY_RULE):
+        env.on(MEMBERS[1], f"systemctl stop zookeeper; {damage}; systemctl start zookeeper || true")
+        assert "recovery --store zookeeper" in reported(env, "the store of zookeeper is damaged")["next"]
+        for words in (("verify", "--role"), ("cluster", "--only")):
+            assert f"the store of zookeeper is damaged on {MEMBERS[1]}" in env.run(*words, "zookeeper").err
+        assert "nothing was lost" in env.run("recovery", "--store", "zookeeper").expect().out
+    env.run("verify", "--role", "zookeeper").expect()
+
+
 def test_an_empty_ensemble_is_restored(env: BackupLab) -> None:
     name = backup(env)
     deploy(env, "new")
@@ -145,7 +157,7 @@ def test_a_living_and_a_damaged_ensemble_are_restored_after_a_rotation(env: Back
 
         for node in MEMBERS[:2]:
             damage = f"for file in $(find {FOLDERS} -path '*/version-2/*'); do echo damaged, for good >$file; done"
-            env.on(node, f"systemctl stop zookeeper; {damage}; systemctl start zookeeper")
+            env.on(node, f"systemctl stop zookeeper; {damage}; systemctl start zookeeper || true")
         reported(env, "no quorum")
         assert restore(env, name)["recovery"]["unreadable_secrets"] == []
     assert [key["secrets"] for key in marathon.get("/v2/secrets")["keys"]] == [1]

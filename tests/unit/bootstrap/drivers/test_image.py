@@ -201,7 +201,13 @@ def test_a_small_environment_can_share_the_image_of_a_large_one():
     small, local = config.load("small"), config.load("local")
     (node,) = small.with_role("admin")
     admin = replace(small, nodes=(replace(node, roles=("admin",)),))
-    assert image.component_order(image.image_roles(admin)) == ("base", "firewall", "node-proof", "artifact-server")
+    assert image.component_order(image.image_roles(admin)) == (
+        "base",
+        "firewall",
+        "node-proof",
+        "store-check",
+        "artifact-server",
+    )
     shared = replace(admin, driver_settings={"image_of": "local"})
     assert image.image_roles(shared) == [role for role in local.roles.values() if local.with_role(role.name)]
 

@@ -1,7 +1,6 @@
 """A run names a damaged store and its way back. tests/services/stores damages those of the real programs."""
 
-import re
-import subprocess
+import json
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -10,11 +9,14 @@ import yaml
 from samples.more_topologies import one_host, with_settings
 from stand_ins.failed_start import error_of, index_probe, quote
 
-from bootstrap.base import paths
 from bootstrap.base.errors import VerifyError
-from bootstrap.health import reminders
-from bootstrap.phases import causes, stores
-from bootstrap.topology import config
+from bootstrap.contracts import store_files
+from bootstrap.contracts.settling import Patience
+from bootstrap.contracts.verdict import Check, Verdict
+from bootstrap.health import Health, View, reminders
+from bootstrap.health import stores as health
+from bootstrap.phases import causes
+from bootstrap.topology import config, stores
 
 LOGS = yaml.safe_load((Path(__file__).parents[3] / "samples/damaged_stores.yaml").read_text())
 SHARDS = LOGS.pop("shards")["changed state"]
@@ -22,9 +24,10 @@ FOLDERS = {
     "zookeeper": "/var/lib/zookeeper and /var/lib/zookeeper-log",
     "mesos-master": "/var/lib/mesos/master",
     "elasticsearch": "/var/lib/elasticsearch",
+    "prometheus": "/var/lib/prometheus",
+    "registry": "/var/lib/docker-registry",
 }
 BACKUP = {"utopia-backup": {"destination": "/mnt/backup"}}
-MANUAL = (paths.CHECKOUT / "docs/operate/incidents.md").read_text().partition("### A damaged store")[2]
 
 
 @pytest.fixture(scope="module")
@@ -41,26 +44,26 @@ def test_the_store_is_named_beside_the_reason_of_its_program(clusters, unit, dam
     assert any(line in error.lines[0] for line in LOGS[unit][damage])
 
 
-@pytest.mark.parametrize(
-    ("cluster", "unit", "members", "way"),
-    [
-        ("one", "zookeeper", 1, r"stop zookeeper .* on each member; .*bootstrap recovery --anew"),
-        ("saved", "zookeeper", 1, r"^bootstrap restore --part zookeeper"),
-        ("three", "zookeeper", 1, r"then bootstrap node replace control-1"),
-        ("three", "zookeeper", 2, r"^bootstrap restore --part zookeeper"),
-        ("one", "mesos-master", 1, r"stop mesos-master .* on each master"),
-        ("three", "mesos-master", 1, r"stop mesos-master .* on control-1,"),
-        ("three", "mesos-master", 2, r"stop mesos-master .* on each master"),
-        ("one", "elasticsearch", 1, r"stop elasticsearch .* starts empty"),
-        ("three", "elasticsearch", 1, r"stop elasticsearch .* on control-1, .* copies"),
-        ("three", "elasticsearch", 2, r"your own copy"),
-    ],
-)
-def test_the_way_back_depends_on_the_other_members_and_is_in_the_manual(clusters, cluster, unit, members, way):
-    step = error_of(clusters[cluster], unit, next(iter(LOGS[unit].values())), members=members).next_step
-    assert re.search(way, step)
-    assert all(command in MANUAL for command in re.findall(r"bootstrap \w+(?: replace| --part \w+| --anew)?", step))
-    assert stores.set_aside("UNIT", ["FOLDERS"]) in MANUAL
+@pytest.mark.parametrize("store", stores.NAMES)
+def test_status_verify_and_a_run_name_the_same_node_and_command(clusters, monkeypatch, store):
+    cluster, unit, role = clusters["one"], stores.unit(store), stores.role(store)
+    findings = {"damage": {"/a": "is missing"}}
+    monkeypatch.setattr(health, "get", lambda *_, **__: SimpleNamespace(status=200, json=lambda: {unit: findings}))
+    others = [Health(role, "", "failed", "no quorum", "bootstrap cluster"), Health(role, "admin-1", "ok", "")]
+    row, other = health.first(health.check(View(cluster)), others)
+    assert (row.node, row.detail) == ("admin-1", f"the store of {store} is damaged: /a is missing")
+    assert row.next_step == other.next_step == View(cluster).command(f"recovery --store {store}")
+
+    monkeypatch.setattr(store_files, "PATIENCE", patience := Patience(3600))
+    host = SimpleNamespace(run=lambda _: SimpleNamespace(rc=0, stdout=json.dumps(findings)))
+    with pytest.raises(AssertionError) as caught:
+        patience.settles(store_files.check)(cluster, store, host)
+    checks = Check(role, "healthy-1", "serves", "timed out"), Check(role, "admin-1", "intact", str(caught.value))
+    verdict = Verdict("one", checks, (), 0, "one")
+    causes.explain_checks(None, verdict, verified := verdict.error())
+    for error in (verified, error_of(cluster, unit, ["damaged store: /a is missing"])):
+        assert error.cause.startswith(f"the store of {store} is damaged on admin-1")
+        assert error.next_step.replace(" --env one", "").startswith(f"bootstrap recovery --store {store} (")
 
 
 @pytest.mark.parametrize(
@@ -82,14 +85,14 @@ def test_failed_checks_name_the_store_too(clusters):
     salt = SimpleNamespace(call=lambda *_, **__: {"admin-1": [quote("zookeeper", LOGS["zookeeper"]["empty epoch"])]})
     error = VerifyError("1 check failed")
     causes.add_broken_units(SimpleNamespace(cluster=clusters["saved"], salt=salt, present=list), ["admin-1"], error)
-    assert error.next_step.startswith("bootstrap restore --part zookeeper")
+    assert error.next_step.startswith("bootstrap recovery --store zookeeper")
 
 
 @pytest.mark.parametrize(("cluster", "is_lost"), [("one", True), ("three", False)])
 def test_only_a_single_member_has_lost_what_its_own_store_lacks(clusters, cluster, is_lost):
     empty = ["this node has not previously joined a bootstrapped cluster, and [cluster.initial_master_nodes] is empty"]
-    for lines, way in ((SHARDS, "`es DELETE /applogs-2026-12-02`"), (empty, "starts empty")):
-        assert (way in error_of(clusters[cluster], "elasticsearch", lines, exits=False).next_step) is is_lost
+    for lines in (SHARDS, empty):
+        assert ("--store" in error_of(clusters[cluster], "elasticsearch", lines, exits=False).next_step) is is_lost
 
 
 @pytest.mark.parametrize(
@@ -114,18 +117,9 @@ def test_indices_without_an_intact_copy_are_named(clusters, explained, members, 
     answer = index_probe(call, members)
     assert (answer["ready"], answer["mode"]) == (False, "leader")
     error = error_of(clusters["three"], "elasticsearch", exits=False, detail=answer["detail"])
-    assert ("`es DELETE /a,c`" in error.next_step, FOLDERS["elasticsearch"] in error.cause) == (is_lost, is_lost)
+    assert ("--store elasticsearch" in error.next_step, "no intact copy of a,c" in error.cause) == (is_lost, is_lost)
 
 
-def test_the_printed_command_deletes_nothing_and_status_finds_its_folder(clusters, tmp_path):
-    store = tmp_path / "it's mine"
-    for name in ("_state/a", ".hidden", "lost+found/b", "set-aside-1/c"):
-        (store / name).parent.mkdir(parents=True, exist_ok=True)
-        (store / name).touch()
-    command = f"systemctl() {{ :; }}; {stores.set_aside('x', [str(store)])}"
-    subprocess.run(["sh", "-c", command], check=True)
-    kept, old, new = sorted(store.iterdir())
-    assert (kept.name, old.name) == ("lost+found", "set-aside-1")
-    assert {file.name for file in new.rglob("*")} == {".hidden", "_state", "a"}
+def test_status_finds_what_was_set_aside(clusters):
     patterns = set(reminders._patterns(clusters["one"], clusters["one"].nodes[0]))
     assert {f"{folder}/set-aside-[0-9]*" for text in FOLDERS.values() for folder in text.split(" and ")} <= patterns

@@ -16,7 +16,7 @@ from samples.mdstat import ARRAYS
 
 from bootstrap.base.errors import NotReadyError
 from bootstrap.cli.status import screen
-from bootstrap.health import View, base, self_check, status
+from bootstrap.health import View, base, self_check, status, stores
 from bootstrap.phases.live import reboot
 from bootstrap.topology import config
 from services.common import self_check as common_self_check
@@ -68,6 +68,17 @@ def test_status_metrics_and_the_scheduler_get_the_result(lab):
     assert asyncio.run(common_self_check.fetch("127.0.0.1", lab.port, 10)).failing == {"pull": "no pull"}
     asyncio.run(exported.collect(metrics := Metrics(), f"127.0.0.1:{lab.port}"))
     assert b'utopia_proof_step_failed{step="pull"} 1' in metrics.text()
+
+
+def test_status_gets_the_findings_about_the_stores_that_a_node_has(lab, tmp_path, monkeypatch):
+    monkeypatch.setattr(stores, "PROOF_PORT", lab.port)
+    (folder := tmp_path / "var/lib/utopia/stores").mkdir(parents=True)
+    record = json.dumps({"damage": {"/a": "is missing"}, "repair": ""})
+    for unit, text in {"zookeeper": record, "prometheus": record, "mesos-master": "{"}.items():
+        (folder / f"{unit}.json").write_text(text)
+    cluster = replace(lab.cluster, nodes=(replace(lab.cluster.nodes[0], roles=("zookeeper", "mesos-master")),))
+    (row,) = stores.check(View(cluster, seconds=10))
+    assert row.detail == "the store of zookeeper is damaged: /a is missing"
 
 
 def links_status(settings, **changes):

@@ -1,0 +1,1 @@
+"""`bootstrap recovery --store`: read every copy of a store, and take the way back that loses least."""
