@@ -33,4 +33,10 @@ read the stores regularly:
 read no stores on a node that has none:
   units.stopped:
     - name: utopia-store-check.timer
+
+remove the timer of store-check:
+  file.absent:
+    - name: /etc/systemd/system/utopia-store-check.timer
+    - require:
+      - units: read no stores on a node that has none
 {%- endif %}
