@@ -17,15 +17,24 @@ from bootstrap.operations.updates.image import run as refresh
 from bootstrap.operations.updates.install import AGENTS
 from bootstrap.operations.updates.judgement import trial
 from bootstrap.phases import PhaseResult, presence
+from bootstrap.phases.state_copy import admin_of
 from bootstrap.topology import registry, role_table
 from bootstrap.topology.plan import Phase, Plan, in_turn, is_closed
 
 
+def _does_without_admin(context: Updating) -> bool:
+    """An urgent update of chosen nodes must not wait for the repair of the admin node."""
+    return not context.judges and admin_of(context.cluster) in context.left_out.intersection(context.dead)
+
+
 def _begin(context: Updating, phase: Phase) -> PhaseResult:
-    if context.judges:
-        context.guard.take()  # a run without the admin node among its --node has no lock yet
-    schedule.begin(context)
     context.lose(presence.find_dead(context))
+    if _does_without_admin(context):
+        result = check.run(context, phase)
+        warning = "the admin node does not answer, so this run has no lock, and knows of no earlier harmful update"
+        return replace(result, warnings=(*result.warnings, warning))
+    context.guard.take()  # a run without the admin node among its --node has no lock yet
+    schedule.begin(context)
     trial.recall(context)
     return check.run(context, phase)
 
@@ -34,7 +43,8 @@ def _end(last: Callable[[Updating, Phase], PhaseResult | None], context: Updatin
     result = last(context, phase)
     if context.judges:
         records.write(context, trial.FILE, {})
-    schedule.end(context)
+    if not _does_without_admin(context):
+        schedule.end(context)
     return result
 
 

@@ -48,13 +48,11 @@ def recall(context: Updating) -> None:
     elif record:
         context.judges = True
         context.open_trial = record if "before" in record else {}
-    if context.judges:
-        context.guard.take()
-        if cluster.with_role(marathon.ROLE) and cluster.with_role(AGENT):
-            applications = watch.Watch(context)
-            applications.remove_sample()
-            context.kinds = {role: {node.name for node in cluster.with_role(role)} for role in (AGENT, INGRESS)}
-            context.kinds["database"] = applications.database_hosts()
+    if context.judges and cluster.with_role(marathon.ROLE) and cluster.with_role(AGENT):
+        applications = watch.Watch(context)
+        applications.remove_sample()
+        context.kinds = {role: {node.name for node in cluster.with_role(role)} for role in (AGENT, INGRESS)}
+        context.kinds["database"] = applications.database_hosts()
 
 
 def untried(context: Updating, node: str) -> set[tuple[str, str]]:
