@@ -189,7 +189,8 @@ POST /v1/apps/{team}/{name}/deployments/current/promote: The deployment, with it
 POST /v1/apps/{team}/{name}/turns/{ticket}: >-
   Takes or renews a place among the clients that wait to deploy. `ahead` lists who comes first.
   A place expires within 30 s, or with `leave`.
-GET /v1/apps: "`apps`, each with its number of healthy instances, release and `problem`. `cpu_used` has the cores of the last 5 minutes, if they are known."
+GET /v1/apps: "`apps`, each with its number of healthy instances, release and `problem`.
+  `cpu_used` has the cores of the last 5 minutes, if they are known."
 GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings.
 GET /v1/apps/{team}/{name}/why: What is wrong, and what to do next. `notes` names the last release if it was rolled back.
 GET /v1/apps/{team}/{name}/releases: >-

@@ -12,4 +12,4 @@ packages:
 free_settings: >-
   packages interval kept kept_size upgrade_hours lab_alert_after limits.disk_free_share limits.certificate_days
   limits.memory_free_share limits.app_memory_share limits.app_throttled_share limits.edge_error_share
-  limits.heap_share limits.snapshot_hours limits.canary_seconds
+  limits.heap_share limits.snapshot_hours limits.canary_seconds limits.update_days

@@ -14,7 +14,7 @@ from typing import Any
 from bootstrap.health.net import UnansweredError, get, words
 from bootstrap.operations.updates.judgement.scores import Score
 from bootstrap.smoke.edge import Edge
-from bootstrap.ssh import tunnel
+from bootstrap.ssh.tunnel.web import Connection
 
 _SECONDS, _AT_ONCE = 5.0, 16
 _PER_APPLICATION = 3  # some have thousands of host names
@@ -59,8 +59,8 @@ def _listed(edge: Edge) -> tuple[dict[str, Any], dict[str, Any]]:
 def _request(address: str, port: int, route: str, scheme: str) -> Score:
     host, _, path = route.partition("/")
     try:
-        with closing(http.client.HTTPConnection(address, port)) as connection:
-            connection.sock = tunnel.connect((address, port), _SECONDS)
+        with closing(Connection(address, port, timeout=_SECONDS)) as connection:
+            connection.connect()
             if scheme == "https":  # a team's certificate may be of any CA, and we send no secret
                 tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
                 tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
