@@ -1,6 +1,7 @@
 """Applications judge a node, with real HAProxy, router, scheduler and ZooKeeper on a simulated Mesos."""
 
 import json
+import ssl
 from types import SimpleNamespace
 
 import pytest
@@ -59,7 +60,8 @@ def site(tmp_path_factory):
         cluster = SimpleNamespace(
             domain="example", with_role=lambda _: [SimpleNamespace(name=NODE)], port=lambda *_: lab.edge["https_port"]
         )
-        lab.watch = watch.Watch(SimpleNamespace(cluster=cluster, dead={}))
+        authority = SimpleNamespace(ca_path=folder / "all.pem")
+        lab.watch = watch.Watch(SimpleNamespace(cluster=cluster, dead={}, authority=authority))
         lab.before = json.loads(json.dumps(lab.watch.before(NODE)))
         yield lab
 
@@ -87,6 +89,13 @@ def test_healthy_instances_that_fail_requests_are_found(site, monkeypatch):
     monkeypatch.setattr(site, "silent", {"/good"})
     found = harm(site, monkeypatch)
     assert all(f"/good: {scheme}://good.example at edge-1: status 50" in found for scheme in ("http", "https")), found
+
+
+def test_a_certificate_counts_only_if_it_was_trusted_before(site, monkeypatch):
+    monkeypatch.setattr(site.watch, "_tls", ssl.create_default_context())
+    found = harm(site, monkeypatch)
+    assert "/good: https://good.example at edge-1: its certificate is not trusted" in found
+    assert "https://flaky.example" not in found
 
 
 def test_an_edge_without_its_router_is_found(site, monkeypatch):

@@ -22,7 +22,9 @@ _CALLABLE = re.compile(r"[a-z0-9-]{1,63}(\.[a-z0-9-]{1,63})*(/[!-~]*)?")  # no p
 _HOST_RULE = re.compile(r"hdr\(host\) -i (\S+)")
 
 
-def at(edge: Edge, https_port: int, instances: Mapping[str, int]) -> Iterator[tuple[str, str, Score]]:
+def at(
+    edge: Edge, https_port: int, tls: ssl.SSLContext, instances: Mapping[str, int]
+) -> Iterator[tuple[str, str, Score]]:
     """Yield application, check and score. `instances`: how many each application should have."""
     try:
         listed, unreached = _listed(edge)
@@ -36,9 +38,9 @@ def at(edge: Edge, https_port: int, instances: Mapping[str, int]) -> Iterator[tu
         yield app, f"router of {edge.node}", (1 + reached, f"reaches {reached} of {instances[app]} instances")
         names = sorted(filter(_CALLABLE.fullmatch, listed[app]["routes"]))[:_PER_APPLICATION]
         calls += [(app, name, scheme) for name in names for scheme in ("http", "https")]
-    ports = {"http": edge.port, "https": https_port}
+    ways = {"http": (edge.port, None), "https": (https_port, tls)}
     with ThreadPoolExecutor(_AT_ONCE) as pool:
-        scores = pool.map(lambda call: _request(edge.address, ports[call[2]], call[1], call[2]), calls)
+        scores = pool.map(lambda call: _request(call[1], edge.address, *ways[call[2]]), calls)
         for (app, name, scheme), score in zip(calls, scores, strict=True):
             yield app, f"{scheme}://{name} at {edge.node}", score
 
@@ -56,18 +58,18 @@ def _listed(edge: Edge) -> tuple[dict[str, Any], dict[str, Any]]:
     return {app: {"routes": _HOST_RULE.findall(rule.get("Acl", "")), "backends": {}} for app, rule in rules.items()}, {}
 
 
-def _request(address: str, port: int, route: str, scheme: str) -> Score:
+def _request(route: str, address: str, port: int, tls: ssl.SSLContext | None) -> Score:
     host, _, path = route.partition("/")
     try:
         with closing(Connection(address, port, timeout=_SECONDS)) as connection:
             connection.connect()
-            if scheme == "https":  # a team's certificate may be of any CA, and we send no secret
-                tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-                tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+            if tls:
                 connection.sock = tls.wrap_socket(connection.sock, server_hostname=host)
             connection.request("GET", f"/{path}", headers={"Host": host, "User-Agent": "utopia-upgrade"})
             with connection.getresponse() as answer:  # its body may be endless
                 status = answer.status
+    except ssl.SSLCertVerificationError as error:  # the edge speaks TLS, and a team may have a CA of its own
+        return 1, f"its certificate is not trusted: {error.verify_message}"
     except (OSError, http.client.HTTPException) as error:
         return 0, words(error)
     return (status < HTTPStatus.BAD_REQUEST) + (status < HTTPStatus.INTERNAL_SERVER_ERROR), f"status {status}"

@@ -6,6 +6,7 @@ starts anew before and after the update, and is scored like all others.
 
 from __future__ import annotations
 
+import ssl
 import time
 import uuid
 from collections.abc import Callable, Iterator
@@ -37,6 +38,8 @@ class Watch:
         self._context = context
         self._api = scheduler.client(context)
         self._edges = smoke.edges_of(context, without=context.dead)
+        self._tls = ssl.create_default_context()
+        self._tls.load_verify_locations(context.authority.ca_path)
 
     def before(self, node: str) -> State:
         """Return what works steadily now."""
@@ -116,7 +119,8 @@ class Watch:
                     checks["database"] = databases.score(self._context, node, task["id"])
         instances = {name: app["instances"] for name, app in apps.items() if app["instances"]}
         for edge in self._edges:
-            for name, check, score in routes.at(edge, self._context.cluster.port(INGRESS, "https"), instances):
+            port = self._context.cluster.port(INGRESS, "https")
+            for name, check, score in routes.at(edge, port, self._tls, instances):
                 state[name]["checks"][check] = score
         return state
 
