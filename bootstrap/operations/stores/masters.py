@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from functools import partial
 
-from bootstrap.base.errors import RefusedError
+from bootstrap.base.errors import NotReadyError, RefusedError
+from bootstrap.health import View, marathon, mesos, status
+from bootstrap.health.net import open_ports
 from bootstrap.health.stores import way_back
 from bootstrap.operations.stores import majority
 from bootstrap.operations.stores.repair import Repair, Survey, Way, way
@@ -32,17 +34,44 @@ def _without_majority(context: Repair, found: Survey) -> Way:
     action, loss = f"gives all masters the log of {source}", f"Lost: what {source} has missed of {_CONTENT}."
     if source == _NO_SOURCE:
         action, loss = "starts the masters with an empty log", f"Lost: {_CONTENT}."
-    losses = (loss, "The agents register again, and their tasks keep running.")
+    losses = (loss, "The agents register again, and their tasks keep running. The schedulers stop meanwhile.")
     return way(action, context.nodes, partial(_replace, source), losses)
 
 
 def _replace(source: str, context: Repair) -> None:
     folder = f"{stores.folders(context.cluster, stores.MASTER)[0]}/replicated_log"
     context.note(source)
+    # The masters would call the tasks of a forgotten agent unknown, and a scheduler would then replace them all.
+    _schedulers(context, "stop")
     context.systemctl("stop", *context.nodes)
     for node in (each for each in context.nodes if each != source):
         context.change(node, "aside")
         if source != _NO_SOURCE:
             folder_copy.copy(context.hosts, folder, source, node)
     context.start(*context.nodes)
+    try:
+        context.wait(partial(_unregistered, context), "not all agents have registered again")
+    except NotReadyError as error:  # one broken agent must not leave all others without a scheduler
+        for line in error.lines:
+            context.report.warning(f"{line}, so its tasks will be replaced")
+    _schedulers(context, "start")
     context.note("")
+
+
+def _schedulers(context: Repair, verb: str) -> None:
+    for node in context.cluster.with_role(marathon.ROLE):
+        unit = context.cluster.roles[marathon.ROLE].unit
+        context.shell(node.name, f"systemctl {verb} {unit}", f"cannot {verb} {unit}")
+
+
+def _unregistered(context: Repair) -> list[str]:
+    """Return a line for each agent that runs, and that the leader does not know."""
+    cluster = context.cluster
+    port = cluster.port(mesos.AGENT, "http")
+    agents = {node.name: (str(node.address), port) for node in cluster.with_role(mesos.AGENT)}
+    if not agents:
+        return []
+    rows = mesos.check(View(cluster, status.operator(cluster.env), members.SECONDS))
+    known = {row.node for row in rows if row.role == mesos.AGENT and not row.wrong}
+    closed = open_ports(agents.values(), seconds=members.SECONDS)
+    return [f"{name} has not registered" for name, where in agents.items() if name not in known and not closed[where]]

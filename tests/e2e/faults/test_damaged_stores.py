@@ -89,8 +89,12 @@ def test_a_layer_that_the_agent_has_cached_returns_from_its_source(site):
 
 
 def test_a_shortened_log_of_the_master(site):
+    running = containers(site)
     harm(site, "mesos-master", "-t /var/lib/mesos/master/replicated_log/*.log", SHORTENED)
     assert "the list of agents" in follow(site, "mesos-master")
+    site.run("cluster", "--only", "marathon").expect()
+    deploy(site, "later")  # by now, the scheduler has asked Mesos about all tasks
+    assert running < containers(site)
 
 
 def test_a_missing_segment_of_the_index(site):

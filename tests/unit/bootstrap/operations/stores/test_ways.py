@@ -11,7 +11,7 @@ from bootstrap.base.report import Report
 from bootstrap.cli import recovery
 from bootstrap.health import Health
 from bootstrap.operations.recovery import plans
-from bootstrap.operations.stores import conducting, zookeeper
+from bootstrap.operations.stores import conducting, masters, repair, zookeeper
 from bootstrap.operations.stores.repair import Copy, Repair, Survey
 from bootstrap.topology import config, plan, stores
 
@@ -91,3 +91,30 @@ def test_a_source_that_is_damaged_during_the_question_stops_the_repair(choose, m
     monkeypatch.setattr(Repair, "survey", lambda _: survey("damaged", "damaged", "intact"))
     with pytest.raises(RefusedError, match="has changed"):
         conducting._require_same(way, Repair(made, Report(), "zookeeper"), None)
+
+
+@pytest.mark.parametrize("agent", ["late", "dead", "stuck"])
+def test_no_scheduler_runs_while_the_masters_lack_a_running_agent(made, monkeypatch, agent):
+    done, warnings = [], []
+    names = [node.name for node in made.cluster.with_role("mesos-agent")]
+
+    def check(_view):
+        done.append("look")
+        known = names if agent == "late" and done.count("look") > 1 else names[1:]
+        return [Health("mesos-agent", name, "ok" if name in known else "failed", "") for name in names]
+
+    context = Repair(made, SimpleNamespace(progress=print, warning=warnings.append), stores.MASTER)
+    monkeypatch.setattr(context, "shell", lambda _node, command, _what: done.append(command) or "[]")
+    monkeypatch.setattr(context, "serving", lambda: frozenset(NODES))
+    monkeypatch.setattr(masters.mesos, "check", check)
+    monkeypatch.setattr(masters, "open_ports", lambda ports, **_: dict.fromkeys(ports, "refuses" * (agent == "dead")))
+    monkeypatch.setattr(repair, "START_SECONDS", -1 if agent == "stuck" else 600)
+    masters._replace("-", context)
+    assert [each.removeprefix("systemctl ") for each in done if stores.PROGRAM not in each] == [
+        *["stop utopia-scheduler"] * 3,
+        *["stop mesos-master"] * 3,
+        *["start mesos-master"] * 3,
+        *["look"] * (2 if agent == "late" else 1),
+        *["start utopia-scheduler"] * 3,
+    ]
+    assert warnings == [f"{names[0]} has not registered, so its tasks will be replaced"] * (agent == "stuck")
