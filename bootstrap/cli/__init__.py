@@ -18,7 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from bootstrap import __version__
-from bootstrap.base import paths, streams, temporary
+from bootstrap.base import paths, signals, streams, temporary
 from bootstrap.base.errors import DiskFullError, ExitStatus, FileAccessError, OperatorError
 from bootstrap.base.report import Report
 from bootstrap.cli.shared import example, guard, ignored
@@ -65,6 +65,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     if argv is None:  # the process is ours, and most of its objects are modules, which never become garbage
         gc.set_threshold(100_000)
         atexit.register(gc.freeze)
+        signals.wake_main_thread()
     with streams.lasting() as results:
         status = _reported(words)
         results.flush()

@@ -28,21 +28,24 @@ from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import Kind
 from bootstrap.cli import cluster
 
+log, mode = sys.argv[1:]
+sys.argv[1:] = ["cluster"]
+
 def run(args, report):
-    with report.run("test", 40, pathlib.Path(sys.argv[1])):
+    with report.run("test", 40, pathlib.Path(log)):
         for number in range(30):
             report.progress(f"phase-{number}", "on 2 nodes", kind=Kind.START)
             report.progress(f"phase-{number}", "a step", node="node-1")
             report.progress(f"phase-{number}", "ok      a state", node="node-1", kind=Kind.DETAIL)
         report.progress("phase-0", "2 changes", node="node-1", kind=Kind.RESULT)
         report.progress("phase-0", "2 changes (0.1 s)", kind=Kind.END)
-        if sys.argv[2] == "wait":
+        if mode == "wait":
             threading.Event().wait(600)
     report.line("the result")
     return ExitStatus.OK
 
 cluster.run = run
-sys.exit(cli.main(["cluster"]))
+sys.exit(cli.main())
 """
 ESCAPE = re.compile(r"\x1b\[([?\d;]*)([A-Za-z])|[\r\n]|[^\x1b\r\n]+")
 

@@ -26,7 +26,7 @@ def run(args, report):
     process.run(["sh", "-c", 'while mktemp >>"$NAMES"; do sleep 0.01; done'], timeout=600)
 
 plan.run = run
-cli.main(["plan"])
+cli.main()
 """
 
 
@@ -43,7 +43,7 @@ def started(folder: Path) -> Iterator[subprocess.Popen[bytes]]:
     """Yield a program that has temporary files. Wait for its end."""
     names = folder.with_name(secrets.token_hex(4))
     environment = {**os.environ, "TMPDIR": str(folder), "NAMES": str(names)}
-    command = ["env", "--default-signal=INT,HUP", sys.executable, "-c", PROGRAM]
+    command = ["env", "--default-signal=INT,HUP", sys.executable, "-c", PROGRAM, "plan"]
     program = subprocess.Popen(command, env=environment, cwd=paths.CHECKOUT, stderr=subprocess.DEVNULL)
     try:
         eventually(lambda: names.exists() and names.read_text(), 60, "it has no temporary files")
