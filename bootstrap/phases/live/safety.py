@@ -6,12 +6,14 @@ from collections.abc import Collection, Iterator
 
 from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
+from bootstrap.health import stores
 from bootstrap.health.mesos import AGENT
 from bootstrap.phases import Context
 from bootstrap.phases.live import index, last_copies, members
 from bootstrap.topology import edge_address, role_table
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.sites import INGRESS
+from bootstrap.topology.stores import ZOOKEEPER
 
 MASTER = "mesos-master"
 ROLES = (*role_table.majorities(), INGRESS)  # whose downtime an operator can accept
@@ -37,6 +39,7 @@ def refuse_loss(
     `lost`: the values of --accept-data-loss. `shards_move`: the caller moves the shards of running members first.
     """
     lines: list[str] = []
+    damage: list[str] = []
     for role in guarded(context.cluster):
         every = [node.name for node in context.cluster.with_role(role)]
         if not set(every).isdisjoint(nodes):
@@ -47,9 +50,12 @@ def refuse_loss(
             lines += judge(role, every, serving, nodes, for_good=for_good, accepted=accepted, alone=alone)
             if role == index.ROLE and serving and len(every) > 1 and not for_good and role not in accepted:
                 lines += _unserved_shards(context, nodes)
+            if role == ZOOKEEPER and not serving.keys().isdisjoint(nodes):
+                damage += _only_in_memory(context, every, serving)
     if lines and not for_good and len(context.cluster.nodes) == 1:  # one consent is enough for everything
         remedy = f"it is the only host, so the platform and all applications stop: add --accept-downtime {AGENT}"
         lines = [] if AGENT in accepted else [remedy]
+    lines = damage or lines  # no consent to downtime covers it
     if for_good:
         found, given_up = last_copies.find(context, nodes, shards_move=shards_move), {n.removeprefix("/") for n in lost}
         lines += last_copies.refusals(context, [copy for copy in found if copy.name not in given_up])
@@ -96,6 +102,15 @@ def judge(
         yield f"{fact}: repair {', '.join(down)} first"
     else:
         yield f"{fact}: take fewer nodes at once"
+
+
+def _only_in_memory(context: Context, every: Collection[str], serving: Collection[str]) -> Iterator[str]:
+    damaged = members.damaged(context, ZOOKEEPER, serving)
+    if damaged and len(serving) - len(damaged) <= len(every) // 2:
+        yield (
+            f"{stores.damaged(ZOOKEEPER)} on {', '.join(sorted(damaged))}, and its memory may have the only intact "
+            f"copy: first run {stores.way_back(ZOOKEEPER)}"
+        )
 
 
 def _unserved_shards(context: Context, nodes: Collection[str]) -> Iterator[str]:

@@ -11,7 +11,7 @@ from labs import backup_lab, growing, lab
 from labs.growing import FIRST
 from loads.steady_load import marathon_of
 
-from bootstrap.base.errors import ExitStatus
+from bootstrap.base.errors import ExitStatus, RefusedError
 from bootstrap.topology import config, stores
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
@@ -100,6 +100,13 @@ def test_a_shortened_log_of_the_master(site):
 def test_a_missing_segment_of_the_index(site):
     harm(site, "elasticsearch", "-t /var/lib/elasticsearch/indices/*/0/index/*.cfs", MISSING)
     assert "the lines in the damaged files of applogs-" in follow(site, "elasticsearch")
+
+
+def test_no_reboot_takes_what_zookeeper_has_only_in_memory(site):
+    site.on(FIRST, f"systemctl start utopia-store-check; file=$(ls {ZOOKEEPERS_LOG} | head -1); {MISSING}", timeout=300)
+    refused = site.run("node", "reboot", FIRST, "--accept-downtime", "mesos-agent", "--yes", NAME)
+    assert re.search(r"only intact copy: .*recovery .*--store zookeeper", refused.expect(RefusedError.status).err)
+    assert "nothing was lost" in site.run("recovery", "--store", "zookeeper").expect().out
 
 
 def test_zookeeper_returns_to_its_last_intact_write(site):

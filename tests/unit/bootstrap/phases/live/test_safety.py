@@ -60,7 +60,8 @@ def copy(name: str, state: str, node: str | None) -> dict[str, Any]:
 @pytest.fixture
 def context(monkeypatch: pytest.MonkeyPatch) -> Any:
     made: Any = Context(PLAN, print)
-    made.down, made.copies = set(), []
+    made.down, made.copies, made.damaged = set(), [], set()
+    monkeypatch.setattr(members.stores, "now", lambda _view, _store, node: ["a row"] * (node in made.damaged))
     found = {"agent-1": Result("agent-1", 0, "shop/db\nshop/old\n", "")}
     made._hosts = SimpleNamespace(run_all=lambda _command, nodes, **_: {name: found[name] for name in nodes})
     scheduler = SimpleNamespace(with_data=lambda _hosts: [("agent-1", "shop/db")])
@@ -87,6 +88,24 @@ def test_the_only_host_needs_one_consent_to_stop(context: Any, tmp_path: Any) ->
     (line,) = reasons(context, "admin-1", for_good=False).splitlines()
     assert reasons(context, "admin-1", for_good=False, accepted=[line.split("--accept-downtime ")[1]]) == ""
     assert reasons(context, "admin-1", for_good=False, accepted=safety.ROLES) == ""
+
+
+@pytest.mark.parametrize("for_good", [False, True])
+@pytest.mark.parametrize("damaged", subsets("123"))
+def test_no_member_of_zookeeper_stops_without_an_intact_majority(context, damaged, for_good):
+    context.damaged = {f"control-{number}" for number in damaged}
+    found = reasons(context, "control-1", for_good=for_good, accepted=safety.ROLES)
+    assert ("bootstrap recovery --store zookeeper" in found) == (len(damaged) > 1)
+    assert reasons(context, "agent-1", for_good=False) == ""
+
+
+def test_consent_to_downtime_does_not_give_up_the_memory_of_zookeeper(context, tmp_path):
+    context.cluster, context.damaged = config.load(one_host(tmp_path)), {"admin-1"}
+    for accepted in ([], ["mesos-agent"], safety.ROLES):
+        (line,) = reasons(context, "admin-1", for_good=False, accepted=accepted).splitlines()
+        assert "bootstrap recovery --store zookeeper" in line
+    context.down = {"admin-1"}
+    assert reasons(context, "admin-1", for_good=False) == "", "a stopped member has no memory to lose"
 
 
 def test_each_last_copy_is_named_and_accepted_by_itself(context: Any) -> None:
