@@ -31,7 +31,12 @@ _HARMLESS: tuple[tuple[str, str, Callable[[argparse.Namespace], object], str], .
     ("restore", "--index", lambda args: args.list, _LISTS),
     ("restore", "--overwrite", lambda args: args.list, _LISTS),
     ("node", "--accept-downtime", lambda args: args.action == "resume", "resume stops nothing"),
-    ("recovery", "--plan", lambda args: not args.anew and args.end_newer is None, "it is for --anew and --end-newer"),
+    (
+        "recovery",
+        "--plan",
+        lambda args: not (args.anew or args.store) and args.end_newer is None,
+        "it is for --store, --anew and --end-newer",
+    ),
     ("role", "--env", lambda _args: True, "a role is for all environments of the folder"),
     ("ssh", "--json", lambda _args: True, "the output is that of the remote command"),
 )

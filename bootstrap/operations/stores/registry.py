@@ -15,7 +15,7 @@ def choose(context: Repair, found: Survey) -> Way | None:
     for node in found.damaged:
         copy, refill = (
             found.copies[node],
-            f"sets the damaged files on {node} aside, and fetches them from their sources",
+            f"sets the damaged files on {node} aside, and fetches those that have a source; it asks about the others",
         )
         images = copy.facts["images"]
         if refill not in context.taken or not images:

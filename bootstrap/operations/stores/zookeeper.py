@@ -75,7 +75,11 @@ def _from_memory(nodes: list[str], context: Repair) -> None:
             for _ in range(_WRITES // _AT_ONCE):
                 for write in [client.set_async(path, b"") for _ in range(_AT_ONCE)]:
                     write.get(timeout=60)
-            return [f"{node} still needs the damaged file" for node in context.survey().damaged if node in nodes]
+            return [
+                f"{node} has taken no snapshot yet; that needs up to 100,000 empty writes"
+                for node in context.survey().damaged
+                if node in nodes
+            ]
 
         context.wait(still_damaged, "ZooKeeper took no snapshot")
 

@@ -102,6 +102,7 @@ def test_refusals(ran, capsys, line, text):
         ("cluster --skip= --env local --env local", False),
         ("artifacts verify ./mirror --key AB", False),
         ("recovery --end-newer --plan", False),
+        ("recovery --store registry --plan", False),
         ("node resume a --accept-downtime b", True),
         ("destroy --node a --node b", True),
         ("cluster --only ,", True),
