@@ -52,7 +52,7 @@ def active_agents(master: Any) -> list[Any]:
 def test_the_registry_is_kept_on_disk(standalone: Any) -> None:
     master, own = standalone
     before = eventually(lambda: active_agents(master), 60, f"no agent:\n{master.tail()}")
-    # The master lists an agent before it tells it its id. An agent without one registers as a new agent.
+    # The master lists an agent before the agent knows its id. Without an id, the agent would register anew.
     eventually(lambda: own.ask("/metrics/snapshot").json()["slave/registered"], 60, f"no id:\n{own.tail()}")
     master.end(signal.SIGKILL)
     master.start()
