@@ -60,6 +60,11 @@ class Watch:
             self._news.wait_for(lambda: self._running <= self._heard, seconds)
             return sorted(node for node in self._running if node not in self._heard or pace.slowness(node) > 1)
 
+    def measured(self) -> dict[str, int]:
+        """Return the slowness of each node that has reported."""
+        with self._news:
+            return {node: pace.slowness(node) for node in self._heard}
+
     def close(self) -> None:
         """Stop measuring."""
         self._closed.set()

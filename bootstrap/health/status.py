@@ -1,7 +1,7 @@
 """Query every service of an environment at once, and return its state within three seconds.
 
 Existing hosts also get the time for SSH logins and for their distance. A service that is late on a live host is asked
-once more. This needs no root, and changes nothing.
+once more. Machines that the last run found slow get more time. This needs no root, and changes nothing.
 """
 
 from __future__ import annotations
@@ -36,6 +36,7 @@ from bootstrap.health.net import EXPIRED, SECONDS, Login, gather
 from bootstrap.health.notices import Notice
 from bootstrap.health.older import without_login
 from bootstrap.salt import whose_machines
+from bootstrap.state import slowness
 from bootstrap.state.secrets import Secrets
 from bootstrap.state.uninstalled import Removal
 from bootstrap.topology import parts, release_record
@@ -47,6 +48,7 @@ from services.common.host_report import HostReport
 
 DEADLINE = 2.3  # seconds; with the start of the program, the answer arrives within three
 _SECOND_LOOK = 3  # times the limits of the first one
+_MOST_SLOWNESS = 10  # so that a hanging service is reported within two minutes
 _PER_HUNDRED_HOSTS = 0.5  # more seconds: their connections all pass through one neighbour
 OPERATOR = "mesos-operator"  # secret; the principal is `operator`
 LOGINS = (
@@ -136,9 +138,9 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     """
     started = time.monotonic()
     surveying = len(parts.existing(cluster).nodes) // 100 * _PER_HUNDRED_HOSTS
-    view = View(
-        older_defaults.as_running(cluster), operator(cluster.env), SECONDS + surveying, logins=logins(cluster.env)
-    )
+    factor = min(slowness.largest(cluster), _MOST_SLOWNESS)
+    limit = SECONDS * factor + surveying
+    view = View(older_defaults.as_running(cluster), operator(cluster.env), limit, logins=logins(cluster.env))
     without_login.log_in_or_go_direct(view.cluster)
     lost = unknown.unreachable(cluster)
     borne = {"base", *(role for node in cluster.nodes for role in node.roles)}
@@ -154,7 +156,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     every = (*notices.SOURCES, backup.unconfigured, backup.unread, *reminders.SOURCES)
     sources = {f"notices {index}": source for index, source in enumerate(every)}
     jobs |= {name: partial(_notices, source, view, noticed) for name, source in sources.items()}
-    seconds += surveying
+    seconds = seconds * factor + surveying
     answers = gather(jobs, seconds)
     if strange:
         raise strange[0]

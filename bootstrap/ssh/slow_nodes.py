@@ -10,6 +10,7 @@ from functools import partial
 from bootstrap.base import paths
 from bootstrap.base.pace_watch import AT_ONCE, PROGRAM, Watch
 from bootstrap.base.process import Progress
+from bootstrap.state import slowness
 from bootstrap.topology.model import Cluster
 
 # A shared connection would outlive a reboot. A slow sshd greets late, and nothing waits for this login.
@@ -32,6 +33,7 @@ def watching(cluster: Cluster, say: Progress, absent: Iterable[str] = ()) -> Ite
             yield watch
         finally:
             del _watches[cluster.env]
+            slowness.remember(cluster.env, watch.measured())
 
 
 def note_start(env: str) -> None:

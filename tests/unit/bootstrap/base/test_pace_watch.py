@@ -18,7 +18,7 @@ def test_the_real_program_reports():
     with watch_of([sys.executable, *pace_watch.PROGRAM[1:]], []) as watch:
         watch.measure(["a"])
         watch.followed(60)
-        assert watch._heard == {"a"}
+        assert set(watch.measured()) == {"a"}
 
 
 def test_slowness_and_crashes_are_each_said_once():

@@ -18,11 +18,13 @@ import pytest
 from harness.free_ports import free_port
 
 from bootstrap import health
+from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.report import Report
 from bootstrap.cli import status as command
 from bootstrap.health import Health, View, mesos, net, self_check, status, zookeeper
 from bootstrap.health.net import Login
+from bootstrap.ssh import slow_nodes
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology.model import Cluster, Node, Port, Role
 
@@ -275,6 +277,20 @@ def test_machine_that_does_not_run_is_the_reason(tmp_path: Path, monkeypatch: py
     found = status.ask(make_cluster(tmp_path))
     assert of(list(found.found), "zookeeper", "control-1").detail == "its machine does not run"
     assert of(list(found.found), "zookeeper", "control-2").detail == "refuses connections"
+
+
+@pytest.mark.parametrize(("measured", "factor"), [({"agent-1": 4}, 4), ({"agent-1": 40}, 10), ({"gone": 4}, 1)])
+def test_the_limits_grow_after_a_run_has_found_a_slow_machine(tmp_path, monkeypatch, measured, factor):
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
+    cluster, limits = make_cluster(tmp_path), []
+    monkeypatch.setattr(health, "checks", lambda: {"zookeeper": lambda view: limits.append(view.seconds) or []})
+    monkeypatch.setattr(slow_nodes.Watch, "measured", lambda _watch: measured)
+    paths.state_dir(cluster.env)
+    for _ in range(2):
+        status.ask(cluster, seconds=PATIENT)
+        with slow_nodes.watching(cluster, print):
+            pass
+    assert limits == [net.SECONDS, net.SECONDS * factor]
 
 
 def test_no_machine_at_all_is_one_finding(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
