@@ -30,8 +30,9 @@ async def last_lines(console: Console, wanted: Wanted, reason: AwayError, second
 
 
 async def _last_lines(console: Console, wanted: Wanted, reason: AwayError) -> list[dict[str, Any]]:
+    attribution = Attribution(console, wanted.app_id.strip("/"))
     try:
-        wanted = replace(wanted, processes=await Attribution(console, wanted.app_id.strip("/")).processes())
+        wanted = replace(wanted, processes=await attribution.processes())
         apps, framework, agents = await asyncio.gather(
             asyncio.gather(*(marathon_lists.app(console, each) for each in wanted.app_ids)),
             marathon_lists.framework(console),
@@ -45,6 +46,7 @@ async def _last_lines(console: Console, wanted: Wanted, reason: AwayError) -> li
         for app in apps
         for instance in (app.instances if app else ())
         if instance.host in addresses and short_id(instance.id).startswith(wanted.instance[:4])
+        if wanted.release is None or await attribution.release(instance.version) == wanted.release
     ][:INSTANCES]
     read = [_lines(console, wanted, each, Sandbox(addresses[each.host], framework, each.id)) for each in chosen]
     found = [lines for lines in await asyncio.gather(*read) if lines is not None]

@@ -14,6 +14,7 @@ from services.console.errors import AwayError
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.platform.service import Answer, Service
+from services.console.records.facts import RELEASE
 
 TASK = "shop_cart.instance-{}0000-0000-0000-0000-000000000000._app.1"
 TEXTS = {
@@ -21,10 +22,14 @@ TEXTS = {
     "5d3e": {"stdout": "three\n", "stderr": ""},
 }
 NOTE = "The log index is unavailable. Showing the last lines from the hosts, without stopped instances."
-TASKS = [{"id": TASK.format(name), "host": f"agent-{name}", "state": "TASK_RUNNING"} for name in TEXTS]
+TASKS = [
+    {"id": TASK.format(name), "host": f"agent-{name}", "state": "TASK_RUNNING", "version": f"v{release}"}
+    for release, name in enumerate(TEXTS, 1)
+]
 MARATHON = {
     "/v2/info": {"frameworkId": "F"},
     "/v2/apps/shop/cart": {"app": {"id": "/shop/cart", "version": "1", "tasks": TASKS}},
+    **{f"/v2/apps/shop/cart/versions/v{n}": {"id": "/shop/cart", "labels": {RELEASE: str(n)}} for n in (1, 2)},
 }
 
 
@@ -68,9 +73,11 @@ CART = Wanted(app_id="/shop/cart")
         (Mesos(), CART, ["91ac one", "91ac two", "91ac warning", "5d3e three"]),
         (Mesos(), replace(CART, grep="W"), ["91ac two", "91ac warning"]),
         (Mesos(), replace(CART, instance="5d3e"), ["5d3e three"]),
+        (Mesos(), replace(CART, release=2), ["5d3e three"]),
+        (Mesos(), replace(CART, release=3), []),
         (Mesos("91ac"), CART, ["5d3e three"]),
     ],
-    ids=["all", "text", "instance", "one host is away"],
+    ids=["all", "text", "instance", "release", "a release without instances", "one host is away"],
 )
 def test_lines(mesos: Mesos, wanted: Wanted, lines: list[str]) -> None:
     assert shown(mesos, wanted) == [NOTE, *lines]
