@@ -144,13 +144,16 @@ def _refuse_no_work(args: argparse.Namespace, phases: tuple[Phase, ...], left_ou
 
 
 def _announce(args: argparse.Namespace, checked: Checked, report: Report) -> None:
-    """Print what has no effect, and whether this run is an upgrade."""
+    """Print what has no effect, what makes this run slow, and whether it is an upgrade."""
+    from bootstrap.drivers import emulation
     from bootstrap.topology.older.names import PHASES
 
     for warning in checked.warnings:
         report.warning(str(warning))
     for name in sorted({*args.only, *args.skip, args.start} & PHASES.keys()):
         report.warning(f"the phase {name} does nothing; remove it from the command")
+    if checked.cluster and (slow := emulation.warning(checked.cluster)):
+        report.warning(slow)
     if checked.cluster and checked.cluster.upgrade_from:
         report.line(f"{checked.env}: upgrading from release {checked.cluster.upgrade_from} to {__version__}")
 

@@ -20,7 +20,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run for the Vagrantfile. People use `vagrant up`."""
     from bootstrap.base import paths
-    from bootstrap.drivers import vagrant
+    from bootstrap.drivers import emulation, vagrant
     from bootstrap.phases.execute import exclusive
     from bootstrap.state import state_folder
     from bootstrap.topology import config, parts
@@ -35,6 +35,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     created = parts.created(cluster)
     if args.prepare:
         vagrant.refuse_other_dotfile(created)
+        if slow := emulation.warning(created):
+            report.warning(slow)
         with exclusive(paths.state_dir(cluster.env)):
             state_folder.claim(cluster)
             document = vagrant.get(created).prepare(lambda node, text: report.progress("machines", text, node=node))

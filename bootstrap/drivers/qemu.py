@@ -92,7 +92,7 @@ class QemuDriver:
             for node in missing:
                 self._make(node, shared)
         emulated = qemu_machine.why_emulated()
-        progress("", f"emulating, which is slow: {emulated}" if emulated else "using KVM")
+        progress("", "emulating" if emulated else "using KVM")
         for node in nodes:
             machine, size = self._of(node), machine_size.of(self.cluster, node)
             progress(node.name, f"starting with {size.memory} MiB and {size.cpus} CPUs")

@@ -152,8 +152,6 @@ class VagrantVirtualMachines:
         if new := [node for node in self.cluster.nodes if states.get(node.name, "not_created") == "not_created"]:
             # Forget their keys now. After `vagrant up` has created a machine, nothing shows that it is new.
             known_hosts.forget(self.cluster.env, {str(node.address) for node in new})
-            if document["emulated"]:
-                progress("", f"emulating, which is slow: {why_emulated()}")
             if document["box"] == vagrant_inputs.NO_BOX:  # only new machines need it, and it takes minutes
                 document["box"] = vagrant_box.ensure(self.cluster, self.provider, progress)
         self._stop_relays(keep={node.name for node in self.cluster.nodes})
