@@ -134,8 +134,8 @@ release-guests: nightly-guests
 molecule: .venv-molecule/ready  ## every scenario, or SCENARIO=base; MACHINES=qemu runs it on virtual machines
 	@$(BIN)/python molecule/run.py $(SCENARIO)
 
-test-box: .venv/ready  ## `vagrant up` with libvirt boots our box; slow without KVM
-	@$(BIN)/python -m pytest -v --durations=5 tests/virtual
+test-box: .venv/ready  ## Vagrant and Molecule on virtual machines; slow without KVM
+	@$(BIN)/python -m pytest tests --part=nightly-box -v --durations=10
 
 kvm-access:      ## on a throwaway CI machine: let this user open /dev/kvm, if it exists
 	@test ! -e /dev/kvm || sudo -n chown "$$(id -u)" /dev/kvm

@@ -118,7 +118,7 @@ def molecule(*args: str, on_line: Callable[[str], None]) -> int:
     with subprocess.Popen(
         [str(VENV / "molecule"), *args],
         cwd=CHECKOUT,
-        env={**os.environ, "PATH": path, "NO_COLOR": "1"},
+        env={**os.environ, "PATH": path, "NO_COLOR": "1", "UTOPIA_TIME_POOL": "no"},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -15,7 +15,7 @@ from bootstrap.base.errors import OperatorError
 
 # Minutes for a test with the setup of its fixtures, by folder. Any test may be the one that installs a package or
 # creates a cluster. The limits only end a test that hangs: `@pytest.mark.timeout(SECONDS)` gives it another one.
-MINUTES = {"services": 20, "e2e": 90, "virtual": 180}
+MINUTES = {"services": 20, "e2e": 90}
 OTHER_MINUTES = 10
 TESTS = Path(__file__).parent
 gc.set_threshold(50_000, 20, 20)  # tests are many small objects, and most of them stay

@@ -105,7 +105,8 @@ PARTS = {
     "nightly-others-supplied": _e2e("providers/log_providers", "providers/marathon", "providers/new_relic"),
     "nightly-others-originals": _e2e("providers/originals"),
     "nightly-molecule": _e2e("hosts/molecule", "site/molecule"),
-    "nightly-box": Part(("virtual",)),
+    "nightly-box-vagrant": _e2e("vagrant/virtual"),
+    "nightly-box-molecule": _e2e("hosts/molecule_virtual"),
 }
 
 

@@ -61,7 +61,8 @@ jobs:
           - nightly-others-upgrade
           - nightly-others-rest
           - nightly-molecule
-          - nightly-box
+          - nightly-box-vagrant
+          - nightly-box-molecule
           - nightly-guests
     steps:
       - uses: actions/checkout@v5

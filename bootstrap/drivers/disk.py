@@ -7,6 +7,7 @@ needed.
 from __future__ import annotations
 
 import hashlib
+import os
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -28,6 +29,7 @@ _MAY_MOUNT = ("--cap-add=SYS_ADMIN", "--security-opt=seccomp=unconfined", "--sec
 _STEPS = (SCRIPTS / "system.sh", image.SCRIPTS / "clean.sh", SCRIPTS / "pack.sh")
 _KEPT = 4  # disks, so that another checkout keeps its own
 _SECONDS = 1800.0
+_WITHOUT_POOL = "\nsed --in-place '/^pool /d' /etc/chrony/chrony.conf\n"
 
 
 def programs() -> dict[str, str]:
@@ -43,6 +45,8 @@ def ensure(cluster: Cluster, progress: Progress, *, customize: str = "") -> Path
     engine.ensure(progress, programs())
     engine.install(_PROGRAMS, progress, why="the disk of virtual machines is made with it")
     machine = image.ensure(cluster, progress)
+    if os.environ.get("UTOPIA_TIME_POOL") == "no":  # tests call no public time server
+        customize += _WITHOUT_POOL
     name = f"utopia-disk-{key(machine, customize)}"
 
     def make(folder: Path) -> None:

@@ -23,6 +23,26 @@
                    "--accept-downtime={{ (node.roles or ['base']) | join(',') }}"]
           changed_when: true
 
+        - name: Report the reboot
+          ansible.builtin.debug:
+            msg: "{{ scenario }}: {{ node.name }} has booted again"
+
+        # Without the module, the service would use wireguard-go, and all checks would pass.
+        - name: The tunnels are those of the kernel
+          when: "'wireguard' in node.roles"
+          block:
+            - name: Each node has a device of the module
+              ansible.builtin.command:
+                argv: ["{{ command }}", ssh, --env, "{{ topology }}", "{{ item }}", --, ip link show up type wireguard]
+              register: devices
+              loop: "{{ (nodes.stdout | from_json).nodes | map(attribute='name') }}"
+              changed_when: false
+              failed_when: devices.rc != 0 or not devices.stdout
+
+            - name: Report the tunnels
+              ansible.builtin.debug:
+                msg: "{{ scenario }}: the kernel has the tunnels of {{ devices.results | map(attribute='item') | join(', ') }}"
+
     - name: Testinfra passes for every role on every node
       ansible.builtin.command:
         argv: ["{{ command }}", verify, --env, "{{ topology }}", --json]

@@ -1,5 +1,5 @@
 ---
-# With MACHINES=qemu, the scenario's topology is copied with that driver.
+# With MACHINES=qemu, the scenario's topology is copied with that driver, and with the keys of its virtual.yaml.
 - name: MACHINES names a driver
   ansible.builtin.assert:
     that: machines in ['docker', 'qemu']
@@ -25,6 +25,8 @@
 - name: The copy of the topology has the driver
   ansible.builtin.copy:
     dest: "{{ topology }}"
-    content: "{{ as_written | combine({'driver': {'name': machines}}, recursive=true) | to_nice_yaml(sort_keys=false) }}"
+    content: >-
+      {{ as_written | combine(for_virtual) | combine({'driver': {'name': machines}}, recursive=true)
+         | to_nice_yaml(sort_keys=false) }}
     mode: "0644"
   when: topology != written

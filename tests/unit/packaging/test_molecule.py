@@ -69,11 +69,15 @@ def test_topology_on_virtual_machines(name: str, tmp_path: Path) -> None:
     """It is as valid with the driver that MACHINES=qemu writes into it, and its nodes get the kernel's settings."""
     copy = tmp_path / f"molecule-{name}-qemu" / "cluster.yaml"
     copy.parent.mkdir()
-    copy.write_text(topology(name).read_text().replace("{name: docker,", "{name: qemu,"))
+    written = yaml.safe_load(topology(name).read_text().replace("{name: docker,", "{name: qemu,"))
+    for fewer in topology(name).parent.parent.glob("virtual.yaml"):
+        written |= yaml.safe_load(fewer.read_text())
+    copy.write_text(yaml.safe_dump(written))
     checked = config.check(str(copy))
     assert [str(finding) for finding in checked.findings] == []
     assert checked.cluster is not None
     assert parts.in_lab(checked.cluster) == frozenset()
+    assert checked.cluster.with_role(name)
 
 
 def test_unknown_machines_are_refused(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
@@ -104,7 +108,7 @@ def test_networks_do_not_meet(clusters: dict[str, Cluster]) -> None:
 @pytest.mark.parametrize("name", run.names())
 def test_a_scenario_holds_its_topology_and_nothing_else(name: str) -> None:
     files = {path.relative_to(FOLDER / name) for path in (FOLDER / name).rglob("*") if path.is_file()}
-    assert files == {Path("molecule.yml"), Path(f"molecule-{name}/cluster.yaml")}
+    assert files - {Path("virtual.yaml")} == {Path("molecule.yml"), Path(f"molecule-{name}/cluster.yaml")}
     assert yaml.safe_load((FOLDER / name / "molecule.yml").read_text()) is None
 
 
