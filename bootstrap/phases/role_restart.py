@@ -9,10 +9,12 @@ from typing import Any
 from bootstrap.base import pace
 from bootstrap.base.errors import RefusedError, SaltError
 from bootstrap.phases import Context, role_states
+from bootstrap.phases.live import zookeeper_files
 from bootstrap.phases.roll import roll
 from bootstrap.salt.role_files import restart_state
 from bootstrap.topology import role_table
 from bootstrap.topology.plan import Phase
+from bootstrap.topology.stores import ZOOKEEPER
 
 REFRESH_SECONDS = 120  # until every minion has the current pillar; the master renders one after another
 SETTLE_SECONDS = 20  # for members that take part in an election, before a restart is refused
@@ -48,6 +50,7 @@ class Restart:
 
     def _step(self, batch: Sequence[str]) -> dict[str, int]:
         self._keep_majority(batch)
+        self._keep_memory(batch)
         return self._restart(batch)
 
     def _restart(self, batch: Sequence[str], *, anyway: bool = False) -> dict[str, int]:
@@ -72,6 +75,20 @@ class Restart:
             if pace.now() >= deadline:
                 raise self._refusal(batch, answers, serving)
             time.sleep(_AGAIN_SECONDS)
+
+    def _keep_memory(self, batch: Sequence[str]) -> None:
+        """Raise RefusedError if ZooKeeper's memory on `batch` may have data that no intact majority has on its disks."""
+        if self.service != ZOOKEEPER or self.service in self.context.restart_anyway:
+            return
+        if any(zookeeper_files.findings(self.context, batch)) and (
+            lines := zookeeper_files.risks(self.context, self._alive())
+        ):
+            raise RefusedError(
+                f"{self.service} was not restarted on {', '.join(batch)}: that could lose data",
+                where=f"phase {self.phase.name}",
+                lines=lines,
+                next_step="do what the lines say, then run the same command again",
+            )
 
     def _refusal(self, batch: Sequence[str], answers: Answers, serving: Collection[str]) -> RefusedError:
         return RefusedError(

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from functools import partial
 
 from bootstrap.base import many
-from bootstrap.health import View, edge_address, elasticsearch, marathon, mesos, own_roles, stores, zookeeper
+from bootstrap.health import View, edge_address, elasticsearch, marathon, mesos, own_roles, zookeeper
 from bootstrap.health.net import Login, UnansweredError, get, open_ports
 from bootstrap.health.tls import ca_of
 from bootstrap.phases import Context
@@ -16,7 +16,6 @@ from bootstrap.topology.sites import INGRESS
 
 SECONDS = 8.0  # a slow member that counts as down would stop an operation
 _AT_ONCE = 32
-_LOOK_SECONDS = 40.0  # a node takes 11 s to confirm that a file is missing
 
 
 def serving(context: Context, role: str) -> dict[str, bool]:
@@ -27,12 +26,6 @@ def serving(context: Context, role: str) -> dict[str, bool]:
     ask = _LEADS.get(role, partial(_by_health, role))
     found = many.each(addresses, lambda name: ask(context, addresses[name]), UnansweredError, at_once=_AT_ONCE)
     return {name: leads for name, leads in found.items() if isinstance(leads, bool)}
-
-
-def damaged(context: Context, store: str, nodes: Collection[str]) -> list[str]:
-    """Return those of `nodes` that report damage in their files of a store. Older releases report none."""
-    look = partial(stores.now, View(context.cluster, seconds=_LOOK_SECONDS), store)
-    return [name for name, rows in many.each(nodes, look, UnansweredError, at_once=_AT_ONCE).items() if rows]
 
 
 def leaders(context: Context) -> set[str]:

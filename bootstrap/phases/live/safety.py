@@ -6,10 +6,9 @@ from collections.abc import Collection, Iterator
 
 from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
-from bootstrap.health import stores
 from bootstrap.health.mesos import AGENT
 from bootstrap.phases import Context
-from bootstrap.phases.live import index, last_copies, members
+from bootstrap.phases.live import index, last_copies, members, zookeeper_files
 from bootstrap.topology import edge_address, role_table
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.sites import INGRESS
@@ -51,7 +50,7 @@ def refuse_loss(
             if role == index.ROLE and serving and len(every) > 1 and not for_good and role not in accepted:
                 lines += _unserved_shards(context, nodes)
             if role == ZOOKEEPER and not serving.keys().isdisjoint(nodes):
-                damage += _only_in_memory(context, every, serving)
+                damage += zookeeper_files.risks(context, serving)
     if lines and not for_good and len(context.cluster.nodes) == 1:  # one consent is enough for everything
         remedy = f"it is the only host, so the platform and all applications stop: add --accept-downtime {AGENT}"
         lines = [] if AGENT in accepted else [remedy]
@@ -102,15 +101,6 @@ def judge(
         yield f"{fact}: repair {', '.join(down)} first"
     else:
         yield f"{fact}: take fewer nodes at once"
-
-
-def _only_in_memory(context: Context, every: Collection[str], serving: Collection[str]) -> Iterator[str]:
-    damaged = members.damaged(context, ZOOKEEPER, serving)
-    if damaged and len(serving) - len(damaged) <= len(every) // 2:
-        yield (
-            f"{stores.damaged(ZOOKEEPER)} on {', '.join(sorted(damaged))}, and its memory may have the only intact "
-            f"copy: first run {stores.way_back(ZOOKEEPER)}"
-        )
 
 
 def _unserved_shards(context: Context, nodes: Collection[str]) -> Iterator[str]:

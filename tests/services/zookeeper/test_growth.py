@@ -22,6 +22,7 @@ from real_servers.small_zookeeper import JARS, OPTIONS, packages
 from bootstrap.base import engine, paths
 from bootstrap.operations.growth import plans, retiring
 from bootstrap.phases import Context, role
+from bootstrap.phases.live import zookeeper_files
 from bootstrap.salt.api import Answers
 from bootstrap.salt.returns import FailedState, NodeReturn
 from bootstrap.topology import config, plan, release_record
@@ -105,6 +106,7 @@ def servers(tmp_path, monkeypatch):
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "state"))
     made = Servers(tmp_path)
     monkeypatch.setattr(retiring, "stop", lambda _context, name, _roles: made.stop(name))
+    monkeypatch.setattr(zookeeper_files, "findings", lambda *_: ([], {}))  # it needs SSH
     yield made
     for name in NODES:
         made.stop(name)

@@ -34,6 +34,9 @@ def kept(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
     clusters: list[Any] = []
     monkeypatch.setattr(ensemble_record, "keep", clusters.append)
     monkeypatch.setattr(role_restart, "SETTLE_SECONDS", 0)
+    monkeypatch.setattr(
+        role_restart.zookeeper_files, "findings", lambda made, nodes: (sorted(made.salt.damaged & set(nodes)), {})
+    )
     return clusters
 
 
@@ -43,6 +46,7 @@ class FakeSalt:
     def __init__(self, marked: Sequence[str] = NODES, leader: str = "", down: Sequence[str] = ()) -> None:
         self.marked, self.leader, self.down = set(marked), leader, set(down)
         self.bad: set[str] = set()
+        self.damaged: set[str] = set()  # members that serve from memory
         self.locked: set[str] = set()  # members that reject the new login
         self.failed: dict[str, FailedState] = {}  # in the first job
         self.mute: dict[str, str] = {}  # node -> why its probe failed, "" = it did not answer
@@ -141,6 +145,23 @@ def test_marked_nodes_are_restarted_one_by_one_the_leader_last() -> None:
     salt = FakeSalt(leader="control-1")
     assert run(salt).changes == dict.fromkeys(NODES, 1)
     assert salt.restarts == [("control-2",), ("control-3",), ("control-1",)]
+
+
+@pytest.mark.parametrize(("members", "damaged"), [(NODES, NODES[:2]), (NODES, NODES), (NODES[:1], NODES[:1])])
+def test_a_setting_restarts_no_member_whose_memory_may_be_the_only_copy(members, damaged) -> None:
+    salt = FakeSalt(marked=members)
+    salt.damaged = set(damaged)
+    with pytest.raises(RefusedError, match="could lose data") as refused:
+        run(salt, members=members)
+    assert "bootstrap recovery --store zookeeper" in refused.value.lines[0]
+    assert salt.restarts == []
+    assert salt.jobs[-1] == (members, ("undo",))
+
+
+def test_a_damaged_member_restarts_beside_an_intact_majority() -> None:
+    salt = FakeSalt()
+    salt.damaged = {"control-1"}
+    assert run(salt).changes == dict.fromkeys(NODES, 1)
 
 
 def test_states_hear_which_restarts_are_to_be_done_anyway() -> None:

@@ -102,7 +102,7 @@ def lab(tmp_path, monkeypatch):
         return {node.name: False for node in context.cluster.with_role(role) if node.name not in made.dead}
 
     monkeypatch.setattr(members, "serving", serving)
-    monkeypatch.setattr(members, "damaged", lambda *_: [])
+    monkeypatch.setattr(safety.zookeeper_files, "risks", lambda *_: [])
     monkeypatch.setattr(safety, "_unserved_shards", lambda *_more: [])
     monkeypatch.setattr(drain, "refuse_blocked", lambda *_more: None)
     for module, name in ((drain, "drain"), (reboot, "reboot"), (reboot, "finish"), (restarts, "restart")):

@@ -61,7 +61,7 @@ def copy(name: str, state: str, node: str | None) -> dict[str, Any]:
 def context(monkeypatch: pytest.MonkeyPatch) -> Any:
     made: Any = Context(PLAN, print)
     made.down, made.copies, made.damaged = set(), [], set()
-    monkeypatch.setattr(members.stores, "now", lambda _view, _store, node: ["a row"] * (node in made.damaged))
+    monkeypatch.setattr(safety.zookeeper_files, "findings", lambda _, nodes: (sorted(made.damaged & set(nodes)), {}))
     found = {"agent-1": Result("agent-1", 0, "shop/db\nshop/old\n", "")}
     made._hosts = SimpleNamespace(run_all=lambda _command, nodes, **_: {name: found[name] for name in nodes})
     scheduler = SimpleNamespace(with_data=lambda _hosts: [("agent-1", "shop/db")])
