@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -63,9 +64,11 @@ def test_parts(node: Node, cluster: Cluster, made: Plan, metrics_of_node: Mappin
     """Every component of the node has metrics"""
     if not asked(cluster):
         return
-    found = values(metrics_of_node["/metrics"].body.decode())
+    text = metrics_of_node["/metrics"].body.decode()
+    found, reasons = values(text), dict(re.findall(r"(?m)^# (\S+) is down: (.*)", text))
     silent = [labels["part"] for labels, value in found["utopia_part_up"] if value != 1]
-    assert not silent, f"no metrics from: {', '.join(silent)}"
+    named = (f"{part} ({reasons[part]})" if part in reasons else part for part in silent)
+    assert not silent, f"no metrics from: {', '.join(named)}"
     parts = {labels["part"] for labels, _ in found["utopia_part_up"]}
     own = made.node_pillar[node.name]["monitoring"]
     assert {f"mesos-{name}" for name in own["mesos"]} <= parts

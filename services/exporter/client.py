@@ -17,13 +17,15 @@ from services.exporter.settings import Endpoint
 SECONDS = 8.0  # for all metrics of one component; Prometheus waits for ten
 
 
-async def get(endpoint: Endpoint, path: str = "", body: Any = None, *, fresh: bool = False) -> bytes:
+async def get(
+    endpoint: Endpoint, path: str = "", body: Any = None, *, fresh: bool = False, seconds: float = 0
+) -> bytes:
     """Return the body of a 200 answer. `fresh`: on a new connection. Raise aiohttp.ClientError or OSError."""
     headers = {"Accept-Encoding": "identity"}  # the answer does not leave this machine
     if endpoint.login_file:
         headers["Authorization"] = "Basic " + base64.b64encode(secret(endpoint.login_file).encode()).decode()
     context: ssl.SSLContext | bool = trust.context(endpoint.ca) if endpoint.ca else True
-    url, timeout = endpoint.url + path, aiohttp.ClientTimeout(total=SECONDS)
+    url, timeout = endpoint.url + path, aiohttp.ClientTimeout(total=seconds or SECONDS)
     async with (
         connections.session(fresh=fresh) as session,
         session.get(url, headers=headers, timeout=timeout, json=body, ssl=context, allow_redirects=False) as answer,

@@ -17,6 +17,11 @@ class Metrics:
 
     def __init__(self) -> None:
         self._families: dict[str, Metric] = {}
+        self._comments: list[str] = []
+
+    def comment(self, text: str) -> None:
+        """Add a line for people, which Prometheus ignores."""
+        self._comments.append(f"# {_escaped(text)}\n")
 
     def gauge(self, name: str, text: str, value: float, labels: Mapping[str, str] | None = None) -> None:
         """Add a value that can rise and fall."""
@@ -42,7 +47,7 @@ class Metrics:
 
     def text(self) -> bytes:
         """Return the answer. prometheus_client would check each name again, which takes half of a scrape."""
-        lines = []
+        lines = list(self._comments)
         for name, family in self._families.items():
             lines.append(f"# HELP {name} {_escaped(family.documentation)}\n# TYPE {name} {family.type}\n")
             lines += [f"{name}{_labels(each.labels)} {float(each.value)}\n" for each in family.samples]

@@ -75,7 +75,7 @@ def sources(settings: Settings) -> Mapping[str, Source]:
         taken = snapshots.Snapshots()
         found["snapshots"] = lambda metrics: taken.collect(metrics, repository)
     if index := settings.log_index:
-        found["log-index"] = lambda metrics: log_index.collect(metrics, index)
+        found["log-index"] = log_index.Search(index).collect
     for name, endpoint in settings.health.items():
         found[name] = _answers(endpoint)
     if program := settings.log_shipper:
@@ -138,6 +138,7 @@ async def gather(wanted: Mapping[str, Source]) -> Metrics:
         metrics.gauge("utopia_part_up", _UP, float(error is None), {"part": name})
         if error:
             log.warning("%s: %s", name, error)
+            metrics.comment(f"{name} is down: {error}")  # bootstrap/contracts/test_monitoring.py shows it
     return metrics
 
 
@@ -146,7 +147,9 @@ async def _try(source: Source, metrics: Metrics) -> str | None:
     try:
         async with asyncio.timeout(client.SECONDS):
             await source(own)
-    except (aiohttp.ClientError, OSError, TimeoutError, ValueError, KeyError) as error:
+    except TimeoutError as error:
+        return str(error) or f"no answer within {client.SECONDS:g} s"
+    except (aiohttp.ClientError, OSError, ValueError, KeyError) as error:
         return str(error) or type(error).__name__
     metrics.take(own)
     return None
