@@ -77,7 +77,7 @@ class Restart:
             time.sleep(_AGAIN_SECONDS)
 
     def _keep_memory(self, batch: Sequence[str]) -> None:
-        """Raise RefusedError if ZooKeeper's memory on `batch` may have data that no intact majority has on its disks."""
+        """Raise RefusedError if `batch` may have data in memory that no majority of ZooKeeper has on its disks."""
         if self.service != ZOOKEEPER or self.service in self.context.restart_anyway:
             return
         if any(zookeeper_files.findings(self.context, batch)) and (

@@ -102,11 +102,16 @@ def test_a_missing_segment_of_the_index(site):
     assert "the lines in the damaged files of applogs-" in follow(site, "elasticsearch")
 
 
-def test_no_reboot_takes_what_zookeeper_has_only_in_memory(site):
+def test_no_reboot_and_no_setting_takes_what_zookeeper_has_only_in_memory(site):
     site.on(FIRST, f"systemctl start utopia-store-check; file=$(ls {ZOOKEEPERS_LOG} | head -1); {MISSING}", timeout=300)
     refused = site.run("node", "reboot", FIRST, "--accept-downtime", "mesos-agent", "--yes", NAME)
     assert re.search(r"only intact copy: .*recovery .*--store zookeeper", refused.expect(RefusedError.status).err)
+    site.change(lambda file: file["settings"].setdefault("zookeeper", {}).update(heap="300m"))
+    refused = site.run("cluster", "--only", "salt,zookeeper").expect(RefusedError.status)
+    assert re.search(r"(?s)zookeeper was not restarted.*only intact copy: .*recovery .*--store zookeeper", refused.err)
     assert "nothing was lost" in site.run("recovery", "--store", "zookeeper").expect().out
+    site.run("cluster", "--only", "salt,zookeeper").expect()
+    assert "-Xmx300m" in site.on(FIRST, "pgrep --list-full --uid zookeeper")
 
 
 def test_zookeeper_returns_to_its_last_intact_write(site):
