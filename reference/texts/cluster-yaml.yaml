@@ -94,6 +94,7 @@ formulas.NAME.pillar: "Files of `pillar/` for these nodes, named as in a top fil
 formulas.NAME.secrets: Secrets named `given-...` that these nodes get. In the pillar, write `secret://given-...`.
 formulas.NAME.packages: Debian packages that a mirror must include for the formula.
 
+docker.packages_of.bookworm: Packages for Debian 12.
 docker.packages_of.trixie: Packages for Debian 13.
 utopia-backup.keep.last: How many of the newest backups stay.
 utopia-backup.keep.daily: For how many days the newest backup stays.

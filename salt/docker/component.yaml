@@ -10,6 +10,7 @@ packages:
   docker.io: {paths: [/etc/docker/key.json, /var/lib/docker], users: [docker]}
 package_units: [containerd.service, docker.socket]
 free_settings: >-
-  packages packages_of.trixie images.unused_days images.free_percent images.keep registries config.live-restore
+  packages packages_of.bookworm packages_of.trixie
+  images.unused_days images.free_percent images.keep registries config.live-restore
   config.init-path config.exec-opts config.log-driver config.log-opts.max-size config.log-opts.max-file
   config.log-opts.env

@@ -1,6 +1,8 @@
 # The container engine. `settings: {docker: {...}}` of an environment overrides these keys.
 packages: [docker.io, iptables]  # Debian packages to install
-packages_of: {trixie: [docker-cli]}  # more packages on one Debian release; Debian 12 has the client in docker.io
+# More packages on one Debian release. Debian 12 has the client in docker.io, and its engine starts no container if the
+# kernel has AppArmor and the host lacks that package.
+packages_of: {bookworm: [apparmor], trixie: [docker-cli]}
 # A timer removes pulled images that no container uses (docs/operate/incidents.md).
 images:
   unused_days: 7  # days without use until an image is removed

@@ -228,6 +228,7 @@ def test_what_is_left_of_builds(monkeypatch, tmp_path):
 
 def test_the_packages_of_all_components_are_installed_at_once():
     assert baking.packages(["java", "docker", "mesos-agent"], "bookworm") == [
+        "apparmor",
         "default-jre-headless",
         "docker.io",
         "iptables",
