@@ -5,9 +5,6 @@ strict: true
 use_directory_urls: false
 hooks: [packaging/manual/pages.py, packaging/manual/changelog.py, packaging/manual/redirects.py]
 exclude_docs: |
-  /*.md
-  !/index.md
-  !/CHANGELOG.md
   *.py
   __pycache__/
   /moved.yaml

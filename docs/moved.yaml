@@ -1,6 +1,6 @@
 ---
-# Where the pages of 0.3.0 and their sections are now. `paths.doc()` and the redirects of the site read this.
-# Keep one plain `OLD: NEW` on each line. Pages that a released message or alert names also keep a pointer file.
+# Where the pages of 0.3.0 and their sections are now. Keep one plain `OLD: NEW` on each line.
+# `paths.doc()` reads this. packaging/manual/ turns it into the site's redirects and the wheel's pointers.
 architecture.md: understand/architecture.md
 architecture.md#from-a-folder-to-an-application: understand/architecture.md#from-a-folder-to-an-application
 architecture.md#from-files-to-a-platform: understand/architecture.md#from-files-to-a-platform

@@ -95,9 +95,9 @@ def test_a_former_page_leads_to_its_new_place() -> None:
     assert paths.doc("operations.md#ports") == "docs/operate/network.md#ports"
 
 
-def test_a_path_that_a_release_prints_has_a_pointer() -> None:
-    pointers = {page.stem: links(page)[0] for page in DOCS.glob("*.md") if page.stem != "index"}
-    assert pointers == {name: MOVED[f"{name}.md"] for name in PRINTED}
+def test_a_path_that_a_release_prints_is_listed_as_moved() -> None:
+    assert [name for name in PRINTED if f"{name}.md" not in MOVED] == []
+    assert [page.name for page in DOCS.glob("*.md")] == ["index.md"], "the site and the wheel generate the pointers"
 
 
 def test_the_product_names_only_todays_pages() -> None:

@@ -10,6 +10,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
+import yaml
 from labs.installation import Installation, build_wheel, run
 
 from bootstrap import __version__
@@ -28,6 +29,17 @@ for name in builders.BUILDERS:
     print(name, builders.fingerprint(name, {}))
 print(wheelhouse.key(), image.key(sorted(path.parent.name for path in paths.SALT.glob("*/install.sls")), {}, ""))
 print(files.state_sums(paths.SALT), files.extensions_hash(files.extensions(paths.SALT)))
+"""
+OWN_WHEEL = """
+import pathlib
+from hatchling.builders.wheel import WheelBuilder
+from bootstrap.artifacts import tools, wheelhouse
+
+def without_an_index(source, folder):
+    list(WheelBuilder(str(source)).build(directory=str(folder), versions=["standard"]))
+
+wheelhouse.build_wheel = without_an_index
+tools._own_wheel(pathlib.Path.cwd())
 """
 
 
@@ -130,6 +142,25 @@ def test_messages_name_installed_pages(installed: Installation, tmp_path: Path) 
     program = "from bootstrap.base import paths; print(open(paths.doc('errors.md')).read(), end='')"
     page = paths.CHECKOUT / "docs/reference/exit-statuses.md"
     assert run(installed.bin / "python", "-c", program, cwd=tmp_path) == page.read_text()
+
+
+def test_each_old_path_of_a_page_leads_to_its_new_one(installed: Installation) -> None:
+    docs = installed.shipped / "docs"
+    moved = yaml.safe_load((paths.CHECKOUT / "docs/moved.yaml").read_text())
+    assert (docs / "errors.md").read_text().startswith("This page has moved to [reference/exit-statuses.md#bootstrap]")
+    assert [old for old, new in moved.items() if f"]({new})" not in (docs / old.partition("#")[0]).read_text()] == []
+    assert [new for new in moved.values() if not (docs / new.partition("#")[0]).is_file()] == []
+
+
+def test_an_installation_builds_a_wheel_with_the_same_pages(
+    installed: Installation, wheel: Path, tmp_path: Path
+) -> None:
+    def pages(path: Path) -> list[tuple[str, int]]:
+        with zipfile.ZipFile(path) as archive:
+            return sorted((each.filename, each.CRC) for each in archive.infolist() if "/docs/" in each.filename)
+
+    run(installed.bin / "python", "-B", "-c", OWN_WHEEL, cwd=tmp_path)
+    assert pages(tmp_path / wheel.name) == pages(wheel)
 
 
 @pytest.mark.parametrize(("first", "second"), [("bootstrap", "utopia"), ("utopia", "bootstrap")])
