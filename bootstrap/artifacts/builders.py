@@ -50,7 +50,9 @@ def source_files(folder: Path) -> list[Path]:
 
 def manual_files(docs: Path) -> list[Path]:
     """Return the developers' part of the manual, which the console serves, and the index."""
-    reference = ("utopia.md", "utopia-yaml.md", "exit-statuses.md", "console-api.md", "openapi.json")
+    details = ("deployments", "containers", "init", "config", "routes", "jobs", "databases", "data")
+    pages = ("utopia", "utopia-yaml", "exit-statuses", "console-api", *details)
+    reference = (*(f"{page}.md" for page in pages), "openapi.json")
     patterns = ("index.md", "start/first-application.md", "develop/[!.]*.md", "dashboard*.png")
     return sorted(
         path for each in (*patterns, *(f"reference/{name}" for name in reference)) for path in docs.glob(each)
