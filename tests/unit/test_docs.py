@@ -27,6 +27,20 @@ PRINTED = (
     *("nodes", "operations", "other-registries", "providers", "recovery", "rehearsal", "restore", "rules"),
     *("scheduler", "secrets", "upgrade"),
 )
+# Output that a guide takes from a transcript: the page, the file of transcripts, and the start of the title.
+SHOWN = (
+    ("develop/containers", "changes", "more instances"),
+    ("develop/containers", "reports", "what closing would refuse"),
+    ("develop/data", "data", "a backup shows its progress"),
+    ("develop/data", "data", "a restore asks"),
+    ("develop/data", "data", "a move shows the downtime"),
+    ("develop/data", "data", "data is deleted after its name"),
+    ("develop/databases", "database", "a backup finds the only database"),
+    ("develop/deploy", "deploy", "a new release becomes live"),
+    ("develop/deploy", "reports", "an application that runs out of memory"),
+    ("develop/deploy", "changes", "a rollback in production asks first"),
+    ("operate/people", "reports", "a new colleague"),
+)
 
 
 def prose(page: Path) -> str:
@@ -117,6 +131,13 @@ def test_the_readme_shows_what_the_first_deployment_prints() -> None:
     transcripts = yaml.safe_load((paths.CHECKOUT / "tests/unit/utopia/cli/transcripts/deploy.yaml").read_text())
     [shown] = [each["screen"] for each in transcripts["transcripts"] if each["title"].endswith("as in README.md")]
     assert textwrap.indent(shown, "    ") in (paths.CHECKOUT / "README.md").read_text()
+
+
+@pytest.mark.parametrize(("page", "name", "title"), SHOWN)
+def test_a_guide_shows_what_its_command_prints(page: str, name: str, title: str) -> None:
+    transcripts = yaml.safe_load((paths.CHECKOUT / f"tests/unit/utopia/cli/transcripts/{name}.yaml").read_text())
+    [shown] = [each["screen"] for each in transcripts["transcripts"] if each["title"].startswith(title)]
+    assert f"\n{shown}```" in (DOCS / f"{page}.md").read_text()
 
 
 def test_the_example_has_every_setting() -> None:
