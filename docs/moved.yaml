@@ -176,7 +176,7 @@ rehearsal.md: operate/backup.md#rehearse-a-restore
 restore.md: operate/backup.md#restore
 restore.md#other-addresses: reference/backups.md#other-addresses
 restore.md#the-admin-node: operate/backup.md#the-admin-node
-restore.md#the-state-folder: reference/backups.md#the-state-folder
+restore.md#the-state-folder: operate/backup.md#the-state-folder
 restore.md#the-whole-platform: operate/backup.md#the-whole-platform
 restore.md#what-is-not-tested: understand/systems.md
 rotation.md: operate/upgrade.md#rotate-passwords-certificates-and-keys
