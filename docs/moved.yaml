@@ -95,7 +95,7 @@ elasticsearch.md#restarts-and-upgrades: reference/monitoring.md#restarts-and-upg
 elasticsearch.md#restore: operate/monitoring.md#snapshots
 elasticsearch.md#which-build: operate/providers.md#the-full-elasticsearch
 environments.md: operate/environments.md
-environments.md#existing-hosts-next-to-local-machines: operate/environments.md#local-machines
+environments.md#existing-hosts-next-to-local-machines: reference/environments.md#existing-hosts-among-local-machines
 environments.md#local-machines: operate/environments.md#local-machines
 environments.md#several-environments: operate/environments.md#versions
 environments.md#your-folder: operate/environments.md#your-folder
