@@ -15,7 +15,7 @@ from typing import Any
 from services.common import logins, rights, settings
 from services.common.rights import Rights
 from services.common.settings import SettingsError
-from services.common.slowness import stretched
+from services.common.slowness import FACTOR, stretched
 from services.scheduler.policy import permissions
 from services.scheduler.policy.permissions import AS_MARATHON, Permissions
 
@@ -114,7 +114,7 @@ class Settings:
     new_relic_labels: str = ""  # name:value;name:value
 
     zk_session_timeout: int = field(default=stretched(10_000))  # ms
-    zk_connection_timeout: int = field(default=stretched(10_000))  # ms, at the start
+    zk_connection_timeout: int = field(default=10_000 * FACTOR)  # ms, at the start, when ZooKeeper may be starting too
     zk_max_versions: int = 50
     zk_max_node_size: int = 512 * 1024  # bytes
     zk_credentials_file: str | None = None  # user:password; wins over a login in `zk`
