@@ -137,9 +137,7 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     Raise UsageError or SaltError if the machines belong to another state folder.
     """
     started = time.monotonic()
-    surveying = len(parts.existing(cluster).nodes) // 100 * _PER_HUNDRED_HOSTS
-    factor = min(slowness.largest(cluster), _MOST_SLOWNESS)
-    limit = SECONDS * factor + surveying
+    limit, seconds = _limits(cluster, seconds)
     view = View(older_defaults.as_running(cluster), operator(cluster.env), limit, logins=logins(cluster.env))
     without_login.log_in_or_go_direct(view.cluster)
     lost = unknown.unreachable(cluster)
@@ -156,7 +154,6 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     every = (*notices.SOURCES, backup.unconfigured, backup.unread, *reminders.SOURCES)
     sources = {f"notices {index}": source for index, source in enumerate(every)}
     jobs |= {name: partial(_notices, source, view, noticed) for name, source in sources.items()}
-    seconds = seconds * factor + surveying
     answers = gather(jobs, seconds)
     if strange:
         raise strange[0]
@@ -190,6 +187,13 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         found = removed.explained(view, removal, found)
     spent = time.monotonic() - started
     return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal, hosts)
+
+
+def _limits(cluster: Cluster, seconds: float) -> tuple[float, float]:
+    """Return the limits for one request and for all of them."""
+    surveying = len(parts.existing(cluster).nodes) // 100 * _PER_HUNDRED_HOSTS
+    factor = min(slowness.largest(cluster), _MOST_SLOWNESS)
+    return SECONDS * factor + surveying, seconds * factor + surveying
 
 
 def _busy(answers: Mapping[str, list[Health] | None], away: set[str]) -> list[str]:
