@@ -18,6 +18,7 @@ def warning(cluster: Cluster) -> str:
         return ""
     why = why_emulated()
     return why and (
-        f"the machines are emulated, because {why}. Programs run 10 to 40 times slower there, so a first setup can "
-        f"take hours. Containers need minutes: {faster} ({paths.doc('operate/environments.md#without-kvm')})"
+        f"the machines are emulated, because {why}. Programs run up to 40 times slower there, so a first setup of the "
+        f"platform takes from 20 minutes to hours. Containers need minutes: {faster} "
+        f"({paths.doc('operate/environments.md#without-kvm')})"
     )
