@@ -20,6 +20,7 @@ NAME, SUBNET = "stores", 188
 MISSING, SHORTENED = 'rm "$file"', 'truncate --size=100 "$file"'
 CHANGED = 'printf 0123456789abcdef | dd of="$file" bs=1 seek=40 conv=notrunc status=none'
 ZOOKEEPERS_LOG = "-t /var/lib/zookeeper-log/version-2/log.*"
+ZOOKEEPERS_PROCESS = "systemctl show --property=MainPID zookeeper"
 
 
 @pytest.fixture(scope="module")
@@ -106,12 +107,14 @@ def test_no_reboot_and_no_setting_takes_what_zookeeper_has_only_in_memory(site):
     site.on(FIRST, f"systemctl start utopia-store-check; file=$(ls {ZOOKEEPERS_LOG} | head -1); {MISSING}", timeout=300)
     refused = site.run("node", "reboot", FIRST, "--accept-downtime", "mesos-agent", "--yes", NAME)
     assert re.search(r"only intact copy: .*recovery .*--store zookeeper", refused.expect(RefusedError.status).err)
+    process = site.on(FIRST, ZOOKEEPERS_PROCESS)
     site.change(lambda file: file["settings"].setdefault("zookeeper", {}).update(heap="300m"))
     refused = site.run("cluster", "--only", "salt,zookeeper").expect(RefusedError.status)
     assert re.search(r"(?s)zookeeper was not restarted.*only intact copy: .*recovery .*--store zookeeper", refused.err)
+    assert site.on(FIRST, ZOOKEEPERS_PROCESS) == process
     assert "nothing was lost" in site.run("recovery", "--store", "zookeeper").expect().out
     site.run("cluster", "--only", "salt,zookeeper").expect()
-    assert "-Xmx300m" in site.on(FIRST, "pgrep --list-full --uid zookeeper")
+    assert site.on(FIRST, ZOOKEEPERS_PROCESS) != process
 
 
 def test_zookeeper_returns_to_its_last_intact_write(site):
