@@ -28,6 +28,12 @@ class Note(NamedTuple):
     reason: str
 
 
+class Danger(Note):
+    """A note that data is lost or starts empty, that something is public or unguarded, or that a password is known."""
+
+    __slots__ = ()  # a class and no field, because programs unpack a note
+
+
 @dataclass(eq=False, repr=False, kw_only=True)
 class Draft:
     """`key` is the service's name in Compose, and `name` that of the application. Its file goes into `folder`.
@@ -104,9 +110,10 @@ class Draft:
             value = None if value is None else value.get(part)
         return default if value is None else value
 
-    def note(self, kind: str, key: str, reason: str, *, is_about_sqlite: bool = False) -> None:
-        """Add a line to the report."""
-        if (note := Note(kind, self.passwords.hidden(key), self.passwords.hidden(reason))) not in self.notes:
+    def note(self, kind: str, key: str, reason: str, *, is_about_sqlite: bool = False, is_danger: bool = False) -> None:
+        """Add a line to the report. The report starts with the dangers."""
+        note = (Danger if is_danger else Note)(kind, self.passwords.hidden(key), self.passwords.hidden(reason))
+        if note not in self.notes:
             self.notes.append(note)
         if is_about_sqlite:
             self.about_sqlite.append(note.reason)
