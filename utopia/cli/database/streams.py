@@ -14,7 +14,7 @@ from utopia.base.errors import Exit, UtopiaError
 from utopia.cli import exec as exec_command
 from utopia.client.console import exec_session, websocket
 from utopia.client.console.client import Console, app_path
-from utopia.client.screen import streams
+from utopia.client.screen import redrawing, streams
 from utopia.client.screen.output import Screen
 
 _KEPT = 1 << 16  # bytes of error output
@@ -62,7 +62,7 @@ def run(console: Console, app: str, words: Sequence[str], write: Write, source: 
         session.start({"command": ["database", *words]})
         status = session.run(receive)
     if status:
-        lines = errors.decode(errors="replace").splitlines()[-15:]
+        lines = redrawing.of(errors.decode(errors="replace"))[-15:]
         cause = lines.pop().removeprefix("error: ") if lines else f"exit status {status}"
         action, result = (
             ("export", "the dump is incomplete") if "export" in words else ("import", "no data was deleted")

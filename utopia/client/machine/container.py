@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from utopia.client.machine import container_files, data_owner, docker, image_settings
+from utopia.client.screen import redrawing
 from utopia.model.definition.application import Access
 
 _LISTENS = "0A"  # state of a socket in /proc/net/tcp
@@ -91,8 +92,7 @@ class Container:
 
     def last_lines(self, number: int = 10) -> list[str]:
         """Return the end of its log."""
-        result = docker.attempt(["logs", "--tail", str(number), self.id])
-        return (result.stdout + result.stderr).splitlines()[-number:]
+        return redrawing.of(docker.start(["logs", "--tail", str(number), self.id]).communicate()[0])[-number:]
 
     def follow(self) -> Iterator[tuple[float, str]]:
         """Yield the lines of its log with their Unix times, until it ends."""
@@ -100,8 +100,10 @@ class Container:
             try:
                 for line in process.stdout or ():
                     if found := _STAMPED.match(line):
-                        yield datetime.strptime(found[1] + found[2], "%Y-%m-%dT%H:%M:%S%z").timestamp(), found[3]
-                    else:  # after a carriage return, or a message of the engine
+                        at = datetime.strptime(found[1] + found[2], "%Y-%m-%dT%H:%M:%S%z").timestamp()
+                        text = found[3].rstrip("\r")
+                        yield at, redrawing.last_state(text) if "\r" in text else text  # other lines keep their colours
+                    else:  # a message of the engine
                         yield time.time(), line.rstrip("\n")
             finally:
                 process.terminate()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import io
 import json
 import os
 import re
@@ -15,6 +16,7 @@ from contextlib import suppress
 from typing import IO, Any, cast
 
 from utopia.base.errors import Exit, UtopiaError
+from utopia.client.screen import redrawing
 
 Show = Callable[[str], None]  # gets each line of progress
 
@@ -91,12 +93,12 @@ def pipe(words: Sequence[str], *, pieces: Iterable[bytes] = (), output: IO[bytes
         if process.returncode:
             _check_engine()
             log.seek(0)
-            raise _failed(what, log.read().decode(errors="replace").strip().splitlines()[-_LINES:])
+            raise _failed(what, redrawing.of(log.read().decode(errors="replace").strip())[-_LINES:])
 
 
 def start(words: Sequence[str], environment: Mapping[str, str] | None = None) -> subprocess.Popen[str]:
-    """Start `docker WORDS`, with all its output in `stdout`."""
-    return subprocess.Popen(
+    """Start `docker WORDS`, with all its output in `stdout`. Carriage returns stay, for `redrawing`."""
+    process = subprocess.Popen(
         [program(), *words],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
@@ -105,6 +107,8 @@ def start(words: Sequence[str], environment: Mapping[str, str] | None = None) ->
         errors="replace",
         env={**os.environ, **(environment or {})},
     )
+    cast("io.TextIOWrapper", process.stdout).reconfigure(newline="\n")
+    return process
 
 
 def watch(
@@ -113,12 +117,14 @@ def watch(
     """Show the output of `docker WORDS` as it comes, without the `hidden` texts. Return its last lines."""
     last: deque[str] = deque(maxlen=2 * _LINES)  # BuildKit quotes the Dockerfile below the error
     is_usage = False  # npm prints its manual below an error, which would push that out
+
+    def masked(line: str) -> str:
+        return functools.reduce(lambda rest, text: rest.replace(text, "***"), hidden, line)
+
     with start(words, environment) as process:
         try:
-            for raw in process.stdout or ():
-                line = raw.rstrip()
-                for text in hidden:
-                    line = line.replace(text, "***")
+            # Twice, because a colour can split a secret, and a secret can have control characters.
+            for line in map(masked, redrawing.lines(map(masked, process.stdout or ()))):
                 if line:
                     is_usage = bool(re.search(r"npm (error|ERR!)" + ("" if is_usage else " Usage:"), line))
                     last.extend(() if is_usage else [line])

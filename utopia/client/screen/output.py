@@ -142,11 +142,11 @@ class Screen:
 
     @contextmanager
     def progress(self, text: str) -> Iterator[Callable[[str], None]]:
-        """Yield a function for the output of a long step. A terminal shows its last line, and a log all lines."""
+        """Yield a function for the output of a long step. A terminal shows its last line, and a log quotes all."""
         if self.as_json or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
             started = time.monotonic()
             self.line(text)
-            yield lambda line: self._write(sys.stderr, f"  {harmless.plain(line)}\n")
+            yield lambda line: self._write(sys.stderr, f"  | {harmless.plain(line)}\n")
             self.line(f"  done after {time.monotonic() - started:.0f} s")
             return
         import shutil

@@ -12,6 +12,7 @@ from typing import Any
 from utopia.base.errors import UtopiaError
 from utopia.client.machine import as_on_platform, container, detection, docker, probes
 from utopia.client.machine.container import Container
+from utopia.client.screen import redrawing
 from utopia.init.trial import copies, logs, writes
 from utopia.init.trial.model import RELEASE, Observed, State, Subject
 from utopia.init.trial.sandbox import Sandbox
@@ -224,7 +225,7 @@ class Process:
         except UtopiaError as error:
             self._note(f"which files it writes is unknown: {(error.what, *error.lines)[-1]}")
         output = docker.start(["logs", f"--tail={_LOG_LINES}", running.id]).communicate()[0]  # both streams in order
-        log = logs.hidden(output.splitlines(), logs.secret_texts(subject.secrets, self._variables))
+        log = logs.hidden(redrawing.of(output), logs.secret_texts(subject.secrets, self._variables))
         lines = tuple(line for line in log if line.strip())[-_SHOWN_LINES:]
         outside = "" if self._is_online else logs.outside(log)
         if self._second:
