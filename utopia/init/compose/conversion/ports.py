@@ -6,7 +6,7 @@ import ipaddress
 import re
 from collections.abc import Mapping, Sequence
 
-from utopia.init.compose.conversion import entrance, passwords, seen
+from utopia.init.compose.conversion import entrance, passwords, seen, traefik
 from utopia.init.compose.conversion.draft import CHECK, REFUSED, Draft
 from utopia.init.compose.conversion.entrance import NOT_HTTP, TLS, WEB
 from utopia.init.compose.conversion.images import STORE_PORTS
@@ -40,7 +40,7 @@ def convert(drafts: Sequence[Draft]) -> None:
 
 
 def _published(draft: Draft) -> list[Port]:
-    return [*_behind_proxy(draft), *draft.take("ports", ())]
+    return [*traefik.ports(draft), *draft.take("ports", ())]
 
 
 def _answers(draft: Draft) -> Mapping[int, str]:
@@ -93,21 +93,24 @@ def _publish(draft: Draft, offered: Sequence[Port], doubt: str, *, taken: set[in
     is_offered = any(each[:2] == (main, "tcp") for each in offered)
     if not doubt and main not in NOT_HTTP and _answers(draft).get(main) == seen.OTHER:
         doubt = "it did not answer HTTP in the trial"
-    if main and (doubt or not is_offered):
+    is_guarded = traefik.note_middlewares(draft)
+    if main and (doubt or is_guarded or not is_offered):
         draft.settings["private"] = True
-    if is_offered and doubt:
+    if is_guarded:
+        pass  # its note has the reason, and "remove `private`" would be bad advice
+    elif is_offered and doubt:
         how = f"replace `private` with `tcp: {_edge_port(main, taken)}`"
         if not _is_other(draft, main):
             how = "remove `private`" + ("" if _is_http(draft, main) else f", or for another protocol than HTTP, {how}")
         draft.note(CHECK, "ports", f"{main} stays private, because {doubt}. To open it to everyone, {how}")
     elif is_offered and main in NOT_HTTP:
         tcp = draft.settings["tcp"] = _edge_port(main, taken)
-        draft.note(CHECK, "ports", f"{main} is not for plain HTTP, so everyone reaches it at port {tcp} of the edges")
+        text = f"{main} is not for plain HTTP, so everyone reaches it at port {tcp} of the edges"
+        draft.note(CHECK, "ports", text, is_danger=True)
     elif is_offered:
         if "build" not in draft.service:
-            draft.note(
-                CHECK, "ports", f"everyone reaches {main}; if it needs a login and has none, add `private: true`"
-            )
+            text = f"everyone reaches {main}; if it needs a login and has none, add `private: true`"
+            draft.note(CHECK, "ports", text, is_danger=True)
         if not _is_http(draft, main):
             advice = f"for another protocol, add `tcp: {_edge_port(main, taken)}`"
             draft.note(CHECK, "ports", f"{main} is taken for HTTP; {advice}")
@@ -186,12 +189,3 @@ def _main(draft: Draft, ports: Sequence[Port]) -> int | None:
 
     best = min((each for each in ports if each.protocol == "tcp"), key=rank, default=None)
     return best.target if best else None
-
-
-def _behind_proxy(draft: Draft) -> list[Port]:
-    """Return the port that Traefik publishes. With a middleware, it may have a login, which the edges would lack."""
-    labels = {name: value or "" for name, value in draft.service.get("labels", {}).items()}
-    address = "127.0.0.1" if any(name.endswith(".middlewares") for name in labels) else ""
-    numbers = [value for name, value in labels.items() if re.fullmatch(r"traefik\.http\..*\.server\.port", name)]
-    is_on = labels.get("traefik.enable") != "false"
-    return [Port(int(each), "tcp", "80", address) for each in numbers if is_on and re.fullmatch(r"[0-9]{1,5}", each)]
