@@ -72,6 +72,8 @@ def write(screen: Screen, folder: Path, draft: Draft) -> None:
     for name in new:
         (folder / name).write_text(texts[name], encoding="utf-8", errors="replace", newline="\n")
     screen.line(f"Found {draft.found}. Created {' and '.join(reversed(new))}.")
+    if draft.command:
+        screen.line(f"The image starts: {printable(draft.command, 300)}")
     for note in draft.notes:
         screen.warn(note)
     present = Project(folder).having(".git", *(each.removeprefix("**/") for each in draft.ignored))

@@ -24,7 +24,7 @@ _IGNORED = (
 class Draft:
     """`found`: the kind of project, for people. `ignored`: patterns of its language. `notes`: what to check.
 
-    `private`: the lines of .dockerignore for keys and databases.
+    `private`: the lines of .dockerignore for keys and databases. `command`: what the image starts.
     """
 
     found: str
@@ -32,6 +32,7 @@ class Draft:
     ignored: Sequence[str] = ()
     notes: Sequence[str] = ()
     private: Sequence[str] = ()
+    command: str = ""
 
     @property
     def dockerfile(self) -> str:

@@ -37,7 +37,8 @@ def draft(project: Project) -> Draft:
         "ENV PATH=/app/bin:$PATH",
     ]
     slow = f"`go run` compiles at each start; the image already has bin/{next(iter(programs))}"
-    return Draft(f"Go {version}", [*lines, *starting(command)], notes=[slow] if project.program == "go" else [])
+    notes = [slow] if project.program == "go" else []
+    return Draft(f"Go {version}", [*lines, *starting(command)], notes=notes, command=command)
 
 
 def _version(project: Project) -> Version:

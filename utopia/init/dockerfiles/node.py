@@ -56,7 +56,7 @@ def draft(project: Project) -> Draft:
         and not project.building.arguments
     ):
         notes.append("the build gets no .env files; for a public value, add `ARG NAME` before it, and `build.args`")
-    return Draft(found, lines, [*_IGNORED, *private], notes)
+    return Draft(found, lines, [*_IGNORED, *private], notes, command=result if isinstance(result, str) else "")
 
 
 def _version(project: Project, package: Document) -> Version:

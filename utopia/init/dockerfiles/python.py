@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 import shlex
+from functools import partial
 
-from utopia.init.dockerfiles import python_age, python_managers, versions
+from utopia.init.dockerfiles import python_age, python_managers, python_server, versions
 from utopia.init.dockerfiles.draft import Draft, layers, starting
 from utopia.init.dockerfiles.project import Document, NoCommandError, Project, is_plain, search
 from utopia.init.dockerfiles.python_managers import PIP, VENV, Manager
@@ -14,7 +15,6 @@ from utopia.init.dockerfiles.versions import Version
 MAIN_FILES = ("main.py", "app.py", "server.py", "wsgi.py", "asgi.py", "application.py", "run.py", "bot.py", "worker.py")
 _USUAL = ("3.13", "3.14", "3.12", "3.11", "3.10", "3.9", "3.8")
 _COMPILED = "psycopg2|psycopg-c|mysqlclient|mariadb|uwsgi|pycairo"  # these have no wheels for Linux
-_SERVERS = {"gunicorn": "gunicorn --bind 0.0.0.0:$PORT", "uvicorn": "uvicorn --host 0.0.0.0 --port $PORT"}
 _APPLICATION = re.compile(
     r"^(\w+)(?:, *\w+|: *[\w.]+)? *= *(?:\w+\.)?(Flask|Bottle|FastAPI|Starlette|Litestar|Quart|FastHTML|fast_app)\(",
     re.MULTILINE,
@@ -27,12 +27,11 @@ def draft(project: Project) -> Draft:
     manager = python_managers.of(project, pyproject)
     version = _version(project, pyproject, manager)
     command = project.command or _command(project, pyproject, manager)
-    if not project.command and command.startswith("gunicorn"):
-        command = command.replace("gunicorn", f"gunicorn{_worker(manager)}", 1)
     lines = _base(manager, version)
     lines += layers("app", manager.needed, manager.install) + [f"RUN {each}" for each in manager.finish]
-    notes = []
-    if (server := project.program or command.partition(" ")[0]) in _SERVERS.keys() - manager.packages:
+    server = Project(project.folder, command).program
+    notes = [] if project.command else python_server.passed_over(manager, server)
+    if server in python_server.STARTS.keys() - manager.packages:
         notes.append(
             f"your dependencies do not name {server}, so the Dockerfile installs it; add it to pin its version"
         )
@@ -49,18 +48,9 @@ def draft(project: Project) -> Draft:
             f"no file names a version of Python, so the image has {version.tag}; "
             "if a pinned package fails to install, choose an older one in the Dockerfile's line FROM"
         )
-    return Draft(f"Python {version} with {manager.name}", [*lines, *starting(command)], [*ignored], notes)
-
-
-def _worker(manager: Manager) -> str:
-    """Return Gunicorn's options for WebSockets and long polls, each of which would block its usual worker."""
-    if manager.packages.isdisjoint({"flask-socketio", "python-socketio", "flask-sock"}):
-        return ""
-    if "eventlet" in manager.packages:  # Socket.IO chooses its mode by what is installed, in this order
-        return " --worker-class eventlet"
-    if "gevent-websocket" in manager.packages:
-        return " --worker-class geventwebsocket.gunicorn.workers.GeventWebSocketWorker"
-    return " --worker-class gevent" if "gevent" in manager.packages else " --threads 100"
+    return Draft(
+        f"Python {version} with {manager.name}", [*lines, *starting(command)], [*ignored], notes, command=command
+    )
 
 
 def _base(manager: Manager, version: Version) -> list[str]:
@@ -92,9 +82,8 @@ def _version(project: Project, pyproject: Document, manager: Manager) -> Version
 
 def _command(project: Project, pyproject: Document, manager: Manager) -> str:
     for manage in project.below("manage.py", 1):
-        root = manage.removesuffix("manage.py")
-        for file in filter(is_plain, project.having(f"{root}*/wsgi.py")):
-            return _served("gunicorn", file, "application", root)
+        if command := python_server.of_django(project, manager, manage.removesuffix("manage.py")):
+            return command
     files = [name for each in (*MAIN_FILES, "__init__.py") for name in project.below(each, 2)]
     files = [name for name in (*files, *project.below("*.py", 0)) if not re.match("test|conftest|example|docs/", name)]
     for file in sorted(files, key=lambda name: name.count("/")):
@@ -115,20 +104,15 @@ def _of_framework(project: Project, file: str, manager: Manager) -> str:
         r"^from (src|\.)" if file.count("/") == 1 else "^from src", text, re.MULTILINE
     )
     root = "src/" if is_root and not project.having("src/__init__.py") else ""
+    served = partial(python_server.command, project, manager)
     if found := _APPLICATION.search(text):
-        return _served("gunicorn" if found[2] in ("Flask", "Bottle") else "uvicorn", file, found[1], root)
+        return served("gunicorn" if found[2] in ("Flask", "Bottle") else "uvicorn", (file, found[1]), root)
     if manager.packages & {"flask", "fastapi"}:
         server = "uvicorn" if "fastapi" in manager.packages else "gunicorn"
         if name := search(r"^(app|application) *= *(?:create|make|get)_app\w*\(", text):
-            return _served(server, file, name, root)
+            return served(server, (file, name), root)
         if server == "gunicorn" and (name := search(r"^def (create_app|make_app)\(", text)):
-            return _served(server, file, f"{name}()", root)
+            return served(server, (file, f"{name}()"), root)
     if search(r"^(import streamlit)\b", text):
         return f"streamlit run {file} --server.address 0.0.0.0 --server.port $PORT --server.headless true"
     return ""
-
-
-def _served(server: str, file: str, name: str, root: str) -> str:
-    module = file.removeprefix(root).removesuffix(".py").removesuffix("/__init__").replace("/", ".")
-    place = f" {'--chdir' if server == 'gunicorn' else '--app-dir'} {root.rstrip('/')}" if root else ""
-    return f"{_SERVERS[server]}{place} {shlex.quote(f'{module}:{name}')}"

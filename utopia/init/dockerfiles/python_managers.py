@@ -60,12 +60,12 @@ def _pip(project: Project) -> Manager:
     listed = re.sub(r"(^|\s)#.*", r"\1", project.text(*filter(is_plain, files)))
     if not files and project.having("setup.py"):
         listed = project.text("setup.py")
-        packages = _names(re.findall(r"""["']([\w.-]+)""", listed))
+        packages = names(re.findall(r"""["']([\w.-]+)""", listed))
         return Manager(name="pip", listed=listed, packages=packages, needed=None, install=[f"{PIP} ."])
     return Manager(
         name="pip",
         listed=listed,
-        packages=_names(listed.splitlines()),
+        packages=names(listed.splitlines()),
         needed=None if _LOCAL.search(listed) or not all(map(is_plain, files)) else files,
         install=[f"{PIP} --requirement {name}" for name in files[:1]],
     )
@@ -124,7 +124,7 @@ def _pipenv(project: Project) -> Manager:
     return Manager(
         name="Pipenv",
         listed="\n".join(lines),
-        packages=_names([*declared, *locked]),
+        packages=names([*declared, *locked]),
         needed=None if reads_code else project.having("Pipfile", "Pipfile.lock"),
         install=["pipenv install && rm -rf ~/.cache"],  # it uses the active environment, and a lock file that fits
         tool="pipenv",
@@ -139,8 +139,9 @@ def _requirement(tool: str, wanted: str) -> str:
 def _declared(pyproject: Document) -> frozenset[str]:
     """Return the direct dependencies. A lock file also has those for development, which are not installed."""
     listed = [*pyproject.get(list, "project", "dependencies"), *pyproject.get(dict, "tool", "poetry", "dependencies")]
-    return _names(map(str, listed))
+    return names(map(str, listed))
 
 
-def _names(requirements: Iterable[str]) -> frozenset[str]:
+def names(requirements: Iterable[str]) -> frozenset[str]:
+    """Return the names of the packages, in their normal form."""
     return frozenset(re.sub(r"[_.]", "-", search(r"^[ \t]*(\w[\w.-]*)", each).lower()) for each in requirements)

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from utopia.init.dockerfiles.project import search
-from utopia.init.frameworks import python_servers
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import Proposal
 
 
 def add(code: Code, proposal: Proposal) -> None:
     """Add its settings."""
-    python_servers.trust_edge(code, proposal)
     if not code.first(r"\bGZipMiddleware\b"):
         proposal.edge("compress", "FastAPI does not compress")
     if "--reload" in code.start or "fastapi dev" in code.start:

@@ -95,8 +95,9 @@ def of(
     has_database = is_own_server and "Django" not in proposal.found and _storage(code, proposal)
     for each in found:
         each.add(code, proposal)
-    if code.language == "Python" and not found:
+    if code.language == "Python":
         python_servers.trust_edge(code, proposal)
+        python_servers.check(code, proposal)
     if sticky := sorted(filter(_STICKY.fullmatch, code.packages)):
         proposal.edge("sticky", f"{sticky[0]} needs it with several instances")
     if code.language == "Node" and not only_web:

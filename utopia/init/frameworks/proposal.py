@@ -83,7 +83,8 @@ class Proposal:
         if self._is_free(name) and (over_image or name not in self._fixed):
             self.settings["config"] = {**self.settings.get("config", {}), name: value}
             self._added.add(name)
-            self._facts.append(("config", f"{name} ({why})"))
+            replaces = "; it replaces the Dockerfile's ENV" if self._fixed.get(name, value) != value else ""
+            self._facts.append(("config", f"{name} ({why}{replaces})"))
 
     def secret(self, name: str) -> None:
         """Ask for a random value."""

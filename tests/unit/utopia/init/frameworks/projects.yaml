@@ -419,7 +419,7 @@ tokens that the generated key signs:
 an image whose script writes the settings, and code that migrates:
   files:
     Dockerfile: "FROM python\nENV SECRET_KEY=a DB_URI=sqlite:////database/a.db\nCOPY . /src\nENTRYPOINT [\"/src/start.sh\"]"
-    start.sh: "echo \"$SECRET_KEY $DB_URI\" >settings\nexec gunicorn app:app $@"
+    start.sh: "echo \"$SECRET_KEY $DB_URI\" >settings\nexec gunicorn --threads 2 app:app $@"
     requirements.txt: "Flask\nFlask-Migrate"
     migrations/versions/a.py: op.create_table("a")
     app.py: |
@@ -449,7 +449,7 @@ modules with names of upload folders, and an optional variable:
   settings: {data: /app/uploads}
 tables that only a committed file has:
   files:
-    Dockerfile: "FROM python\nWORKDIR /app\nCOPY . .\nCMD gunicorn app:app"
+    Dockerfile: "FROM python\nWORKDIR /app\nCOPY . .\nCMD gunicorn --threads 2 app:app"
     .dockerignore: "**/*.db\n!test.db"
     test.db: rows
     app.py: sqlite3.connect("test.db")

@@ -316,3 +316,9 @@ def test_the_advice_for_a_given_sqlite_url_has_the_new_one(tmp_path):
     files = {"requirements.txt": "flask\nsqlalchemy", "app.py": app}
     found = needs(tmp_path, {"files": files, "given": {"config": {"DATABASE_URL": "sqlite:///./a.db"}}})
     assert "`data: /data` and `DATABASE_URL: sqlite:////data/a.db`" in " ".join(found.notes)
+
+
+@pytest.mark.parametrize(("value", "is_named"), [("1", True), ("0", False)])
+def test_a_replaced_variable_of_the_dockerfile_is_named(value, is_named, tmp_path):
+    files = {"Dockerfile": f"FROM python\nENV FLASK_DEBUG={value}\nCMD flask run", "app.py": "import flask"}
+    assert ("it replaces the Dockerfile's ENV" in str(needs(tmp_path, {"files": files}).facts)) == is_named
