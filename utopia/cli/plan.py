@@ -37,7 +37,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     text = context.text(args)
     keys = missing_keys.find(screen, console, text, args.file)
     request, app = deploy_request.deploy(args, screen, console, text, missing_keys.names(keys))
-    deployment = Deployment(screen=screen, console=console, app=app.id)
+    deployment = Deployment(screen=screen, console=console, app=app.id, repeats=True)
     plan = deployment.plan(request)
     missing_keys.announce(screen, keys)
     if plan["running"]:

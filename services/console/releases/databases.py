@@ -56,7 +56,8 @@ async def plan(console: Console, app: Application, before: Spec | None, left: ea
         await _add(found, console, app, database, await gather(console, f"{app.team}/{name}"))
     if wanted and not (settings.has_backups or app.preview):
         what = f"{settings.environment} has no destination for backups, so a database is lost with its host"
-        found.findings.append(Finding(_KEY, what, refuses=False))
+        is_repeated = bool(before and wanted.keys() <= by_server(before.application.databases.values()).keys())
+        found.findings.append(Finding(_KEY, what, refuses=False, is_danger=True, is_repeated=is_repeated))
     return found
 
 

@@ -34,7 +34,7 @@ class Switch:
     @property
     def findings(self) -> list[Finding]:
         """Return the warning for the plan."""
-        return [Finding("data", self.warning, refuses=False)] if self.warning else []
+        return [Finding("data", self.warning, refuses=False, is_danger=bool(self.aside))] if self.warning else []
 
 
 def marked(spec: Spec, facts: Facts, target: Release | None, *, outdated: bool) -> Spec:

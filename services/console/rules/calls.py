@@ -25,7 +25,8 @@ def have_scheduler(proposal: Proposal) -> Iterator[Finding]:
             instead = " (without HTTP, write a line like `tcp: 15432`, which is public)" if key == "private" else ""
             steps = (f"remove `{key}` from utopia.yaml{instead}, or {SWITCH}",)
             refuses = key != "callers" and not proposal.kind.scales
-            yield Finding(key, f"`{key}` cannot work on {around.environment}", cause, steps, refuses=refuses)
+            what = f"`{key}` cannot work on {around.environment}"
+            yield Finding(key, what, cause, steps, refuses=refuses, is_danger=True, is_repeated=proposal.keeps(key))
 
 
 def are_admitted(proposal: Proposal) -> Iterator[Finding]:
@@ -39,6 +40,8 @@ def are_admitted(proposal: Proposal) -> Iterator[Finding]:
                 f"{used} does not name {own} under `callers`, so {proposal.around.environment} {verdict}",
                 next_steps=(known.admission(used, own),),
                 refuses=bool(known.closed) and proposal.kind.reads_file and not (before and used in before.uses),
+                is_danger=bool(known.closed),
+                is_repeated=bool(not known.closed and before and used in before.uses),
             )
 
 
@@ -50,7 +53,8 @@ def keeps_callers(proposal: Proposal) -> Iterator[Finding]:
     using = (name for name, each in known.apps.items() if app.id in each.uses and not known.denies(app.id, name))
     if lost := sorted(name for name in using if not calls.admits(app.id, app.callers, name)):
         when = "" if known.closed else f" when {proposal.around.environment} is closed"
-        yield Finding("callers", f"`callers` no longer names {some(lost)}; their calls will fail{when}", refuses=False)
+        what = f"`callers` no longer names {some(lost)}; their calls will fail{when}"
+        yield Finding("callers", what, refuses=False, is_danger=bool(known.closed))
 
 
 def callers_exist(proposal: Proposal) -> Iterator[Finding]:
@@ -71,7 +75,8 @@ def callers_exist(proposal: Proposal) -> Iterator[Finding]:
 def allow_holds(proposal: Proposal) -> Iterator[Finding]:
     """Warn if other applications can call this one despite its `edge.allow`."""
     for text in allow_bypass.warnings(proposal.spec.application, proposal.around.calls, proposal.around.environment):
-        yield Finding("edge.allow", text, next_steps=(allow_bypass.STEP,), refuses=False)
+        steps, is_repeated = (allow_bypass.STEP,), proposal.keeps("edge.allow")
+        yield Finding("edge.allow", text, next_steps=steps, refuses=False, is_danger=True, is_repeated=is_repeated)
 
 
 def stays_for_callers(proposal: Proposal) -> Iterator[Finding]:

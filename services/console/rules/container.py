@@ -42,9 +42,11 @@ def commands_run(proposal: Proposal) -> Iterator[Finding]:
         entry = shlex.join(line.entrypoint)
         without = f"`{line.prefix}entrypoint: []` runs the command itself"
         named = f"`{line.prefix}entrypoint: {json.dumps(line.entrypoint)}`"
+        is_repeated = line in running and proposal.keeps("image")  # another image may have another entry point
         is_options = command_lines.text(part.command).lstrip().startswith("-")
         if _ignores_arguments(line.entrypoint):
-            yield Finding(key, f"`{key}` has no effect, because `{entry}` ignores it; {without}", refuses=False)
+            what = f"`{key}` has no effect, because `{entry}` ignores it; {without}"
+            yield Finding(key, what, refuses=False, is_danger=True)
         elif line.gets_shell and is_options:
             cause = f"its text needs a shell, so `{entry}` would get `/bin/sh -c` as its arguments"
             steps = (f"add {named} to utopia.yaml: then a shell replaces the variables first",)
@@ -56,11 +58,11 @@ def commands_run(proposal: Proposal) -> Iterator[Finding]:
         elif line.gets_shell:
             what = f"`{key}` needs a shell, so `{entry}` gets `/bin/sh -c` as its arguments; {without}"
             more = f", and {named} replaces the variables first" if command.is_arguments(str(part.command)) else ""
-            yield Finding(key, what + more, refuses=False)
+            yield Finding(key, what + more, refuses=False, is_repeated=is_repeated)
         elif line.prefix and part.entrypoint is None and not is_options:
             risk = f", which may start a second server on {app.data}" if app.data else ""
             what = f"`{key}` becomes arguments of `{entry}`{risk}; {without}, and {named} confirms it"
-            yield Finding(key, what, refuses=False)
+            yield Finding(key, what, refuses=False, is_danger=bool(risk), is_repeated=is_repeated)
 
 
 def _ignores_arguments(entrypoint: tuple[str, ...]) -> bool:

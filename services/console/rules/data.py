@@ -49,7 +49,8 @@ def follows_move(proposal: Proposal) -> Iterator[Finding]:
     named, host = proposal.spec.application.place.only.get("host"), proposal.spec.host
     if (proposal.kind.reads_file or proposal.kind.moves_data) and named and host and named != host:
         text = f"`place` names {named}, but the application follows its data to {host}; update utopia.yaml"
-        yield Finding("place", text, refuses=False)
+        is_repeated = proposal.keeps("place") and host == proposal.data_host
+        yield Finding("place", text, refuses=False, is_repeated=is_repeated)
 
 
 def stays_attached(proposal: Proposal) -> Iterator[Finding]:
@@ -69,7 +70,7 @@ def stays_attached(proposal: Proposal) -> Iterator[Finding]:
         text = f"the data of {old['']} will be in {new['']}"
     else:
         return
-    yield Finding("data", f"{text}; see `utopia data list`", refuses=False)
+    yield Finding("data", f"{text}; see `utopia data list`", refuses=False, is_danger=True)
 
 
 def keeps_folders(proposal: Proposal) -> Iterator[Finding]:
@@ -99,7 +100,12 @@ def fits_backup(spec: Spec, saved: Sequence[str], name: str) -> Iterator[Finding
     elif original not in saved:
         yield Finding("data", f"the files of {saved[0]} go to {original}", refuses=False)
     if new := ", ".join(each for each in folders if each not in (original, *saved)):
-        yield Finding("data", f"`data` lacked {new} at that time, so expect no files of yours there", refuses=False)
+        yield Finding(
+            "data",
+            f"`data` lacked {new} at that time, so expect no files of yours there",
+            refuses=False,
+            is_danger=True,
+        )
 
 
 def keeps_identity(proposal: Proposal) -> Iterator[Finding]:
@@ -109,9 +115,14 @@ def keeps_identity(proposal: Proposal) -> Iterator[Finding]:
         return
     if (old.hostname or old.name) != (new.hostname or new.name):
         text = "a program that names its files in `data` after the host finds them only under the same `hostname`"
-        yield Finding("hostname", text, refuses=False)
+        yield Finding("hostname", text, refuses=False, is_danger=True)
     if old.user != new.user:
-        yield Finding("user", "the files in `data` keep their owner, so another `user` may lack access", refuses=False)
+        yield Finding(
+            "user",
+            "the files in `data` keep their owner, so another `user` may lack access",
+            refuses=False,
+            is_danger=True,
+        )
 
 
 def leaves_code(proposal: Proposal) -> Iterator[Finding]:
@@ -121,7 +132,7 @@ def leaves_code(proposal: Proposal) -> Iterator[Finding]:
     image = proposal.layout._replace(command=command_lines.of(proposal.spec, proposal.program)[0].words)
     for folder in proposal.spec.application.folders:
         if text := hidden.warning(folder, image):
-            yield Finding("data", text, refuses=False)
+            yield Finding("data", text, refuses=False, is_danger=True)
 
 
 def loses_name(facts: Facts, spec: Spec | None) -> Iterator[Finding]:
@@ -139,7 +150,7 @@ def loses_name(facts: Facts, spec: Spec | None) -> Iterator[Finding]:
             "the next instance gets another host name, so a program that names its files after the host, "
             "such as RabbitMQ, starts WITHOUT its data. The files stay: set `hostname` to the name in them, and deploy"
         )
-        yield Finding("hostname", text, refuses=False)
+        yield Finding("hostname", text, refuses=False, is_danger=True)
 
 
 def _paths(spec: Spec | None) -> dict[str, str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from operator import attrgetter
 from typing import Any
 
 from services.console.errors import Exit, unchanged
@@ -35,10 +36,19 @@ class Proposal(HasKind):
     overwrite: bool = False
     layout: Layout | None = None  # of the image, if it is known and the application has `data`
 
+    def keeps(self, *settings: str) -> bool:
+        """Return whether the live release has the same values of these settings, such as `edge.allow`."""
+        values = attrgetter(*settings)
+        return self.before is not None and values(self.before.application) == values(self.spec.application)
+
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A problem with the setting `key`: a refusal or a warning. All teams can read it, so it quotes no `config`."""
+    """A problem with the setting `key`: a refusal or a warning. All teams can read it, so it quotes no `config`.
+
+    `is_danger`: data is lost, something is unguarded, or a setting does not hold and the application breaks.
+    `is_repeated`: it is about settings that the live release has too, so an earlier plan has shown it.
+    """
 
     key: str
     what: str
@@ -47,10 +57,13 @@ class Finding:
     refuses: bool = True
     http: int = 422
     more: Mapping[str, Any] = field(default_factory=dict)  # for programs, beside the error
+    is_danger: bool = False
+    is_repeated: bool = False
 
     def document(self) -> Json:
         """Return it for the API."""
-        return {"key": self.key, "what": self.what, "cause": self.cause, "next": list(self.next_steps)}
+        marks = {name: True for name, is_set in (("danger", self.is_danger), ("repeated", self.is_repeated)) if is_set}
+        return {"key": self.key, "what": self.what, "cause": self.cause, "next": list(self.next_steps), **marks}
 
 
 def refuse(findings: Sequence[Finding]) -> None:

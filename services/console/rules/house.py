@@ -57,7 +57,7 @@ class Action(HasKind):
 class Ruling:
     """The verdict on an action, and what it is based on. `one_way`: the rules that would refuse the way back.
 
-    `failed`: the release that a rollback returns to, if it has failed.
+    `failed`: the release that a rollback returns to, if it has failed. `repeated`: warnings that the live one has.
     """
 
     action: Action
@@ -66,6 +66,7 @@ class Ruling:
     verdict: Verdict
     one_way: Sequence[str] = ()
     failed: int | None = None
+    repeated: Sequence[Violation] = ()
 
     def warnings(self) -> list[finding.Finding]:
         """Return a warning if the action cannot be undone."""
@@ -76,9 +77,11 @@ class Ruling:
 
     def document(self) -> Json:
         """Return `rules` of a plan. `text` has all lines, so that every version of `utopia` shows them."""
-        summary = self.verdict.summary
+        summary, repeated = self.verdict.summary, set(self.repeated)
+        new = replace(self.verdict, violations=[each for each in self.verdict.violations if each not in repeated])
         return {
             "text": "\n  ".join([summary, *self.verdict.lines()]),
+            **({"brief": "\n  ".join([summary, *new.lines()])} if repeated else {}),
             "summary": summary,
             "revision": self.rules.revision,
             "violations": [each.document() for each in self.verdict.violations],
@@ -140,6 +143,9 @@ async def rule_on(
     failed = any(each.release == copy_of and each.result in (FAILED, ROLLED_BACK) for each in facts.releases)
     verdict = verdict_on(settings, rules.book, own, action, account)
     ruling = Ruling(action, rules, own, verdict, failed=copy_of if failed else None)
+    if facts.spec and (mild := [each for each in verdict.violations if each.level == WARN and not each.note]):
+        new = set(worse(settings, rules.book, facts.spec, mild))
+        ruling = replace(ruling, repeated=[each for each in mild if each not in new])
     # No rule prevents the return from a new release to the good one before it.
     may_fail = action.kind.scales or (action.kind.returns and facts.record is not None and facts.record.result != LIVE)
     if not (changed and may_fail and facts.spec):

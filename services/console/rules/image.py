@@ -54,10 +54,10 @@ def is_exact(proposal: Proposal) -> Iterator[Finding]:
         text = f"that release recorded only the tag {name.tag}, so hosts may run different images"
     else:
         return
-    yield Finding("image", text, refuses=False)
+    yield Finding("image", text, refuses=False, is_repeated=proposal.keeps("image") and not name.digest)
 
 
 def fits_hosts(proposal: Proposal) -> Iterator[Finding]:
     """Warn of an image for another processor. Hosts pull it anyway, and its label can be wrong."""
     if proposal.program and proposal.program.is_foreign:
-        yield Finding("image", f"{OTHER_PROCESSOR}: {REBUILD}", refuses=False)
+        yield Finding("image", f"{OTHER_PROCESSOR}: {REBUILD}", refuses=False, is_danger=True)

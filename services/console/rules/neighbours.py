@@ -77,4 +77,4 @@ def still_used(app: str, callers: Sequence[str]) -> Iterator[Finding]:
     if callers:
         more = [f"{len(callers) - _MOST_CALLERS} more"] if len(callers) > _MOST_CALLERS else []
         what = f"{app} is in `uses` of {joined([*callers[:_MOST_CALLERS], *more])}; their calls to it will fail"
-        yield Finding("uses", what, refuses=False)
+        yield Finding("uses", what, refuses=False, is_danger=True)

@@ -31,6 +31,7 @@ class Deployment:
 
     `verdict`: wait for the end of the watch after the deployment. None: only without a terminal.
     `yes`: ask nothing, as without a terminal. `keys`: the secrets to generate when the plan is accepted.
+    `repeats`: the plan also shows the warnings that earlier plans have shown.
     """
 
     screen: Screen
@@ -42,6 +43,7 @@ class Deployment:
     verdict: bool | None = False
     yes: bool = False
     keys: Sequence[missing_keys.Missing] = ()
+    repeats: bool = False
     paused: int = field(default=0, init=False)  # the release whose canary waits
     sends_sets: bool = field(default=True, init=False)  # until the console proves too old
     turn: Turn | None = field(default=None, init=False)
@@ -117,7 +119,7 @@ class Deployment:
         self._save_rules(request, plan)
         self.screen.json({"plan": plan})
         if not plan["running"] or plan.get("stops"):
-            self._show_once(layout.plan(plan))
+            self._show_once(layout.plan(plan, repeats=self.repeats))
             if plan.get("failed_as"):
                 self.screen.warn(f"release {plan['failed_as']} has failed with this image; see `utopia releases`")
         return plan

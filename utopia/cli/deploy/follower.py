@@ -106,7 +106,7 @@ class Follower:
         self._screen.line(watch["text"])
         if not self._waits:
             return Exit.OK
-        self._screen.line("Waiting for the verdict. `--no-verdict` does not wait.")
+        self._screen.line("Waiting for the verdict." + self._screen.advice(" `--no-verdict` does not wait."))
         self._path, self._after, self._progress, self._which = self._verdict_path, 0, "", {}
         return self._follow(deadline)
 

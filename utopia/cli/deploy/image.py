@@ -6,6 +6,7 @@ import argparse
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from utopia.client.screen import dangers
 from utopia.client.screen.output import Screen
 from utopia.model.definition import Application, Build
 
@@ -40,7 +41,7 @@ def built(screen: Screen, app: Application, folder: Path, registry: Registry) ->
     from utopia.client.machine import images, recipe
 
     settings = app.build or Build()
-    for text in recipe.of(folder, settings).warnings():
+    for text in dangers.first(recipe.of(folder, settings).warnings()):
         screen.warn(text)
     with screen.progress("Building the image...") as show:
         return images.build(folder, registry, settings, show)

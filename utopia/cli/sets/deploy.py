@@ -24,7 +24,7 @@ from utopia.model.definition import previews, sets
 def plan(args: argparse.Namespace, screen: Screen) -> int:
     """Show all plans. Raise UtopiaError if one does not pass."""
     found = Checked(args, screen)
-    steps = found.planned(found.deployments())
+    steps = found.planned([replace(each, repeats=True) for each in found.deployments()])
     missing_keys.announce(screen, found.keys)
     changing = [step.deployment.app for step in steps if step.plan["changed"]]
     screen.gap()

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from utopia.client.machine import probes
+from utopia.client.screen import dangers
 from utopia.model.definition import Application, health_request
 from utopia.model.definition.values import TCP_PORTS
 
@@ -57,7 +58,8 @@ def loss(volume: str, folders: Sequence[str]) -> str:
         advice = f"if you need them, store them in {near[0]}, outside this VOLUME"
     elif folders:
         advice = f"`data: [{', '.join(folders)}, {volume}]` keeps them"
-    return f"files that the program writes to the image's VOLUME {volume} are lost at a restart; {advice}"
+    what = f"files that the program writes to the image's VOLUME {volume} are lost at a restart"
+    return dangers.marked(f"{what}; {advice}")
 
 
 def is_temporary(volume: str) -> bool:

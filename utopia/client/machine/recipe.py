@@ -11,6 +11,7 @@ from pathlib import Path
 from utopia.base import reading_files
 from utopia.base.errors import Exit, UtopiaError
 from utopia.client.machine import build_context
+from utopia.client.screen import dangers
 from utopia.model.container_files.hidden import printable
 from utopia.model.definition import Build, BuildSecret
 
@@ -75,16 +76,16 @@ class Recipe:
             if name not in re.findall(r"[\w.-]+", mounts):
                 yield f"build.secrets.{name} has no effect: no RUN has `--mount=type=secret,id={name}`"
             if secret.file and self._may_be_copied(_path(self.folder, secret.file)):
-                yield f"COPY can put the secret {secret.file} into the image; name it in .dockerignore"
+                yield dangers.marked(f"COPY can put the secret {secret.file} into the image; name it in .dockerignore")
         for name in build_context.copied_env_files(self.context, self.folder, self.dockerfile, self.text):
-            yield (
+            yield dangers.marked(
                 f"{self.dockerfile.name} copies {name}, and every login can pull the image and read it; "
                 f"add the line `{name}` to {build_context.ignore_file(self.context, self.dockerfile)}"
             )
         own = {_path(self.folder, each.file) for each in self.settings.secrets.values() if each.file}  # named above
         local = build_context.copied_local_files(self.context, self.dockerfile, self.text)
         if names := [printable(name) for name in local if self.context / name not in own]:
-            yield (
+            yield dangers.marked(
                 f"{self.dockerfile.name} copies keys or local databases, which every login can read in the image: "
                 f"{', '.join(names[:5])}{', ...' if names[5:] else ''}; "
                 f"name them in {build_context.ignore_file(self.context, self.dockerfile)}"

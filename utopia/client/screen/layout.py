@@ -6,6 +6,8 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from utopia.client.screen import dangers
+
 Json = Mapping[str, Any]
 
 _TITLE = 20  # least width of `TEAM/NAME on ENVIRONMENT`
@@ -23,14 +25,21 @@ def fact(name: str, text: str, *, indent: int = 0, width: int = _VALUE) -> str:
     return f"{' ' * indent}{name:<{width - indent - 1}} {text}".rstrip()
 
 
-def plan(document: Json) -> list[str]:
-    """Return the changes of a plan, and whether it fits."""
+def plan(document: Json, *, repeats: bool = True) -> list[str]:
+    """Return the dangers of a plan, its changes, and whether it fits. `repeats`: also warnings of earlier plans."""
+    warnings, rules = document.get("warnings", ()), document.get("rules") or {}
+    known = [each["what"] for each in warnings if each.get("repeated") and not repeats]
+    first = [each["what"] for each in warnings if each.get("danger") and each["what"] not in known]
+    rest = [each for each in document["changes"] if each["name"] != "warning" or each["text"] not in known + first]
+    brief = "" if repeats else rules.get("brief")
     lines = [heading(document["app"], document["environment"], document["title"])]
-    lines += [fact(change["name"], change["text"], indent=2) for change in document["changes"]]
+    lines += [fact(dangers.LABEL, text, indent=2) for text in first]
+    lines += [fact(change["name"], change["text"], indent=2) for change in rest]
+    lines += [fact("note", "earlier warnings still apply; `utopia plan` shows them", indent=2)] * bool(known or brief)
     commands = table([(each["name"], each["text"]) for each in document.get("commands", ()) if each["words"]])
     lines += [fact("" if index else "runs", line) for index, line in enumerate(commands)]
-    if rules := document.get("rules"):
-        lines.append(fact("rules", rules["text"]))
+    if rules:
+        lines.append(fact("rules", brief or rules["text"]))
     capacity = document["capacity"]
     if capacity["text"]:
         lines.append(fact("capacity", capacity["text"]))

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from typing import Any, TextIO
 
 from utopia.base.errors import DeclinedError, UtopiaError
-from utopia.client.screen import harmless, layout
+from utopia.client.screen import dangers, harmless, layout
 from utopia.model.target import Target, hints
 
 _RED, _BOLD, _PLAIN = "\x1b[31m", "\x1b[1m", "\x1b[0m"
@@ -36,6 +36,7 @@ class Screen:
         self.target = Target()  # of the suggested commands
         self._decoders = [codecs.getincrementaldecoder("utf-8")("replace") for _ in range(2)]  # for `output`
         self.stops = False
+        self._advised: set[str] = set()
         self._last_warnings: list[str] = []
         self.lost: OSError | None = None if sys.stdout else BrokenPipeError(errno.EPIPE, "it is closed")
         for name in ("stdin", "stdout", "stderr"):
@@ -83,7 +84,7 @@ class Screen:
 
     def lines(self, lines: Iterable[str]) -> None:
         """Print lines for people. The commands in them get the target."""
-        self.verbatim(hints.lines(lines, self.target))
+        self.verbatim(_marked(each, sys.stdout) for each in hints.lines(lines, self.target))
 
     def verbatim(self, lines: Iterable[str]) -> None:
         """Print lines that are not ours, such as a log or a value."""
@@ -95,6 +96,12 @@ class Screen:
     def line(self, text: str = "") -> None:
         """Print one line for people."""
         self.lines([text])
+
+    def advice(self, text: str) -> str:
+        """Return the text only the first time in a command. Each member of a set would repeat it."""
+        is_new = text not in self._advised
+        self._advised.add(text)
+        return text if is_new else ""
 
     def gap(self) -> None:
         """Print an empty line, unless the last one was empty."""
@@ -162,8 +169,9 @@ class Screen:
                 show("")
 
     def warn(self, text: str, findings: Iterable[layout.Json] = ()) -> None:
-        """Print a likely mistake that does not stop the command."""
-        self._errors([f"warning: {text}", *layout.findings(self.file, findings)])
+        """Print a likely mistake that does not stop the command. Programs find a danger among the warnings."""
+        first = dangers.line(text) if dangers.is_marked(text) and not self.as_json else f"warning: {text}"
+        self._errors([first, *layout.findings(self.file, findings)])
 
     def warn_last(self, text: str, lines: Iterable[str]) -> None:
         """Keep a warning for `finish`, so that no good news follows it."""
@@ -189,7 +197,7 @@ class Screen:
     def failure(self, document: layout.Json) -> None:
         """Print what failed."""
         first, *rest = layout.error(document)  # the first line may name the command that has failed
-        self._write(sys.stderr, f"{harmless.coloured(_styled(first))}\n")
+        self._write(sys.stderr, f"{harmless.coloured(_styled(first, sys.stderr))}\n")
         if rest:
             self._errors(rest)
 
@@ -221,7 +229,8 @@ class Screen:
         return self.ask(f"{question} (y/n) ", "yn") == "y"
 
     def _errors(self, lines: Iterable[str]) -> None:
-        self._write(sys.stderr, harmless.coloured("\n".join(hints.lines(lines, self.target))) + "\n")
+        text = "\n".join(_marked(each, sys.stderr) for each in hints.lines(lines, self.target))
+        self._write(sys.stderr, harmless.coloured(text) + "\n")
 
     def _write(self, stream: TextIO, text: str) -> None:
         try:
@@ -249,6 +258,10 @@ def _answer(question: str) -> str:
         raise DeclinedError from None
 
 
-def _styled(text: str) -> str:
-    colours = sys.stderr.isatty() and os.environ.get("TERM", "dumb") != "dumb" and not os.environ.get("NO_COLOR")
+def _marked(line: str, stream: TextIO) -> str:
+    return _styled(line, stream) if line.lstrip().startswith(dangers.LABEL) else line
+
+
+def _styled(text: str, stream: TextIO) -> str:
+    colours = stream.isatty() and os.environ.get("TERM", "dumb") != "dumb" and not os.environ.get("NO_COLOR")
     return f"{_RED}{text}{_PLAIN}" if colours else text

@@ -153,6 +153,7 @@ async def in_plan(console: Console, plan: Plan, request: Request, document: Json
     late = [each for each in unknown if each.endswith(asking.LATE)]
     texts += [f"this may delete files outside `data`, which were not checked ({each})" for each in late[:1]]
     unknown = [each for each in unknown if each not in late]
+    dangers = [Finding("data", text, refuses=False, is_danger=True) for text in texts]
     lines = [Change("warning", text) for text in texts]
     lines += [Change("note", f"to save the files before this change: {_rescue(places)}")] if places else []
     lines += [Change("note", f"not all files outside `data` were checked ({each})") for each in unknown[:1]]
@@ -161,7 +162,7 @@ async def in_plan(console: Console, plan: Plan, request: Request, document: Json
         **({"deletes_files": True} if places else {}),
         **({"may_delete_files": True} if late else {}),
         "changes": [*document["changes"], *(each.document() for each in lines)],
-        "warnings": [*document["warnings"], *(Finding("data", text, refuses=False).document() for text in texts)],
+        "warnings": [*document["warnings"], *(each.document() for each in dangers)],
     }
 
 

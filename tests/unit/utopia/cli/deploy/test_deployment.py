@@ -63,6 +63,14 @@ def test_only_a_person_is_asked_about_files(run, monkeypatch, *, command, plan, 
     assert ("Go on, and lose" in shown, "so this goes on, and loses" in shown) == (asks, not asks)
 
 
+@pytest.mark.parametrize("command", [*CHANGES, "plan", "plan --all", "deploy --json"])
+def test_only_plan_and_json_repeat_standing_advice(run, command):
+    plan = {"changes": [{"name": "warning", "text": "as ever"}], "warnings": [{"what": "as ever", "repeated": True}]}
+    shown = run(command, deletes_files=False, **plan)[1]
+    is_whole = command.startswith("plan") or "--json" in command
+    assert ("as ever" in shown, "earlier warnings still apply" in shown) == (is_whole, not is_whole)
+
+
 @pytest.mark.parametrize("command", ["remove", "rollback", "scale 0"])
 def test_ci_does_not_answer_the_questions_of_production(run, monkeypatch, command):
     monkeypatch.setenv("CI", "true")

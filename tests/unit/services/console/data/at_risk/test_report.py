@@ -39,7 +39,9 @@ def why(platform, team="shop"):
 
 
 def warnings(plan):
-    return [each["what"] for each in plan["warnings"] if "delete" in each["what"].lower()]
+    found = [each for each in plan["warnings"] if "delete" in each["what"].lower()]
+    assert all(each["danger"] for each in found)
+    return [each["what"] for each in found]
 
 
 def test_the_status_warns_and_reports_no_problem(platform, written):
