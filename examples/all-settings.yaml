@@ -9,6 +9,8 @@ command: [serve, --workers, "4"]              # default: that of the image. Or a
 entrypoint: [cart]            # gets `command` as arguments; []: none. Also for each process and job
 user: "1000:1000"             # default: that of the image
 hostname: cart                # the container's name for itself
+workdir: /app                 # replaces the image's WORKDIR
+stop_signal: SIGINT           # replaces the image's STOPSIGNAL
 files: {/etc/cart.conf: cart.conf}            # small files from this folder
 
 port: 8080                    # that the application listens on. Without a port, it is a worker and has no host name

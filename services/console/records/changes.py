@@ -230,7 +230,7 @@ def _details(before: Spec, after: Spec, shown: set[str]) -> Iterator[Change]:
     shown = shown | {
         also for name, also in (("data", "place"), ("ports", "port"), ("secrets", "data")) if name in shown
     }
-    if shown & {"entrypoint", "user", "hostname", "data"}:  # Docker's parameters, like `uses`
+    if shown & {"entrypoint", "user", "workdir", "hostname", "stop_signal", "data"}:  # Docker's parameters, like `uses`
         shown.add("uses")
     for path in sorted((old.keys() | new.keys()) - {INSTANCES, STRATEGY}):
         name, values = _NAMES.get(path, path[-1]), (old.get(path), new.get(path))

@@ -19,7 +19,7 @@ from utopia.client.machine import recipe
 from utopia.client.screen import layout
 from utopia.client.screen.output import Screen
 from utopia.init import original_marathon, source
-from utopia.init.application import conclusions, databases, file_stores, meant_folders, problems
+from utopia.init.application import as_written, conclusions, databases, file_stores, meant_folders, problems
 from utopia.init.application.outcome import Attempt, Outcome
 from utopia.init.frameworks import image
 from utopia.init.frameworks.result import Needs
@@ -52,8 +52,10 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         screen.warn(text)
     if has_recipe and not args.command:
         _name_replaced_command(screen, commands.get("command", ""), build)
-    attempt = Attempt(settings=needs.settings)
-    if not args.no_trial:
+    if args.no_trial:
+        attempt = Attempt(settings=needs.settings)
+        attempt = replace(attempt, image=as_written.unbuilt(build)) if has_recipe else attempt
+    else:
         if files and not args.offline:
             screen.remark(f"In the trial, the server can reach what {', '.join(files)} names. --offline prevents that.")
         attempt = trying.Trier(args, screen, saved, build, passed).run(needs, adds=not is_original)

@@ -19,8 +19,9 @@ from utopia.client.machine import container, docker, image_settings, images, sec
 from utopia.client.machine.recipe import Recipe
 from utopia.client.screen.output import Screen
 from utopia.init import trial as init_trial
-from utopia.init.application import databases, versions
+from utopia.init.application import as_written, databases, versions
 from utopia.init.application.outcome import Attempt
+from utopia.init.compose import inspection
 from utopia.init.dockerfiles.project import Project
 from utopia.init.frameworks.result import Change, Needs
 from utopia.init.trial import pasting
@@ -57,6 +58,7 @@ class Trier:
                 exposed=container.exposed(image),
                 layout=image_settings.layout(image, words),
                 is_unchanged=bool(needs.changes) and not is_changed,
+                image=inspection.image(image, only_for_check=True),
             )
             attempt = self._tried(start, image)
             for _ in range(_MOST_ADDITIONS if adds else 0):
@@ -145,7 +147,7 @@ class Trier:
         for name, each in list(stand_ins.items())[:_MOST_ADDITIONS]:
             settings = each.to({**settings, "config": {k: v for k, v in settings["config"].items() if k != name}})
             notes.append(f"{name} names a database on another host, so the trial used an empty one instead")
-        app = read(settings)
+        app = read(as_written.for_trial(settings, attempt.image))
         subject = init_trial.Subject(
             app=app,
             image=image,

@@ -157,7 +157,7 @@ class _Result(NamedTuple):
 def _check(running: Container, app: Application, health: Health, host: str) -> _Result:
     """Run the health check once. The edges need the port with any check."""
     if app.port is None:
-        return _command(running, health.command)
+        return _command(running, health)
     closed = f"port {app.port} cannot be reached from outside the container"
     if (found := running.listening()) and app.port not in found[0]:
         if app.port in found[1]:
@@ -168,21 +168,22 @@ def _check(running: Container, app: Application, health: Health, host: str) -> _
             False, closed, f"the application listens on port {found[0][0]}, not {app.port}" if found[0] else ""
         )
     if health.kind == "http":
-        answer = probes.request(running.port(app.port), health.path, host)
+        answer = probes.request(running.port(app.port), health.path, host, health.answer_seconds)
         result = f"returned {answer.status}" if answer.status else "got no answer"
         return _Result(health_request.passes(answer.status), f"GET {health.path} {result}", answer.hint)
     if (health.kind == "tcp" or not found) and not probes.is_open(running.port(app.port)):
         return _Result(
             False, closed, "the application closes connections at once: use `health.command`" if found else ""
         )
-    return _command(running, health.command) if health.kind == "command" else _Result(True, f"port {app.port} is open")
+    return _command(running, health) if health.kind == "command" else _Result(True, f"port {app.port} is open")
 
 
-def _command(running: Container, command: str) -> _Result:
+def _command(running: Container, health: Health) -> _Result:
+    command, seconds = health.command, health.answer_seconds
     step = f"let it pass `health.command`; {_MORE_TIME}"
     try:
-        status = docker.attempt(["exec", running.id, "sh", "-c", command], seconds=probes.ANSWER_SECONDS).returncode
+        status = docker.attempt(["exec", running.id, "sh", "-c", command], seconds=seconds).returncode
     except subprocess.TimeoutExpired:
-        return _Result(False, f"`{command}` did not end within {probes.ANSWER_SECONDS:g} s", step=step)
+        return _Result(False, f"`{command}` did not end within {seconds} s", step=step)
     hint, step = (health_request.NO_PROGRAM, health_request.ADD_PROGRAM) if status in _NOT_FOUND else ("", step)
     return _Result(status == 0, f"`{command}` returned {status}", hint, step)

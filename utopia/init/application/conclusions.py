@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import re
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from utopia.client.machine import detection
+from utopia.init.application import as_written
 from utopia.init.application.outcome import Attempt
 from utopia.init.trial import RELEASE, Observed
 from utopia.model.container_files import hidden, written
@@ -39,7 +41,11 @@ def of(
     given = dict(attempt.settings)
     data, edge = given.pop("data", None) or [], given.pop("edge", None)
     found, main = Conclusions(given), attempt.main
-    if main and lacks_tables and main.status >= 500:
+    check = _written_check(found, attempt, lacks_tables=lacks_tables)
+    if main and check:
+        guesses = main.doubts if main.is_http else ()
+        main = replace(main, path="", notes=tuple(each for each in main.notes if each not in guesses))
+    elif main and lacks_tables and main.path and main.status >= 500:
         found.facts.append(("health", f"only the port is checked; when the tables exist, add `health: {main.path}`"))
         main = replace(main, path="")
     if main and main.is_http is False and (_has_ended(main) or speaks_http):
@@ -51,7 +57,9 @@ def of(
         exposed = attempt.exposed or [int(each) for each in _words(stage, "EXPOSE", r"\b(\d{1,5})\b(?!/udp|\})")]
         reads_port = is_server or "PORT" in str(given.get("command", ""))
         seen = (*main.loopback, *filter(None, [main.port])) if main else ()
-        _guessed_port(found, next(iter((*seen, *exposed)), None), is_web=reads_port)
+        named = [int(each) for each in re.findall(r"^[0-9]{1,5}$", attempt.image.variables.get("PORT", ""))]
+        _guessed_port(found, next(iter((*seen, *exposed, *named)), None), is_web=reads_port, has_check=bool(check))
+    found.settings = as_written.with_port(found.settings, attempt.image) | ({"health": check} if check else {})
     volumes = list(main.volumes) if main else _words(stage, "VOLUME", r"(?<![\w}])(/[\w@./+-]*\w)")
     _data(found, attempt, [data] if isinstance(data, str) else list(data), volumes)
     if found.settings.get("private") and not volumes and not data:
@@ -66,6 +74,21 @@ def of(
     if edge and found.settings.get("port") and not found.settings.get("private"):
         found.settings["edge"] = edge
     return found
+
+
+def _written_check(found: Conclusions, attempt: Attempt, *, lacks_tables: bool) -> dict[str, Any]:
+    """Return `health` for the image's HEALTHCHECK, unless a deployment would wait for it in vain."""
+    check, main = as_written.health(attempt.image), attempt.main
+    if check and main and not main.check and (lacks_tables or as_written.cannot_pass(attempt)):
+        when = "the tables exist" if lacks_tables else "it works"
+        found.notes.append(
+            "the image's HEALTHCHECK is NOT used, because it never passed in the trial. "
+            f"When {when}, write `health: {{command: {json.dumps(check['command'])}}}`"
+        )
+        return {}
+    if fact := as_written.fact(attempt.image):
+        found.facts.append(("health", fact))
+    return check
 
 
 def _words(stage: str, instruction: str, pattern: str) -> list[str]:
@@ -102,7 +125,7 @@ def _observed_port(found: Conclusions, main: Observed, attempt: Attempt) -> None
         found.notes.append(f"it also has the port {listed}; to open one, add `ports: {{NAME: {others[0]}}}`")
 
 
-def _guessed_port(found: Conclusions, named: int | None, *, is_web: bool) -> None:
+def _guessed_port(found: Conclusions, named: int | None, *, is_web: bool, has_check: bool) -> None:
     port = named if named and named < 1 << 16 else detection.PORT if is_web else None
     if port is None:
         found.facts.append(("port", "unknown, so it has no route; a server needs `port`"))
@@ -112,7 +135,7 @@ def _guessed_port(found: Conclusions, named: int | None, *, is_web: bool) -> Non
     if not (is_web or port in _OF_WEB_SERVERS):
         found.settings["private"] = True
         found.facts.append(("private", "true (a guess: it may be a store; for a web site, remove the line)"))
-    else:
+    elif not has_check:
         found.facts.append(("health", "unknown, so only the port is checked; add `health: PATH`"))
 
 

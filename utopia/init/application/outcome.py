@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from utopia.base.errors import Exit, UtopiaError
+from utopia.init.compose.conversion.images import Image
 from utopia.init.frameworks.result import Needs
 from utopia.init.trial import Observed, Trial
 from utopia.model.container_files.hidden import Layout
@@ -28,6 +29,7 @@ class Attempt:
     has_stand_ins: bool = False
     facts: Sequence[tuple[str, str]] = ()
     notes: Sequence[str] = ()
+    image: Image = field(default_factory=lambda: Image(name="", is_known=True))
 
     @property
     def main(self) -> Observed | None:

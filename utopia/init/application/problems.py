@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import re
+from dataclasses import replace
 
 from utopia.base.errors import Exit
-from utopia.init.application import databases, versions
+from utopia.init.application import as_written, databases, versions
 from utopia.init.application.outcome import Attempt, Open
 from utopia.init.frameworks import image
 from utopia.init.frameworks.result import Needs
@@ -33,6 +34,8 @@ def of(attempt: Attempt, needs: Needs, dockerfile: str) -> list[Open]:
     if error := attempt.failure:
         return [Open(f"the trial could not run: {error.what.partition(';')[0]}", error.lines, error.cause)]
     observed = sorted(attempt.trial.observed if attempt.trial else (), key=lambda each: each.process != MAIN)
+    if as_written.cannot_pass(attempt):  # the file does not get that check
+        observed[0] = replace(observed[0], check=None)
     return [_open(each, attempt, needs, dockerfile) for each in observed if each.problem or _is_waiting(each)]
 
 
@@ -151,6 +154,10 @@ def _of_program(process: Observed, attempt: Attempt) -> tuple[str, tuple[str, ..
     release = next((each for each in (attempt.trial.observed if attempt.trial else ()) if each.once), process)
     if release is not process and release.problem and not release.second_status:
         return "perhaps the failed release command", ()
+    if process.check is False and process.state in ("listens", "runs"):
+        return "`health` has the image's HEALTHCHECK, so a deployment fails unless that passes", (
+            "correct the application or its HEALTHCHECK, then run `utopia init` again",
+        )
     if process.state == "listens" and process.path:
         return "`health` keeps this check, so a deployment fails while the answer stays", (
             "correct the application, then run `utopia init` again",

@@ -116,7 +116,7 @@ class Observed:
         if self.port and self.port not in self.ports:
             instead = f", but on {', '.join(map(str, self.ports))}" if self.ports else ""
             return f"does not listen on port {self.port} after {self.seconds:.0f} s{instead}"
-        if self.path and not health_request.passes(self.status):
+        if self.path and not (self.check or health_request.passes(self.status)):
             return f"answers GET {self.path} with {self.status}" if self.status else f"does not answer GET {self.path}"
         return "fails its `health.command`" if self.check is False else ""
 

@@ -160,10 +160,10 @@ class Process:
             is_final = self._answers(running, port, host)
             if self._seen.is_http:
                 self._set(is_page=probes.request(running.port(port), "/", host).is_page)
-            if not is_final:
+            if not (is_final or (health and health.command)):
                 return is_late if health and health.path else time.monotonic() > self._opened + ERROR_SECONDS
         if health and health.command:
-            self._set(check=_passes(running, health.command))
+            self._set(check=_passes(running, health.command, health.answer_seconds))
             return bool(self._seen.check) or seconds > max(self._patience(), min(health.start, ONCE_SECONDS))
         return bool(self._published) or is_late
 
@@ -199,7 +199,7 @@ class Process:
         self._admit(running)
         outside, health = running.port(port), self.app.health
         if health and health.path:
-            answer = probes.request(outside, health.path, host)
+            answer = probes.request(outside, health.path, host, health.answer_seconds)
             self._set(is_http=bool(answer.status) or None, path=health.path, status=answer.status)
             self._note(answer.hint)
             return 0 < answer.status < 500
@@ -247,8 +247,8 @@ class Process:
             self._set(notes=(*self._seen.notes, text))
 
 
-def _passes(running: Container, command: str) -> bool:
+def _passes(running: Container, command: str, seconds: int) -> bool:
     try:
-        return not docker.attempt(["exec", running.id, "sh", "-c", command], seconds=probes.ANSWER_SECONDS).returncode
+        return not docker.attempt(["exec", running.id, "sh", "-c", command], seconds=seconds).returncode
     except subprocess.TimeoutExpired:
         return False

@@ -12,7 +12,7 @@ from typing import ClassVar
 
 from utopia.model.definition import values
 from utopia.model.definition.declaring import NO_DEFAULT, Group, Setting, setting
-from utopia.model.definition.settings import calls, container
+from utopia.model.definition.settings import calls, container, process
 from utopia.model.definition.settings.container import Access, Build, File
 from utopia.model.definition.settings.databases import Database
 from utopia.model.definition.settings.edge import Edge, Page
@@ -54,9 +54,9 @@ class Application:
     """
 
     # Of messages and the reference, because the fields keep their released order. A new setting needs no entry.
-    _ORDER: ClassVar[str] = """project port ports name team owner image build command entrypoint user hostname health
-        cpu memory disk instances place update data files routes edge tcp private uses aliases callers config labels
-        secrets release jobs processes backup databases autoscale environments"""
+    _ORDER: ClassVar[str] = """project port ports name team owner image build command entrypoint user workdir hostname
+        stop_signal health cpu memory disk instances place update data files routes edge tcp private uses aliases
+        callers config labels secrets release jobs processes backup databases autoscale environments"""
 
     _project: ClassVar[Setting] = Setting(
         values.name,
@@ -251,6 +251,20 @@ class Application:
         "Let the number of instances follow the load. It needs `cpu` or `requests`. See docs/develop/containers.md.",
     )
     preview: Preview | None = None
+    workdir: str = setting(
+        process.workdir,
+        "",
+        "The folder in which commands start. Docker creates a missing one. Default: the image's `WORKDIR`",
+        unset="the default",
+        since=(0, 6),
+    )
+    stop_signal: str = setting(
+        process.stop_signal,
+        "",
+        "The signal that stops the program, such as `SIGINT`. Default: the image's `STOPSIGNAL`, or else `SIGTERM`",
+        unset="the default",
+        since=(0, 6),
+    )
 
     @property
     def id(self) -> str:

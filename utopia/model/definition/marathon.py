@@ -27,7 +27,6 @@ Json = dict[str, Any]
 # Forward signals to the application and remove its zombies. As process 1, most programs would ignore the stop signal.
 _INIT = {"key": "init", "value": "true"}
 _FIRST_CHECK = 1  # second after the start
-_CHECK_SECONDS = 10  # for the answer to a health check
 _PARTS = 1_000_000  # precision of shares
 
 
@@ -215,8 +214,9 @@ def _job(app: Application, job: ScheduledJob) -> Json:
 
 
 def _identity(app: Application, *, lasting_name: bool) -> list[Json]:
-    """Return who the container is. Programs such as RabbitMQ find their files in `data` by the host name."""
+    """Return what replaces settings of the image. Programs such as RabbitMQ find their `data` by the host name."""
     given = {"hostname": app.hostname or (app.name if app.data and lasting_name else ""), "user": app.user}
+    given |= {"workdir": app.workdir, "stop-signal": app.stop_signal}
     return [{"key": key, "value": value} for key, value in given.items() if value]
 
 
@@ -253,7 +253,7 @@ def _check(health: Health) -> Json:
     timing = {
         "gracePeriodSeconds": health.start,
         "intervalSeconds": health.every,
-        "timeoutSeconds": _CHECK_SECONDS,
+        "timeoutSeconds": health.answer_seconds,
         "maxConsecutiveFailures": health.failures,
     }
     if health.kind == "command":

@@ -42,6 +42,7 @@ _OTHER_NAMES = {
     "tz": "timezone",
     "volume": "data",
     "volumes": "data",
+    "working_dir": "workdir",
 }
 
 

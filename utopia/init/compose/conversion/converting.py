@@ -34,8 +34,8 @@ from utopia.model import definition
 from utopia.model.definition import values
 from utopia.model.definition.items import Item
 
-_ORDER = """image build entrypoint command user hostname port ports private tcp edge health cpu memory instances update
-    data databases files uses callers aliases config secrets release labels"""
+_ORDER = """image build entrypoint command user workdir hostname stop_signal port ports private tcp edge health cpu
+    memory instances update data databases files uses callers aliases config secrets release labels"""
 
 
 def convert(
@@ -81,6 +81,7 @@ def convert(
     calls.connect(drafts)
     ports.convert(drafts)
     for draft in drafts:
+        starting.keep_port(draft)
         health.convert(draft)
         one_time.ask(draft)
         leftovers.report(draft)

@@ -1,36 +1,59 @@
-"""Set the times of the health check. Compose never kills an unhealthy container, and never limits its start."""
+"""Choose the health check, and set its times. Compose never kills an unhealthy container, or limits its start."""
 
 from __future__ import annotations
 
-import math
-
-from utopia.init.compose.conversion.draft import CHECK, Draft
+from utopia.init.compose.conversion import docker_check
+from utopia.init.compose.conversion.docker_check import Check, time
+from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, Draft
 from utopia.init.compose.project import Json
 from utopia.model.definition import Update
 
 MOST_FAILURES = 1000  # that utopia.yaml allows
 START = 600  # seconds, unless the file or the trial suggests more
-_EVERY, _RETRIES = 30, 3  # the defaults of Compose
-_DAY = 86400  # the longest time in utopia.yaml
+
+
+def written(draft: Draft) -> Check | None:
+    """Return the check of the service or of its image, if it can hold. Otherwise add a note."""
+    if draft.runs_once:
+        return None
+    own = {key: draft.take(f"healthcheck.{key}") for key in ("test", "disable", *Check._fields[1:])}
+    check = docker_check.of(draft.image, own)
+    if check is None:
+        if any(own.values()) and not (own["disable"] or own["test"]):
+            found = "has none" if draft.image.is_known else "could not be inspected"
+            draft.note(LEFT_OUT, "healthcheck", f"it has no `test`, and the image {found}")
+    elif not draft.image.has_shell:
+        draft.note(LEFT_OUT, "healthcheck", f"{docker_check.NO_SHELL}; a `port` is checked")
+    elif _is_inherited(draft) and draft.seen and draft.seen.failing > check.start_period:
+        reason = "the image's HEALTHCHECK never passed in the trial, so a deployment would fail; a `port` is checked"
+        draft.note(LEFT_OUT, "healthcheck", reason)
+    else:
+        return check
+    return None
+
+
+def _is_inherited(draft: Draft) -> bool:
+    """Return whether the check is the image's. It may be for another program: a worker often has a server's image."""
+    return not draft.service.get("healthcheck", {}).get("test")
 
 
 def convert(draft: Draft) -> None:
     """Complete `health`. A service with `port` and without a check gets one of its port, or of a path."""
-    health = draft.settings.get("health")
-    if draft.runs_once or not (health or draft.settings["port"]):
+    check = written(draft)
+    if draft.runs_once or not (check or draft.settings["port"]):
         return
-    stated = 0
-    if health:
-        every = draft.take("healthcheck.interval") or _EVERY
-        stated = draft.take("healthcheck.start_period", 0) + every * (draft.take("healthcheck.retries") or _RETRIES)
-        health["every"] = time(every)
+    if check:
         difference = "while it fails, the instance gets no requests and no calls"
         draft.note(CHECK, "healthcheck", f"unlike in Compose, {difference}; {MOST_FAILURES} failures replace it")
+        if _is_inherited(draft) and not draft.seen:
+            advice = "if it cannot pass in this service, delete `health`"
+            draft.note(CHECK, "healthcheck", f"it is the image's HEALTHCHECK, and a deployment waits for it; {advice}")
+    stated = check.start if check else 0
     if stated > Update().patience:
         draft.settings.setdefault("update", {})["patience"] = time(stated)
     needed = 3 * (draft.seen.seconds or 0) if draft.seen else 0
     times = {"failures": MOST_FAILURES, "start": time(max(START, stated, needed))}
-    draft.settings["health"] = (health or _observed(draft)) | times
+    draft.settings["health"] = (draft.settings["health"] | check.times if check else _observed(draft)) | times
 
 
 def _observed(draft: Draft) -> Json:
@@ -43,8 +66,3 @@ def _observed(draft: Draft) -> Json:
         draft.note(CHECK, "health", f"added: {path} answered in the trial; while it fails, it gets no requests")
         return {"path": path}
     return {"tcp": True}
-
-
-def time(seconds: float) -> str:
-    """Return a time for utopia.yaml."""
-    return f"{min(math.ceil(seconds), _DAY)}s"

@@ -1,4 +1,4 @@
-"""Find what Compose leaves to the image: ports, volumes and the entry point. Nothing is built."""
+"""Find what Compose leaves to the image: ports, volumes, the entry point and the health check. Nothing is built."""
 
 from __future__ import annotations
 
@@ -7,16 +7,18 @@ import posixpath
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 from utopia.base import reading_files
 from utopia.client.machine import recipe
 from utopia.init.compose.project import Json, Port
-from utopia.init.compose.reading import attachments
+from utopia.init.compose.reading import attachments, values
 from utopia.init.compose.reading.interpolation import Interpolation
 from utopia.model.image_name import ImageName
 
+SHELL = ("/bin/sh", "-c")
 _STORES = {  # by the end of the image's name: the port, and MiB
     r"postgres(ql)?|postgis|pgvector|pgvecto-rs|timescaledb(-ha)?": (5432, 512),
     r"mariadb": (3306, 512),
@@ -43,6 +45,7 @@ class Image:
     """`name`: that of the image, or of its base. `entrypoint` is None if it is unknown.
 
     `copied`: for each COPY of the Dockerfile, the path on this machine and that in the container.
+    `check`: its HEALTHCHECK, with the keys of Compose's `healthcheck`. `shell` runs a check that is a text.
     """
 
     name: str
@@ -54,6 +57,9 @@ class Image:
     workdir: str = "/"
     has_shell: bool = True
     copied: tuple[tuple[Path, str], ...] = ()
+    check: Mapping[str, Any] = field(default_factory=dict, hash=False)
+    variables: Mapping[str, str] = field(default_factory=dict, hash=False, repr=False)
+    shell: tuple[str, ...] = SHELL
 
     @property
     def store(self) -> tuple[int, int] | None:
@@ -83,12 +89,21 @@ def of(service: Json, inspect: Inspect) -> Image:
     arguments: dict[str, str] = dict(build.get("args", {}))
     base, lines = _stage(text(build), build.get("target", ""), arguments)
     image = _named(base, inspect)
+    has_command = False
     for word, options, rest in lines:
-        with suppress(ValueError):  # a variable of the base image, or what the builder will reject
-            if word in ("ARG", "ENV"):
-                arguments |= _assigned(rest, arguments) | (build.get("args", {}) if word == "ARG" else {})
+        known = {**arguments, **image.variables}
+        with suppress(ValueError):  # a variable of an unknown base image, or what the builder will reject
+            if word == "ARG":
+                arguments |= _assigned(rest, known) | build.get("args", {})
+            elif word == "ENV":
+                image = replace(image, variables={**image.variables, **_assigned(rest, known)})
+            elif word == "HEALTHCHECK":
+                image = replace(image, check=_check(options, rest))
             elif "--from=" not in options:
-                image = _after(image, word, rest, arguments, Path(build["context"]))
+                image = _after(image, word, rest, known, Path(build["context"]))
+        has_command = word == "CMD" or (has_command and word != "FROM")
+        if word == "ENTRYPOINT" and not has_command:  # it removes an inherited CMD
+            image = replace(image, command=())
     return image
 
 
@@ -125,7 +140,8 @@ def _named(name: str, inspect: Inspect) -> Image:
     if name == "scratch":
         return Image(name=name, is_known=True, entrypoint=(), has_shell=False)
     is_official = _OFFICIAL.fullmatch(ImageName.of(name).repository)
-    return inspect(name) or Image(name=name, entrypoint=("docker-entrypoint.sh",) if is_official else None)
+    entrypoint = ("docker-entrypoint.sh",) if is_official else None
+    return inspect(name) or Image(name=name, entrypoint=entrypoint, has_shell="distroless" not in name)
 
 
 def _stage(content: str, target: str, arguments: dict[str, str]) -> tuple[str, list[tuple[str, str, str]]]:
@@ -137,7 +153,7 @@ def _stage(content: str, target: str, arguments: dict[str, str]) -> tuple[str, l
             if word.upper() == "FROM":
                 name = Interpolation().fill(rest.split()[0], arguments)
                 base, lines = stages.get(name.lower(), (name, []))
-                current = stages[" ".join(rest.lower().split()[2:])] = (base, list(lines))
+                current = stages[" ".join(rest.lower().split()[2:])] = (base, [*lines, ("FROM", "", "")])
             elif stages:
                 current[1].append((word.upper(), options, rest))
             else:
@@ -150,10 +166,32 @@ def _assigned(line: str, arguments: Mapping[str, str]) -> dict[str, str]:
     return {name: Interpolation().fill(value.strip("\"'"), arguments) for name, value in found}
 
 
+def _check(options: str, rest: str) -> Json:
+    """Read a HEALTHCHECK. The builder replaces no variables in it."""
+    kind, *line = rest.split(None, 1)
+    if kind.upper() != "CMD" or not line:
+        return {"test": ("NONE",)}
+    words = _exec_form(line[0])
+    found: Json = {"test": ("CMD-SHELL", line[0]) if words is None else ("CMD", *words)}
+    for name, value in re.findall(r"--([\w-]+)=[\"']?([^\s\"']+)", options):
+        found[name.replace("-", "_")] = int(value) if name == "retries" else values.seconds(value)
+    return found
+
+
+def _exec_form(line: str) -> tuple[str, ...] | None:
+    """Return the words of a JSON list. Any other text, such as `[ -f ready ]`, is for the shell."""
+    try:
+        return tuple(map(str, json.loads(line))) if line.startswith("[") else None
+    except ValueError:
+        return None
+
+
 def _after(image: Image, word: str, rest: str, arguments: Mapping[str, str], context: Path) -> Image:
     if word in ("CMD", "ENTRYPOINT"):
-        start = tuple(map(str, json.loads(rest))) if rest.startswith("[") else ("/bin/sh", "-c", rest)
+        start = (*image.shell, rest) if (given := _exec_form(rest)) is None else given
         return replace(image, command=start) if word == "CMD" else replace(image, entrypoint=start)
+    if word == "SHELL":
+        return replace(image, shell=_exec_form(rest) or image.shell)
     words = re.findall(r'[^\s",\[\]]+', Interpolation().fill(rest, arguments))
     paths = [posixpath.normpath(posixpath.join(image.workdir, each)) for each in words] or [image.workdir]
     if word == "EXPOSE":

@@ -23,7 +23,6 @@ _SAME = {  # values that ask for what every container has here
     "restart": "always|unless-stopped",
     "runtime": "runc",
     "security_opt": "no-new-privileges([:=]true)?",
-    "stop_signal": "(SIG)?TERM",
 }
 _REASONS = (  # the first pattern that matches a key applies
     (
@@ -40,7 +39,6 @@ _REASONS = (  # the first pattern that matches a key applies
     ("shm_size", CHECK, "shared memory has 64 MiB"),
     ("sysctls|ulimits|pids_limit", CHECK, "the limits and kernel settings of the hosts apply"),
     ("external_links", CHECK, "add these applications to `uses`"),
-    ("stop_signal", LEFT_OUT, "write STOPSIGNAL into the Dockerfile"),
     (r"restart|deploy\.restart_policy", LEFT_OUT, "an instance always restarts, and a release command never"),
     (
         "labels|label_file|annotations|deploy.labels",
@@ -54,7 +52,7 @@ _REASONS = (  # the first pattern that matches a key applies
     ("dns.*|domainname|mac_address", LEFT_OUT, "the platform sets up the network"),
     ("pull_.*", LEFT_OUT, "each deployment looks up the image"),
     ("develop", LEFT_OUT, "it is for development on your machine"),
-    (r"healthcheck\..*", LEFT_OUT, "a check has 10 s, and one interval"),
+    ("healthcheck.start_interval", LEFT_OUT, "until the first success, the platform chooses shorter pauses itself"),
     ("healthcheck|ports|expose", LEFT_OUT, "a command that runs once has no ports and no checks"),
     (
         r"cpu.*|mem.*|oom.*|blkio.*|storage_opt|deploy\.resources.*",

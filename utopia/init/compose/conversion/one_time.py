@@ -85,7 +85,7 @@ def _fits(job: Draft, host: Draft) -> bool:
     mine, theirs = job.settings, host.settings
     return (
         not (host.runs_once or (host.image.store and job not in host.uses) or "release" in theirs or job.reaches(host))
-        and all(mine.get(key) == theirs.get(key) for key in ("image", "build", "user"))
+        and all(mine.get(key) == theirs.get(key) for key in ("image", "build", "user", "workdir"))
         and ("entrypoint" in mine or "entrypoint" not in theirs)
         and job.secrets.items() <= host.secrets.items()
         and all(each in theirs["secrets"] for each in mine.get("secrets", ()))
@@ -106,5 +106,7 @@ def _join(job: Draft, host: Draft) -> None:
     host.about_sqlite += job.about_sqlite
     host.notes += [note._replace(key=f"{job.key}: {note.key}") for note in job.notes if note not in host.notes]
     host.note(CHECK, job.key, "this service is now `release`, which runs before each new release starts")
-    for key in (key for key in ("cpu", "hostname", "update") if key in mine and mine[key] != theirs.get(key)):
+    for key in (
+        key for key in ("cpu", "hostname", "stop_signal", "update") if key in mine and mine[key] != theirs.get(key)
+    ):
         host.note(CHECK, job.key, f"it gets `{key}` of {host.name}")

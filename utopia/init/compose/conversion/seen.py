@@ -14,6 +14,7 @@ class Seen:
 
     `ports`: what answers on each port that other containers reach. PAGE is HTTP for a browser.
     `seconds`: the time until it was healthy, if it ever was. `paths`: by port, the one that answered with a 2xx.
+    `failing`: the seconds for which its health check failed, if it never passed although the service lacked nothing.
     """
 
     status: int | None = None
@@ -21,3 +22,4 @@ class Seen:
     memory: int = 0
     seconds: float | None = None
     paths: Mapping[int, str] = field(default_factory=dict)
+    failing: float = 0

@@ -1,4 +1,4 @@
-"""Convert how a container starts and is checked: variables, entry point, command, user and health check."""
+"""Convert how a container runs: variables, command, user, folder, signal and health check."""
 
 from __future__ import annotations
 
@@ -7,24 +7,38 @@ import re
 import shlex
 from collections.abc import Sequence
 
-from utopia.init.compose.conversion import health
+from utopia.init.compose.conversion import docker_check, health
 from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.model import variables
 from utopia.model.definition import references
+from utopia.model.definition.settings import process
 
 
 def convert(draft: Draft) -> None:
-    """Set `config`, `secrets`, `entrypoint`, `command`, `user`, `health` and `update`."""
-    before = _variables(draft)
-    if (folder := draft.take("working_dir")) and posixpath.normpath(folder) != draft.image.workdir:
-        before["working_dir"] = ["/bin/sh", "-c", 'mkdir -p "$0" && cd "$0" && exec "$@"', folder]
-    _command(draft, before)
+    """Set `config`, `secrets`, `entrypoint`, `command`, `user`, `workdir`, `stop_signal`, `health` and `update`."""
+    assigned = _variables(draft)
+    _command(draft, assigned)
     if user := draft.take("user", "").strip(":"):
         draft.settings["user"] = user
-    if stop := draft.take("stop_grace_period"):
-        draft.settings["update"] = {"stop": health.time(stop)}
-    if not draft.runs_once:
-        _check(draft)
+    folder = draft.take("working_dir")
+    if folder and not (draft.image.is_known and posixpath.normpath(folder) == draft.image.workdir):
+        draft.settings["workdir"] = folder
+    if signal := draft.take("stop_signal"):
+        draft.settings["stop_signal"] = process.signal_name(signal)
+    if (stop := draft.take("stop_grace_period")) is not None:
+        draft.settings["update"] = {"stop": docker_check.time(stop)}
+    if check := health.written(draft):
+        words = ("env", *assigned, *check.words) if assigned else check.words
+        is_plain = check.script and not (assigned or _has_password(draft, words))
+        draft.settings["health"] = {"command": check.script if is_plain else _for_a_shell(draft, words)}
+
+
+def keep_port(draft: Draft) -> None:
+    """Keep the image's variable PORT. The platform would replace it with `port`."""
+    own, settings = draft.image.variables.get("PORT"), draft.settings
+    is_given = "PORT" in draft.service["environment"] or "PORT" in draft.secrets
+    if own is not None and not (is_given or draft.runs_once) and own != str(settings["port"]):
+        settings["config"]["PORT"] = own
 
 
 def protect_references(draft: Draft) -> None:
@@ -35,8 +49,8 @@ def protect_references(draft: Draft) -> None:
         draft.add_secret(name, config.pop(name).encode())
 
 
-def _variables(draft: Draft) -> dict[str, list[str]]:
-    """Return the words that set the variables which `config` rejects, such as PATH or node.name."""
+def _variables(draft: Draft) -> list[str]:
+    """Return NAME=VALUE for the variables which `config` rejects, such as PATH or node.name."""
     config = draft.settings.setdefault("config", {})
     others = []
     for name, value in draft.take("environment").items():
@@ -53,7 +67,7 @@ def _variables(draft: Draft) -> dict[str, list[str]]:
             config[name] = template
         elif name not in draft.secrets:
             draft.add_secret(name, value.encode())
-    return {f"environment.{others[0].partition('=')[0]}": ["env", *others]} if others else {}
+    return others
 
 
 def _with_references(draft: Draft, name: str, value: str) -> str:
@@ -74,8 +88,9 @@ def _own_name(draft: Draft, password: str) -> str:
     return name if is_free and not variables.name_problem(name) else ""
 
 
-def _command(draft: Draft, before: dict[str, list[str]]) -> None:
-    """Set the command line. `before`: words that must run in front of the entry point, by the key that needs them."""
+def _command(draft: Draft, assigned: Sequence[str]) -> None:
+    """Set the command line. `assigned`: variables that `env` must set in front of the entry point."""
+    before = [f"environment.{each.partition('=')[0]}" for each in assigned]
     entrypoint, command = draft.take("entrypoint"), draft.take("command", ())
     if entrypoint == ("",):
         entrypoint = ()
@@ -90,7 +105,7 @@ def _command(draft: Draft, before: dict[str, list[str]]) -> None:
             draft.note(REFUSED, needs[0], "only a shell can pass this on, and the image has none")
         for key in before:
             draft.note(CHECK, key, "no setting takes it, so `command` sets it, and repeats the image's command line")
-        entrypoint, command = (), (*(word for words in before.values() for word in words), *line)
+        entrypoint, command = (), ("env", *assigned, *line) if assigned else line
     if entrypoint is not None and (entrypoint or command):
         draft.settings["entrypoint"] = list(entrypoint)
     draft.settings["command"] = _for_a_shell(draft, command) if _has_password(draft, command) else list(command)
@@ -121,16 +136,3 @@ def _escaped(text: str) -> str:
 def _variable_of(draft: Draft, password: bytes) -> str:
     names = (name for name, value in draft.secrets.items() if value == password and name in draft.settings["secrets"])
     return next(names, "") or draft.add_secret(_own_name(draft, password.decode()) or "COMMAND_PASSWORD", password)
-
-
-def _check(draft: Draft) -> None:
-    kind, *words = draft.take("healthcheck.test") or ("NONE",)
-    if draft.take("healthcheck.disable") or kind == "NONE" or not "".join(words).strip() or not draft.image.has_shell:
-        if draft.take("healthcheck"):
-            draft.note(LEFT_OUT, "healthcheck", "it has no command, or the image has no shell; a `port` is checked")
-        return
-    if kind == "CMD-SHELL":
-        command = _for_a_shell(draft, ["sh", "-c", *words]) if _has_password(draft, words) else words[0].strip()
-    else:
-        command = _for_a_shell(draft, words)
-    draft.settings["health"] = {"command": command}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from utopia.client.screen import layout
 from utopia.init import trial
@@ -54,6 +55,7 @@ def _seen_of(observed: trial.Observed, *, is_fair: bool) -> conversion_seen.Seen
         memory=observed.peak,
         paths={observed.port: observed.path} if observed.port and 200 <= observed.status < 300 else {},
         seconds=observed.seconds if observed.ports or observed.check else None,
+        failing=observed.seconds if observed.check is False and is_fair and observed.exit_status is None else 0,
     )
 
 
@@ -65,8 +67,8 @@ def add_notes(drafts: Sequence[Draft], result: Result) -> None:
             for text in observed.notes:
                 if text not in observed.doubts:  # those are for a single container
                     draft.note(CHECK, "trial", text)
-            if observed.check is False and observed.ports:
-                advice = "a deployment waits for it, unlike Compose. Correct it, or replace `command` with `tcp: true`"
+            if observed.check is False and "command" in draft.settings.get("health", ()):
+                advice = "a deployment waits for it, unlike Compose. Correct it, or remove it from `health`"
                 draft.note(CHECK, "healthcheck", f"it never passed in the trial, and {advice}")
             _note_files(draft, observed)
 
@@ -115,6 +117,8 @@ def open_problems(drafts: Sequence[Draft], result: Result) -> dict[str, str]:
         has_moved = (
             draft and draft.settings.get("port") != observed.port and draft.settings.get("port") in observed.ports
         )
+        if draft and observed.check is False and "command" not in draft.settings.get("health", ()):
+            observed = replace(observed, check=None)  # noqa: PLW2901 - the check is left out
         if observed.second_status:
             found[key] = f"{observed.problem}. Each deployment runs it; {REPEATING}"
         elif observed.problem and not (is_done or is_worker or (has_moved and observed.state == "listens")):

@@ -32,6 +32,14 @@ class Health:
         "Failures in a row; one more replaces the instance. With `command`, the last of them does.",
     )
     start: int = setting(values.seconds, 60, "The time allowed for startup.")
+    timeout: int | None = setting(
+        values.seconds, None, "A check that takes longer has failed. Default: `10s`", since=(0, 6)
+    )
+
+    @property
+    def answer_seconds(self) -> int:
+        """Return the time for one check."""
+        return self.timeout or 10
 
 
 @dataclass(frozen=True, slots=True)

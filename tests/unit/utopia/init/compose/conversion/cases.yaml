@@ -143,12 +143,19 @@ checks-do-not-kill:
     tried: {image: a, expose: [80]}
   seen: {tried: {seconds: 300}}
   gives:
-    db: {health: {command: pg_isready, every: 30s, failures: 1000, start: 600s}}
-    web: {health: {command: curl -f localhost, every: 2s, failures: 1000, start: 600s}}
-    slow: {health: {command: ok, every: 30s, failures: 1000, start: 1290s}}
+    db: {health: {command: pg_isready, every: 30s, timeout: 30s, failures: 1000, start: 600s}}
+    web: {health: {command: curl -f localhost, every: 2s, timeout: 30s, failures: 1000, start: 600s}}
+    slow: {health: {command: ok, every: 30s, timeout: 30s, failures: 1000, start: 1290s}}
     plain: {health: {tcp: true, failures: 1000, start: 600s}}
     tried: {health: {tcp: true, failures: 1000, start: 900s}}
   notes: [check healthcheck]
+folder-and-signal-are-settings:
+  services:
+    moved: {image: a, working_dir: /srv/my app, stop_signal: int, stop_grace_period: 90s}
+    same: {image: server, working_dir: /, stop_signal: "3", stop_grace_period: 0s}
+  gives:
+    moved: {workdir: /srv/my app, stop_signal: SIGINT, update: {stop: 90s}, entrypoint: null, command: null}
+    same: {workdir: null, stop_signal: SIGQUIT, update: {stop: 1s}}
 stated-memory:
   files: {my.cnf: "# key_buffer_size = 9G\ninnodb_buffer_pool_size = 3G\n"}
   services:

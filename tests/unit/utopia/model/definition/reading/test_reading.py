@@ -180,8 +180,8 @@ def test_a_wrong_port_is_not_called_missing():
 
 
 def test_messages_name_the_cause_and_no_harmful_fix():
-    unknown, timeout = findings("zzzzzz: 1\nport: 80\nhealth: {path: /, timeout: 5s}")
-    assert (unknown.needs.count("team"), timeout.fix) == (1, "")
+    unknown, stop = findings("zzzzzz: 1\nport: 80\nhealth: {path: /, stop: 5s}")
+    assert (unknown.needs.count("team"), stop.fix) == (1, "")
     (tab,) = findings("config:\n\tA: b")
     assert (tab.line, tab.why) == (4, "the line is indented with a tab; YAML needs spaces")
 
